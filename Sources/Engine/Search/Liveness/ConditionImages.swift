@@ -1,11 +1,12 @@
 import DistCheckKernel
 import DistCheckSymmetry
 
-/// Applies permutations of identities to fairness conditions: that of `Enter(p0)` becomes that of `Enter(p1)`.
+/// Applies permutations of identities to fairness conditions. For example, swapping p0 and p1 turns the condition of
+/// `Enter(p0)` into that of `Enter(p1)`.
 final class ConditionImages {
   private struct Parameter {
     var layout: Layout
-    /// Nil where a value is known by its bytes, and not by its ordinal.
+    /// Nil if values are identified by their bytes instead of their ordinals.
     var domain: Layout.Domain?
     var permuter: ValuePermuter
   }
@@ -14,12 +15,14 @@ final class ConditionImages {
   private let conditions: FairnessConditions
   private let symmetry: Symmetry
   private let states: ValuePermuter
-  /// By assumption, the parameters that tell its conditions apart.
+  /// For each assumption, the parameters that distinguish its conditions.
   private var parameters: [[Parameter]] = []
 
-  /// Nil where the type of such a parameter is not known.
+  /// Returns nil if the type of a distinguishing parameter is unknown.
   init?(_ system: TransitionSystem, _ symmetry: Symmetry, _ conditions: FairnessConditions) {
-    (self.system, self.symmetry, self.conditions) = (system, symmetry, conditions)
+    self.system = system
+    self.symmetry = symmetry
+    self.conditions = conditions
     states = ValuePermuter(system.layout, symmetry)
     for assumption in conditions.assumptions {
       let action = system.actions[assumption.actions[0]]
@@ -38,22 +41,25 @@ final class ConditionImages {
     }
   }
 
-  /// Nil where the arguments of a condition are not what the types of the parameters say.
+  /// The image of a condition under a permutation, or nil if its arguments do not fit the types of the parameters.
   func image(of condition: Int, under permutation: Permutation) -> Int? {
     let assumption = conditions.owners[condition]
-    var (rest, image) = (conditions.arguments[condition][...], [UInt8]())
+    var rest = conditions.arguments[condition][...]
+    var image = [UInt8]()
     for parameter in parameters[assumption] {
       let size = parameter.domain == nil ? parameter.layout.size : 8
       guard rest.count >= size else { return nil }
       var value = [UInt64](repeating: 0, count: parameter.layout.words + 1)
       value.withUnsafeMutableBytes { $0.copyBytes(from: rest.prefix(size)) }
       rest = rest.dropFirst(size)
+
       if let domain = parameter.domain {
         guard let ordinal = Int(exactly: value[0]), ordinal < domain.count else { return nil }
         value[0] = 0
         domain.write(ordinal, &value)
         value = Packing(parameter.layout).canonical(value)
       }
+
       value = parameter.permuter.image(of: value, under: permutation)
       if let domain = parameter.domain { value = [UInt64(domain.ordinal(value))] }
       image += value.withUnsafeBytes { Array($0.prefix(size)) }
@@ -61,9 +67,10 @@ final class ConditionImages {
     return rest.isEmpty ? conditions.condition(of: assumption, argument: image) : nil
   }
 
-  /// All that a group makes of a condition.
+  /// All images of a condition under the group that the given permutations generate.
   func orbit(of condition: Int, under generators: [Permutation]) -> Set<Int> {
-    var (orbit, open) = (Set([condition]), [condition])
+    var orbit = Set([condition])
+    var open = [condition]
     while let next = open.popLast() {
       for generator in generators {
         if let image = image(of: next, under: generator), orbit.insert(image).inserted { open.append(image) }
@@ -72,10 +79,10 @@ final class ConditionImages {
     return orbit
   }
 
-  /// Whether an exchange of identities turns each step of a state into a step of its image, and the fairness condition
-  /// of the one into that of the other.
+  /// Whether each swap of two identities maps every step of a state to a step of the swapped state, and maps the
+  /// fairness conditions of those steps accordingly.
   ///
-  /// A search for invariants needs less: that the steps lead into the same orbits.
+  /// Checking invariants needs less than this: the steps only have to lead into the same orbits.
   func isEquivariant(in state: [UInt64], _ scan: SuccessorScan) -> Bool {
     struct Step: Hashable {
       var condition: Int?
@@ -86,6 +93,7 @@ final class ConditionImages {
         Step(condition: conditions.condition(of: choice.action, choice.ordinal, in: state), successor: successor)
       }
     }
+
     let own = steps(of: state)
     return symmetry.exchanges.allSatisfy { exchange in
       let images = own.map { step in

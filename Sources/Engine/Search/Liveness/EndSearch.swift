@@ -1,29 +1,29 @@
 import DistCheckKernel
 
-/// Looks for states in which a behaviour may stop, and violates a property by that.
+/// Looks for states in which a behaviour may stop and thereby violate a property.
 ///
-/// Where no behaviour comes to a state twice, each one ends, so that nothing else can violate a property. How a state
-/// was reached is not looked at; so a property without such a state holds, and one with such a state may hold as well.
+/// In an acyclic state graph every behaviour stops, so there is no other way to violate a property. The search ignores
+/// how a state was reached. So a property without such a state holds, but a property with such a state may hold too.
 struct EndSearch<Store: NumberedStore> {
   let expansion: NumberedExpansion<Store>
   let frontierRuns: [FrontierRun]
   let conditions: FairnessConditions
-  /// Called now and then; true to give up.
-  let pause: (Int) -> Bool
+  /// Called periodically. Returns true if the search should give up.
+  let shouldStop: (Int) -> Bool
   /// Nil for a search by one thread.
   let livenessPool: LivenessWorkerPool<Store>?
 
-  /// Which properties hold for that reason; false also where there was no time to look.
+  /// For each property, whether this search proves that it holds. The answer is also false if time ran out.
   ///
-  /// - Parameter strengths: By assumption; nil to leave it out.
+  /// - Parameter strengths: The strength of each assumption, or nil to ignore that assumption.
   func holding(_ properties: [ProductAutomaton], _ strengths: [Fairness.Strength?]) -> [Bool] {
     guard let livenessPool else {
-      let worker = EndSearchWorker(properties, conditions, strengths, expansion, pause)
+      let worker = EndSearchWorker(properties, conditions, strengths, expansion, shouldStop)
       expansion.store.forEachNumber(frontierRuns: frontierRuns) { worker.visit($0) }
       return worker.mayHold
     }
     let workers = livenessPool.members.map { member in
-      EndSearchWorker(properties.map { $0.copy() }, member.conditions, strengths, member.expansion, member.pause)
+      EndSearchWorker(properties.map { $0.copy() }, member.conditions, strengths, member.expansion, member.shouldStop)
     }
     let isDone = livenessPool.forEachNumber { worker, number in workers[worker].visit(number) }
     return properties.indices.map { property in isDone && workers.allSatisfy { $0.mayHold[property] } }
@@ -35,21 +35,21 @@ private final class EndSearchWorker<Store: NumberedStore> {
   private let properties: [BadEnds]
   private let conditions: FairnessConditions
   private let expansion: NumberedExpansion<Store>
-  private let pause: (Int) -> Bool
+  private let shouldStop: (Int) -> Bool
   private let scan: SuccessorScan
-  /// Actions that fairness speaks of.
+  /// The actions that have a fairness assumption.
   private var fair: [Int]
   private var visited = 0
   private var isGivenUp = false
 
   init(
     _ properties: [ProductAutomaton], _ conditions: FairnessConditions, _ strengths: [Fairness.Strength?],
-    _ expansion: NumberedExpansion<Store>, _ pause: @escaping (Int) -> Bool
+    _ expansion: NumberedExpansion<Store>, _ shouldStop: @escaping (Int) -> Bool
   ) {
     self.properties = properties.map { BadEnds($0) }
     self.conditions = conditions
     self.expansion = expansion
-    self.pause = pause
+    self.shouldStop = shouldStop
     fair = zip(conditions.assumptions, strengths).flatMap { $1 == nil ? [] : $0.actions }
     scan = SuccessorScan(expansion.system)
   }
@@ -58,10 +58,10 @@ private final class EndSearchWorker<Store: NumberedStore> {
 
   var mayHold: [Bool] { properties.map { !isGivenUp && !$0.isFound } }
 
-  /// - Returns: Whether to go on.
+  /// - Returns: Whether to continue.
   func visit(_ number: Int) -> Bool {
     visited += 1
-    if visited & 63 == 0 && pause(0) {
+    if visited & 63 == 0 && shouldStop(0) {
       isGivenUp = true
       return false
     }
@@ -78,7 +78,7 @@ private final class EndSearchWorker<Store: NumberedStore> {
     return isAnyLeft
   }
 
-  /// Whether nothing is enabled in the state at hand that fairness asks for.
+  /// Whether fairness allows a behaviour to stop in the current state, because no fair step is enabled.
   private func mayStop() -> Bool {
     let source = expansion.source
     let moving = fair.firstIndex { action in
@@ -86,7 +86,7 @@ private final class EndSearchWorker<Store: NumberedStore> {
         expansion.isSource(successor) || conditions.condition(of: action, choice.ordinal, in: source) < 0
       }
     }
-    // In the next state it is mostly the same action.
+    // The same action is usually enabled in the next state, so try it first.
     if let moving { fair.swapAt(0, moving) }
     return moving == nil
   }
@@ -95,10 +95,10 @@ private final class EndSearchWorker<Store: NumberedStore> {
 /// The states in which a behaviour that stops may violate a property.
 private final class BadEnds {
   private let automaton: ProductAutomaton
-  /// Answers by the atoms that are true. The last one is kept apart, because the next state usually has the same atoms.
+  /// Cached answers, keyed by the true atoms. `last` is a shortcut, because the next state usually has the same atoms.
   private var known: [UInt64: Bool] = [:]
   private var last: (letter: UInt64, isBad: Bool)
-  /// Whether a behaviour may stop in one of them.
+  /// Whether the search has found one of these states in which a behaviour may stop.
   var isFound = false
 
   init(_ automaton: ProductAutomaton) {

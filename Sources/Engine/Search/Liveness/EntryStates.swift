@@ -1,9 +1,9 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// The states at which an automaton can be entered: a bit for each number.
+/// The set of states at which an automaton can be entered, with one bit for each state number.
 ///
-/// To restore a state takes much longer than to evaluate a few atoms. So one pass over the states serves all properties.
+/// Restoring a state takes much longer than evaluating a few atoms, so one pass over the states serves all properties.
 final class EntryStates {
   let automaton: ProductAutomaton
   private let memory: PagedMemory
@@ -22,21 +22,21 @@ final class EntryStates {
   @inline(__always)
   func contains(_ number: Int) -> Bool { words[number &>> 6] &>> UInt64(number & 63) & 1 != 0 }
 
-  /// The next of them if it is near, or else the same number.
+  /// The next entry state in the same word of the bit set, or `number` itself if there is none.
   @inline(__always)
   func nearest(after number: Int) -> Int {
     let rest = words[number &>> 6] &>> UInt64(number & 63) & ~1
     return number &+ rest.trailingZeroBitCount & 63
   }
 
-  /// Finds them for those automata that are entered anywhere, but not everywhere.
+  /// Finds the entry states of the automata that can be entered at any point of a behaviour, but not in every state.
   ///
-  /// - Returns: None if that would save nothing, if the search is to stop, or if the specification fails. The check of each
-  ///   property then finds that out for itself.
+  /// - Returns: An empty array if there is nothing to gain, the search has to stop, or the specification has an
+  ///   evaluation error. The check of each property then finds the entry states itself.
   static func find<Store>(for automata: [ProductAutomaton], by livenessPool: LivenessWorkerPool<Store>) -> [EntryStates]
   {
     let limit = livenessPool.members[0].expansion.store.numberLimit
-    // So many take as much memory as the nodes of one product.
+    // Thirty-two bit sets take as much memory as the nodes of one product.
     let all = automata.filter(\.isChoosy).prefix(32).compactMap { EntryStates($0, numberLimit: limit) }
     guard all.count > 1 else { return [] }
     let workers = livenessPool.members.map { Worker(all, $0) }
@@ -45,7 +45,7 @@ final class EntryStates {
   }
 
   private final class Worker<Store: NumberedStore> {
-    /// Unmanaged, or a reference to each would be counted for every state.
+    /// The automata are unmanaged to avoid reference counting for every state.
     private let sets: [(automaton: Unmanaged<ProductAutomaton>, words: UnsafeMutablePointer<UInt64>)]
     private let member: LivenessWorkerPool<Store>.Member
     private var visited = 0
@@ -58,7 +58,7 @@ final class EntryStates {
 
     deinit { for set in sets { set.automaton.release() } }
 
-    /// - Returns: Whether to go on.
+    /// - Returns: Whether to continue.
     func visit(_ number: Int) -> Bool {
       member.expansion.loadInTurn(number)
       for (automaton, words) in sets {
@@ -69,7 +69,7 @@ final class EntryStates {
         if isEntry { _ = ce_or(words + number &>> 6, 1 &<< UInt64(number & 63)) }
       }
       visited += 1
-      if visited & 63 == 0 && member.pause(0) { isGivenUp = true }
+      if visited & 63 == 0 && member.shouldStop(0) { isGivenUp = true }
       return !isGivenUp
     }
   }

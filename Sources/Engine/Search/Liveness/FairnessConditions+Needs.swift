@@ -1,11 +1,12 @@
 import DistCheckKernel
 
 extension FairnessConditions {
-  /// A smallest set of assumptions under which a property holds that holds under all: one after another is left out, or
-  /// made weak, if that does not break it.
+  /// A minimal set of fairness assumptions under which a property still holds, given that it holds under all of them.
+  /// Each assumption in turn is dropped or weakened, unless that breaks the property.
   ///
-  /// - Parameter isViolated: Under less of one assumption; nil where that was given up.
-  /// - Returns: nil when there was no time to find it.
+  /// - Parameter isViolated: Whether the property is violated after weakening one assumption, or nil if that check gave
+  ///   up.
+  /// - Returns: Nil if time ran out.
   func needs<Failure>(
     isViolated: ([Fairness.Strength?], _ assumption: Int) throws(Failure) -> Bool?
   ) throws(Failure) -> [String]? {

@@ -3,27 +3,29 @@ import DistCheckRuntime
 
 /// The fairness of a system, as conditions on behaviours.
 ///
-/// An assumption is what the specification declares, of an action or of a group of them, whose members have the same
-/// strength and are told apart by values of the same types. It stands for one condition, or for one for each process,
-/// message or whatever its instances are told apart by; those over what is in the state become known as they are met.
+/// An *assumption* is the fairness that the specification declares for an action or a group of actions. The members of
+/// a group have the same strength, and distinguish their instances by values of the same types. An assumption stands
+/// for a single *condition*, or for one condition per process, message or other distinguishing value. Conditions that
+/// depend on values in the state are discovered during the search.
 package final class FairnessConditions {
   package struct Assumption {
     package var strength: Fairness.Strength
-    /// `RMPrepare`, `each RMPrepare`, `step (Enter, Leave) for each of the Nodes`.
+    /// The text that names the actions, such as `RMPrepare`, `each RMPrepare` or `step (Enter, Leave) for each of the
+    /// Nodes`.
     var subject: String
     var actions: [Int]
 
-    /// `weak fairness of each RMPrepare`.
+    /// For example, `weak fairness of each RMPrepare`.
     var description: String { "\(strength.rawValue) fairness of \(subject)" }
   }
 
   package let assumptions: [Assumption]
-  /// By action: what its instances are a part of.
+  /// For each action, the means to find the condition of one of its instances.
   private let lookups: UnsafeMutablePointer<Lookup>
   private let lookupCount: Int
-  /// By condition: the assumption that it belongs to.
+  /// The assumption that each condition belongs to.
   package private(set) var owners: [Int] = []
-  /// By condition: the bytes that tell it from the others of its assumption.
+  /// For each condition, the bytes that distinguish it from the other conditions of its assumption.
   private(set) var arguments: [[UInt8]] = []
   private var numbers: [Key: Int] = [:]
 
@@ -53,7 +55,8 @@ package final class FairnessConditions {
     private let words: UnsafeMutablePointer<UInt64>
     private let parameterWords: Int
     private let width: Int
-    /// Conditions that were asked for lately, each behind the words that it is known by; all bits where there is none.
+    /// A cache of recent conditions. Each slot has a key followed by its condition, which is `UInt64.max` in an empty
+    /// slot.
     private let recent: UnsafeMutablePointer<UInt64>
     private static let recentCount = 128
 
@@ -77,7 +80,7 @@ package final class FairnessConditions {
 
     /// The condition of an instance.
     ///
-    /// - Parameter number: The condition that some bytes stand for. Is asked only where it was not lately.
+    /// - Parameter number: Returns the condition for the bytes of an argument. It is called only on a cache miss.
     @inline(__always)
     func condition(_ ordinal: Int, _ state: UnsafeRawPointer, _ number: ([UInt8]) -> Int) -> Int {
       for word in 0..<width { words[word] = 0 }
@@ -86,7 +89,8 @@ package final class FairnessConditions {
       }
       let slot = recent + Int(truncatingIfNeeded: hash(words, width: width)) & (Self.recentCount - 1) * (width + 1)
       if slot[width] != .max && equal(slot, words, width: width) { return Int(slot[width]) }
-      // Nothing is known should the specification fail meanwhile.
+
+      // Mark the slot as empty first, in case the specification traps below.
       slot[width] = .max
       slot.update(from: words, count: width)
       var argument: [UInt8] = []
@@ -100,7 +104,7 @@ package final class FairnessConditions {
     }
   }
 
-  /// How many conditions are known.
+  /// The number of conditions discovered so far.
   private(set) var count = 0
 
   package init(_ system: TransitionSystem) {
@@ -119,10 +123,12 @@ package final class FairnessConditions {
         assumptions.append(Assumption(strength: strength, subject: "", actions: [index]))
       }
     }
+
     for index in assumptions.indices {
       assumptions[index].subject = Self.subject(of: assumptions[index].actions.map { system.actions[$0] }, in: system)
     }
     self.assumptions = assumptions
+
     lookupCount = system.actions.count
     lookups = .filled(with: Lookup(), count: lookupCount)
     for (index, action) in system.actions.enumerated() {
@@ -199,7 +205,7 @@ package final class FairnessConditions {
     dynamic.condition(ordinal, state) { condition(of: dynamic.assumption, argument: $0) }
   }
 
-  /// The condition of an assumption that some bytes stand for. It becomes known if it is not.
+  /// Returns the condition of an assumption for the bytes of an argument, and registers the condition if it is new.
   func condition(of assumption: Int, argument: [UInt8]) -> Int {
     let key = Key(assumption: assumption, argument: argument)
     if let number = numbers[key] { return number }
@@ -212,7 +218,7 @@ package final class FairnessConditions {
 }
 
 extension ActionTable {
-  /// The parameters that tell its fairness conditions apart.
+  /// The parameters that distinguish the action's fairness conditions.
   var fairParameters: [Int] {
     guard case .each(let chosen) = fairness.scope else { return [] }
     return chosen.isEmpty ? Array(0..<identity.parameterCount) : chosen

@@ -1,13 +1,13 @@
-/// The states of a breadth-first search by number, in its order, as far as somebody asks for them.
+/// The numbers of the stored states in breadth-first order, computed on demand.
 ///
-/// A periodic check begins with these. Numbers depend on which worker was faster; what is found by a check that is
-/// given up when it has visited enough must not.
+/// A periodic check starts from these states. State numbers depend on the timing of the workers, but the result of a
+/// check with a limited number of visits must not.
 final class FirstStates<Store: NumberedStore> {
   private let expansion: NumberedExpansion<Store>
   private var queue: [Int]
-  /// How many of them have been expanded.
+  /// The number of states in the queue that have been expanded.
   private var expanded = 0
-  /// By number; empty until the first of them is expanded.
+  /// Whether each state number is in the queue. Empty until the first state is expanded.
   private var isKnown: [Bool] = []
 
   init(_ expansion: NumberedExpansion<Store>, initial: [Int]) {
@@ -15,7 +15,7 @@ final class FirstStates<Store: NumberedStore> {
     queue = initial
   }
 
-  /// The state at a position in that order; nil if there are not that many states.
+  /// The state at a position in breadth-first order, or nil if there are not that many states.
   subscript(position: Int) -> Int? {
     while position >= queue.count && expanded < queue.count {
       if isKnown.isEmpty {

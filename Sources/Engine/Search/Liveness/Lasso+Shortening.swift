@@ -1,12 +1,12 @@
 import DistCheckKernel
 
 extension Lasso {
-  /// The shortest of the lassos that lie within this one: a loop between two positions with the same state, and a stem
-  /// without detours. What is shortest in the product need not be shortest for a reader: a run of the automaton may
-  /// need another round until it comes back to the same state of its own.
+  /// The shortest lasso contained in this one: a loop between two positions with the same state, and a stem without
+  /// detours. The shortest lasso of the product need not be the shortest for a reader, because the automaton may need
+  /// another iteration of the loop to return to the same automaton state.
   ///
-  /// Each is judged by the formula and by fairness themselves. At most a few hundred are tried, and none once the
-  /// search is stopped.
+  /// Each candidate is checked directly against the formula and the fairness conditions. At most a few hundred are
+  /// tried, and none once the search is stopped.
   func shortened(
     violating property: TemporalProperty, of system: TransitionSystem, _ conditions: FairnessConditions,
     _ control: UnsafeMutablePointer<SearchControl>
@@ -15,10 +15,11 @@ extension Lasso {
     let packing = system.packing
     let states = check.states.map { packing.pack($0) }
     guard states.count <= 200 else { return self }
+
     var candidates: [Lasso] = []
     for end in states.indices {
       for start in 0...end where states[start] == states[end] {
-        // The shortest path to the start along the given one: from each state on from where it occurs last.
+        // Follow the path to the start of the loop, skipping detours: leave each state from its last occurrence.
         var stem: [Path.Choice] = []
         var position = 0
         while true {
@@ -32,6 +33,7 @@ extension Lasso {
         candidates.append(Lasso(path: Path(initial: path.initial, choices: choices), loop: stem.count))
       }
     }
+
     candidates.sort { ($0.path.choices.count, -$0.loop) < ($1.path.choices.count, -$1.loop) }
     for candidate in candidates.prefix(400) where !control.pointee.isStopped {
       if let check = try? LassoCheck(candidate, of: system, conditions, control: control), check.isFair,

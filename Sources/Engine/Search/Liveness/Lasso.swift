@@ -1,8 +1,8 @@
 import DistCheckKernel
 import DistCheckSymmetry
 
-/// A behaviour that goes on for ever: a path, and the position on the path to which the behaviour returns from the end.
-/// If that position is the end itself, the behaviour stops there.
+/// An infinite behaviour: a path, and the position to which the behaviour returns from the end of the path. If that
+/// position is the end itself, the behaviour stops there.
 struct Lasso {
   var path: Path
   /// How many steps come before the loop.
@@ -11,16 +11,16 @@ struct Lasso {
   var stops: Bool { loop == path.choices.count }
 }
 
-/// A lasso of the product, by the numbers of states.
+/// A lasso of the product, in terms of state numbers.
 struct NumberedLasso {
   struct Step {
     var action: Int
     var ordinal: Int
     var number: Int
-    /// The atoms about steps that are true of it; nil where they do not matter.
+    /// The step atoms that are true of this step, or nil if they do not matter.
     var letter: UInt64?
-    /// Under symmetry, the fairness conditions that the step is to satisfy. Of two steps into an orbit by the same
-    /// action, one can be a step of another action too.
+    /// Under symmetry, the fairness conditions that the step must satisfy. If an action has two steps into the same
+    /// orbit, only one of them might also count as a step of another action.
     var conditions: Set<Int> = []
   }
   var initial: Int
@@ -31,12 +31,14 @@ struct NumberedLasso {
 }
 
 extension Lasso {
-  /// The execution that a lasso of stored states stands for.
+  /// Reconstructs the execution that a lasso of stored states stands for.
   ///
-  /// Under symmetry those are representatives: the steps of the execution lead into their orbits, by the same actions.
-  /// The loop is gone round until it ends where it began: an exchange of identities, repeated, is none at some time.
+  /// Under symmetry the stored states are representatives, and the execution takes the same actions into their orbits.
+  /// The loop is repeated until it returns to the same actual state. That must happen, because some power of every
+  /// permutation is the identity.
   ///
-  /// nil when there is no such execution: the specification is not symmetric then, or not deterministic.
+  /// Returns nil if there is no such execution, which means that the specification is not symmetric or not
+  /// deterministic.
   init?(
     _ lasso: NumberedLasso, of system: TransitionSystem, _ automaton: ProductAutomaton,
     _ conditions: FairnessConditions, state: (Int) -> [UInt64]
@@ -49,11 +51,13 @@ extension Lasso {
     defer { packer.deallocate() }
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
+
     let first = state(lasso.initial)
     guard let initial = system.initialStates.firstIndex(where: { packer.pack($0) == first }) else { return nil }
     path = Path(initial: initial, choices: [])
     loop = lasso.loop
     var current = system.initialStates[initial]
+
     func take(_ step: NumberedLasso.Step) -> Bool {
       if !system.isSymmetric {
         let choice = Path.Choice(action: step.action, ordinal: step.ordinal)
@@ -62,6 +66,7 @@ extension Lasso {
         current = successor
         return true
       }
+
       let target = state(step.number)
       let before = packing.pack(current)
       var candidates: [(choice: Path.Choice, state: [UInt64])] = []
@@ -77,15 +82,18 @@ extension Lasso {
           candidates.append((choice, words))
         }
       }
+
       let found = candidates.first { step.conditions.isSubset(of: satisfied[packing.pack($0.state)] ?? []) }
       guard let found else { return false }
       path.choices.append(found.choice)
       current = found.state
       return true
     }
+
     for step in lasso.steps[..<lasso.loop] where !take(step) { return nil }
     if lasso.loop == lasso.steps.count { return }
-    // Where the loop was entered so far.
+
+    // The states in which the iterations of the loop have started so far.
     var entries = [packing.pack(current)]
     while true {
       for step in lasso.steps[lasso.loop...] where !take(step) { return nil }

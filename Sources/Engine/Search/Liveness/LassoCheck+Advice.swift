@@ -1,15 +1,15 @@
 import DistCheckKernel
 
 extension LassoCheck {
-  /// The fairness assumptions, each by itself, under which this would be no behaviour: for each action the weakest that a
-  /// model can ask for.
+  /// The fairness assumptions that would each be enough to rule out this behaviour. For each action, the list has the
+  /// weakest such assumption that a model can declare.
   var excludedBy: [String] {
     let instances = conditions { _ in .weak.each }
     let callers = conditions { $0.connection == nil ? .none : .weak.eachCaller }
     let enabledBy = Dictionary(grouping: enabled.joined(), by: \.choice.action)
     let takenBy = Dictionary(grouping: taken.joined(), by: \.choice.action)
     return system.actions.enumerated().compactMap { index, action in
-      // Nobody assumes that something has to go wrong.
+      // Never suggest assuming that a fault has to happen.
       guard let own = enabledBy[index], !action.isAlwaysFault else { return nil }
       for strength in [Fairness.Strength.weak, .strong] {
         /// The first instance whose condition the loop does not satisfy.
@@ -23,6 +23,7 @@ extension LassoCheck {
             !met.contains(condition($0)) && (strength == .strong || positions[condition($0)] == enabled.count)
           }
         }
+
         let prefix = "\(strength.rawValue) fairness of"
         if missed(nil) != nil { return "\(prefix) \(action.name)" }
         if action.connection != nil, let instance = missed(callers) {
@@ -45,14 +46,14 @@ extension LassoCheck {
     return !action.parameterTypes.contains { system.describeParameter($0)?.layout.has(\.isCounter) ?? false }
   }
 
-  /// The conditions that there would be under another fairness of each action.
+  /// The conditions that the system would have if each action had the given fairness instead.
   private func conditions(_ fairness: (ActionTable) -> Fairness) -> FairnessConditions {
     var other = system
     for action in other.actions.indices {
       other.actions[action].fairness = fairness(other.actions[action])
       other.actions[action].isFair = nil
       other.actions[action].isFairOnlyWithoutFault = false
-      // Which instances there are becomes known as they are met: there can be millions.
+      // Discover the instances lazily, because there can be millions.
       guard case .ordinals = other.actions[action].identity else { continue }
       other.actions[action].identity = .bytes(parameters: 1, limit: 8) { _, ordinal, _, bytes in
         bytes.storeBytes(of: ordinal, as: Int.self)

@@ -1,14 +1,16 @@
 import DistCheckKernel
 import DistCheckTemporal
 
-/// A lasso, replayed step by step: what is enabled on its loop, what is taken, and what the property says of it.
+/// Replays a lasso step by step, to find which instances are enabled and taken on its loop, and whether it violates a
+/// property.
 ///
-/// Made from the specification alone, with nothing that the search has computed, so it tells whether the search is right.
+/// The check uses only the specification and nothing that the search has computed, so it can confirm the search's
+/// result.
 struct LassoCheck {
   struct Instance {
     var choice: Path.Choice
     var condition: Int
-    /// Where on the loop it is enabled.
+    /// The position on the loop at which the instance is enabled.
     var position: Int
   }
 
@@ -17,12 +19,12 @@ struct LassoCheck {
   let lasso: Lasso
   /// The states of the path.
   let states: [[UInt64]]
-  /// For each position of the loop, the instances that would change its state; and of these, the ones that lead to the
-  /// next state: all of them are taken by the step, as in TLA+, whichever is named for it.
+  /// For each position of the loop, the instances that would change the state. `taken` has those that lead to the next
+  /// state. As in TLA+, the step counts as taking all of them, whichever one the trace names.
   private(set) var enabled: [[Instance]] = []
   private(set) var taken: [[Instance]] = []
 
-  /// - Throws: `ReplayFailure` when it is no execution, or does not go back to where it says.
+  /// - Throws: `ReplayFailure` if the lasso is not an execution, or its loop does not close.
   init(
     _ lasso: Lasso, of system: TransitionSystem, _ conditions: FairnessConditions,
     control: UnsafeMutablePointer<SearchControl>? = nil
@@ -36,6 +38,7 @@ struct LassoCheck {
       throw .noLoop
     }
     self.states = states
+
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     var after = [UInt64](repeating: 0, count: packing.width)
@@ -44,7 +47,8 @@ struct LassoCheck {
       let state = states[position]
       let packed = packing.pack(state)
       let next = lasso.stops ? nil : packing.pack(states[position + 1])
-      var (instances, steps) = ([Instance](), [Instance]())
+      var instances = [Instance]()
+      var steps = [Instance]()
       scan.forEachSuccessor(of: state) { choice, successor in
         packing.pack(successor, into: &after)
         guard after != packed else { return true }
@@ -75,18 +79,18 @@ struct LassoCheck {
     system.actions[instance.choice.action].arguments(state(of: instance), instance.choice.ordinal).map(\.description)
   }
 
-  /// Whether the behaviour does not satisfy a property.
+  /// Whether the behaviour violates a property.
   func violates(_ property: TemporalProperty) -> Bool {
     var letters = zip(states, states.dropFirst()).map { property.letter($0, $1) }
     if lasso.stops { letters.append(property.letter(states.last!, states.last!)) }
     return !property.formula.holds(stem: Array(letters[..<lasso.loop]), loop: Array(letters[lasso.loop...]))
   }
 
-  /// Whether it satisfies every fairness condition.
+  /// Whether the behaviour satisfies every fairness condition.
   var isFair: Bool {
     let met = Set(taken.joined().lazy.map(\.condition))
     let sets = enabled.map { Set($0.lazy.map(\.condition)) }
-    // Where a condition is enabled throughout, it is in the first state already.
+    // The conditions that are enabled in every state of the loop.
     let always = sets.dropFirst().reduce(sets[0]) { $0.intersection($1) }
     func isMissed(_ condition: Int, _ strength: Fairness.Strength) -> Bool {
       condition >= 0 && assumption(condition).strength == strength && !met.contains(condition)
@@ -94,7 +98,7 @@ struct LassoCheck {
     return !always.contains { isMissed($0, .weak) } && !sets.contains { $0.contains { isMissed($0, .strong) } }
   }
 
-  // MARK: For a reader
+  // MARK: Explanations
 
   /// Where on the loop fairness is satisfied, with one position for each condition. That is the position of a step that
   /// satisfies the condition or, if there is no such step, of a state in which no such step is enabled.
@@ -104,15 +108,18 @@ struct LassoCheck {
     for instance in enabled.joined() where instance.condition >= 0 && examples[instance.condition] == nil {
       examples[instance.condition] = instance
     }
+
     var open = Set(examples.keys)
     func satisfy(_ satisfied: Set<Int>) -> [Int] {
       defer { open.subtract(satisfied) }
       return open.intersection(satisfied).sorted()
     }
+
     let steps = taken.map { satisfy(Set($0.map(\.condition))) }
     let states = enabled.map { instances in
       satisfy(open.filter { assumption($0).strength == .weak }.subtracting(instances.map(\.condition)))
     }
+
     return enabled.indices.map { position in
       let excused = states[position].map { condition in
         let reason = uncovered(by: assumption(condition), among: enabled[position]) ?? "not enabled"
@@ -122,7 +129,8 @@ struct LassoCheck {
     }
   }
 
-  /// Names the enabled steps of an assumption's actions that it is not about, such as a time-out while a reply can come.
+  /// Names the enabled steps of an assumption's actions that the assumption does not cover, such as a timeout while a
+  /// reply can still arrive.
   private func uncovered(by assumption: FairnessConditions.Assumption, among instances: some Sequence<Instance>)
     -> String?
   {
@@ -131,7 +139,8 @@ struct LassoCheck {
     return names.isEmpty ? nil : "\(names.joined(separator: ", ")) can happen, but need not"
   }
 
-  /// Fairness that asks for nothing, because nothing of the kind is enabled anywhere on the loop.
+  /// Describes the assumptions that are satisfied trivially, because none of their steps is enabled anywhere on the
+  /// loop.
   var neverEnabled: [String] {
     let met = Set(enabled.joined().lazy.filter { $0.condition >= 0 }.map { conditions.owners[$0.condition] })
     let idle = conditions.assumptions.indices.filter { !met.contains($0) }.map { conditions.assumptions[$0] }
@@ -151,8 +160,8 @@ struct LassoCheck {
       }
   }
 
-  /// `weak fairness of Enter`; of what is fair to each instance, or for each value of some parameters, the one that is
-  /// meant: `weak fairness of Enter(0)`.
+  /// Describes a condition, such as `weak fairness of Enter`. If fairness applies to each instance or to each value of
+  /// some parameters, the text includes the arguments: `weak fairness of Enter(0)`.
   private func describe(_ condition: Int, _ instance: Instance) -> String {
     let assumption = assumption(condition)
     let action = system.actions[instance.choice.action]

@@ -1,33 +1,65 @@
 import DistCheckRuntime
 import DistCheckTemporal
 
-/// Finds a short lasso among those that a product search has found to exist.
+/// A node of the product: a pair of an automaton state and a stored state.
 ///
-/// Goes through the product once more, breadth-first from the initial states, until no lasso that is left to find can
-/// be shorter than the shortest found: its stem alone would be as long. For each node on a fair cycle, and each in
-/// which one may stop, the shortest fair loop through it is looked for; exactly, over nodes and what is known of the
-/// path to them, while there is a budget for that, and greedily beyond it (from one missing mark to the nearest next).
+/// Both fit in 32 bits, because `NodeOrder.array` refuses larger products.
+private struct ProductNode: Hashable, Comparable {
+  private let rawAutomatonState: UInt32
+  private let rawNumber: UInt32
+
+  var automatonState: Int { Int(rawAutomatonState) }
+  /// The number of the stored state.
+  var number: Int { Int(rawNumber) }
+
+  init(automatonState: Int, number: Int) {
+    rawAutomatonState = UInt32(automatonState)
+    rawNumber = UInt32(number)
+  }
+
+  /// The inverse of `index(numberLimit:)`.
+  init(index: Int, numberLimit: Int) {
+    self.init(automatonState: index / numberLimit, number: index % numberLimit)
+  }
+
+  /// The node's index in arrays that cover the whole product, which is how `ProductSearch` identifies it.
+  func index(numberLimit: Int) -> Int {
+    assert(number < numberLimit)
+    return automatonState * numberLimit + number
+  }
+
+  static func < (left: ProductNode, right: ProductNode) -> Bool {
+    (left.rawAutomatonState, left.rawNumber) < (right.rawAutomatonState, right.rawNumber)
+  }
+}
+
+/// Finds a short lasso, once a product search has shown that one exists.
 ///
-/// Levels are gone through in the order of their contents, so the lasso depends on the specification alone.
+/// The finder explores the product again, breadth-first from the initial states, until the stem alone would be as long
+/// as the best lasso so far. It considers each node that is on a fair cycle or in which a behaviour may stop, and looks
+/// for the shortest fair loop through that node. While its budget lasts, that search is exact, over pairs of a node and
+/// a mark set. Afterwards it is greedy, and always heads for the nearest missing mark.
+///
+/// Each level is sorted by the contents of its states, so the lasso depends only on the specification.
 final class LassoFinder<Store: NumberedStore> {
   private let search: ProductSearch<Store>
   private let automaton: ProductAutomaton
   private let expansion: NumberedExpansion<Store>
   private let limit: Int
-  private let pause: () -> Bool
-  /// Whether there is no time left: asked for again and again, wherever something takes its time.
+  private let shouldStop: () -> Bool
+  /// Whether time has run out. Every long-running loop checks this.
   private var isGivenUp = false
   /// The outgoing edges of nodes on fair cycles.
-  private var cache: [Int: Outgoing] = [:]
-  /// How many pairs of a node and a set the search for shortest loops may look at, all together.
+  private var cache: [ProductNode: Outgoing] = [:]
+  /// The number of pairs of a node and a mark set that the searches for shortest loops may still visit in total.
   private var budget: Int
-  /// By node: from where it was reached first, plus one; itself for one that is initial. The nodes that only wait for
-  /// the automaton to be entered come last.
+  /// For each node, one plus the index of the node from which it was first reached. An initial node is its own parent.
+  /// The nodes that are waiting to enter the automaton come last.
   private let memory: PagedMemory
   private let parents: UnsafeMutablePointer<UInt32>
 
   private struct Edge {
-    var target: Int
+    var target: ProductNode
     var set: UInt32
     var step: NumberedLasso.Step
   }
@@ -38,9 +70,9 @@ final class LassoFinder<Store: NumberedStore> {
     var canStop: Bool
   }
 
-  /// A node on the path of a loop, and what is known of the path.
+  /// A node on a candidate loop, with the mark set of the path that leads to it.
   private struct Visit {
-    var node: Int
+    var node: ProductNode
     var parent = -1
     var edge: Edge?
     var set = MarkSets.identity
@@ -48,18 +80,18 @@ final class LassoFinder<Store: NumberedStore> {
   }
 
   private struct Candidate {
-    var node: Int
+    var node: ProductNode
     var depth: Int
     var loop: [Edge]
     var length: Int { depth + loop.count }
   }
 
-  init(_ search: ProductSearch<Store>, budget: Int, pause: @escaping () -> Bool) throws(OutOfMemory) {
+  init(_ search: ProductSearch<Store>, budget: Int, shouldStop: @escaping () -> Bool) throws(OutOfMemory) {
     self.search = search
     automaton = search.automaton
     expansion = search.expansion
     self.budget = budget
-    self.pause = pause
+    self.shouldStop = shouldStop
     limit = expansion.store.numberLimit
     memory = try NodeOrder.array(nodes: (automaton.stateCount + 1) * limit)
     parents = memory.base.assumingMemoryBound(to: UInt32.self)
@@ -68,45 +100,53 @@ final class LassoFinder<Store: NumberedStore> {
   deinit { memory.release() }
 
   private func mustGiveUp() -> Bool {
-    if !isGivenUp { isGivenUp = pause() }
+    if !isGivenUp { isGivenUp = shouldStop() }
     return isGivenUp
   }
 
+  /// The extra automaton state of the nodes that have not entered the automaton yet.
   private var waiting: Int { automaton.stateCount }
 
-  /// A shortest lasso, or one near it; nil when there was no time for it.
+  private func index(of node: ProductNode) -> Int { node.index(numberLimit: limit) }
+
+  private func isFair(_ node: ProductNode) -> Bool { search.isFair(index(of: node)) }
+
+  /// Returns a shortest or nearly shortest lasso, or nil if time ran out.
   func find(from initial: [Int]) -> NumberedLasso? {
-    var level: [Int] = []
+    var level: [ProductNode] = []
     for number in initial {
       if automaton.automaton.entersAnywhere {
-        meet(waiting * limit + number, from: nil, &level)
+        discover(ProductNode(automatonState: waiting, number: number), from: nil, &level)
       } else {
-        for entry in entries(of: number) { meet(entry * limit + number, from: nil, &level) }
+        for entry in entries(of: number) { discover(entry, from: nil, &level) }
       }
     }
+
     var best: Candidate?
     var depth = 0
     while !level.isEmpty && depth < best?.length ?? Int.max {
-      // Where the automaton is entered, no step is taken.
-      for node in level where node / limit == waiting {
-        for entry in entries(of: node % limit) { meet(entry * limit + node % limit, from: node, &level) }
+      // Entering the automaton takes no step, so the entries belong to the same level.
+      for node in level where node.automatonState == waiting {
+        for entry in entries(of: node.number) { discover(entry, from: node, &level) }
       }
       guard let inOrder = sorted(level) else { return nil }
       level = inOrder
-      var next: [Int] = []
+
+      var next: [ProductNode] = []
       for node in level {
         if mustGiveUp() { return nil }
-        if node / limit == waiting {
-          expansion.load(node % limit)
+        if node.automatonState == waiting {
+          expansion.load(node.number)
           expansion.forEachStep { k in
-            if expansion.numbers[k] >= 0 { meet(waiting * limit + expansion.numbers[k], from: node, &next) }
+            guard expansion.numbers[k] >= 0 else { return }
+            discover(ProductNode(automatonState: waiting, number: expansion.numbers[k]), from: node, &next)
           }
           continue
         }
         let outgoing = expand(node)
         consider(node, outgoing, depth, &best)
         if isGivenUp { return nil }
-        for edge in outgoing.edges { meet(edge.target, from: node, &next) }
+        for edge in outgoing.edges { discover(edge.target, from: node, &next) }
       }
       level = next
       depth += 1
@@ -114,43 +154,54 @@ final class LassoFinder<Store: NumberedStore> {
     return best.map(lasso)
   }
 
-  private func meet(_ node: Int, from parent: Int?, _ level: inout [Int]) {
-    guard parents[node] == 0 else { return }
-    parents[node] = UInt32((parent ?? node) + 1)
+  /// Adds a node to a level, unless the node has been reached before.
+  private func discover(_ node: ProductNode, from parent: ProductNode?, _ level: inout [ProductNode]) {
+    guard parents[index(of: node)] == 0 else { return }
+    parents[index(of: node)] = UInt32(index(of: parent ?? node) + 1)
     level.append(node)
   }
 
-  /// By the contents of their states, and then by their automaton states. Nil when there is no time left.
-  private func sorted(_ nodes: [Int]) -> [Int]? {
+  /// The node from which a node was first reached, or nil for an initial node.
+  private func parent(of node: ProductNode) -> ProductNode? {
+    let parent = ProductNode(index: Int(parents[index(of: node)]) - 1, numberLimit: limit)
+    return parent == node ? nil : parent
+  }
+
+  /// Sorts nodes by the contents of their states, and then by their automaton states. Returns nil if time ran out.
+  private func sorted(_ nodes: [ProductNode]) -> [ProductNode]? {
     var keys: [[UInt64]] = []
     keys.reserveCapacity(nodes.count)
     for node in nodes {
       if keys.count & 4095 == 4095 && mustGiveUp() { return nil }
-      keys.append(expansion.loadPacked(node % limit))
+      keys.append(expansion.loadPacked(node.number))
     }
     return nodes.indices.sorted {
-      keys[$0] == keys[$1] ? nodes[$0] / limit < nodes[$1] / limit : keys[$0].lexicographicallyPrecedes(keys[$1])
+      keys[$0] == keys[$1]
+        ? nodes[$0].automatonState < nodes[$1].automatonState : keys[$0].lexicographicallyPrecedes(keys[$1])
     }.map { nodes[$0] }
   }
 
-  /// The automaton states that a state may enter.
-  private func entries(of number: Int) -> [Int] {
+  /// The nodes at which a stored state can enter the automaton.
+  private func entries(of number: Int) -> [ProductNode] {
     expansion.load(number)
     let letter = automaton.letter(expansion.source)
-    return automaton.automaton.entries.filter { $0.admits(letter) }.map(\.state)
+    return automaton.automaton.entries.filter { $0.admits(letter) }.map {
+      ProductNode(automatonState: $0.state, number: number)
+    }
   }
 
   /// The outgoing edges of a node, in the order of exploration.
-  private func expand(_ node: Int) -> Outgoing {
+  private func expand(_ node: ProductNode) -> Outgoing {
     if let known = cache[node] { return known }
-    let (automatonState, number) = (node / limit, node % limit)
-    expansion.load(number)
+    let automatonState = node.automatonState
+    expansion.load(node.number)
     let letter = automaton.letter(expansion.source)
     let transitions = automaton.automaton.states[automatonState]
+
     var edges: [Edge] = []
     var enabled: [Int] = []
-    /// For each edge the state that it leads to, and by such a state what a step that leads there takes, whichever
-    /// instance is named for it. Under symmetry, two members of one orbit are two states.
+    // `members` has the state that each edge leads to. `taken` has the combined mark set of all steps to each such
+    // state, whichever instance the edge names. Under symmetry, two members of one orbit count as two states.
     var members: [[UInt64]] = []
     var taken: [[UInt64]: UInt32] = [:]
     var conditionsTaken: [[UInt64]: Set<Int>] = [:]
@@ -163,14 +214,17 @@ final class LassoFinder<Store: NumberedStore> {
       taken[member] = search.sets.union(
         taken[member] ?? MarkSets.identity, search.sets.step(marks: 0, condition: condition))
       if expansion.system.isSymmetric && condition >= 0 { conditionsTaken[member, default: []].insert(condition) }
+
       let stepLetter = automaton.letter(expansion.source, expansion.successor(k))
       step.letter = stepLetter
       for transition in transitions where transition.admits(letter | stepLetter) {
         let stepSet = search.sets.step(marks: transition.marks, condition: condition)
-        edges.append(Edge(target: transition.target * limit + step.number, set: stepSet, step: step))
+        let target = ProductNode(automatonState: transition.target, number: step.number)
+        edges.append(Edge(target: target, set: stepSet, step: step))
         members.append(member)
       }
     }
+
     for (index, member) in members.enumerated() {
       edges[index].set = search.sets.union(edges[index].set, taken[member]!)
       edges[index].step.conditions = conditionsTaken[member] ?? []
@@ -181,7 +235,8 @@ final class LassoFinder<Store: NumberedStore> {
     let result = Outgoing(
       set: set, edges: edges,
       canStop: search.sets.hasNothingEnabled(set) && automaton.acceptsStop(expansion.source, from: automatonState))
-    if search.isFair(node) {
+
+    if isFair(node) {
       if cache.count == 1 << 16 { cache.removeAll(keepingCapacity: true) }
       cache[node] = result
     }
@@ -190,20 +245,20 @@ final class LassoFinder<Store: NumberedStore> {
 
   // MARK: Loops
 
-  /// Whether a node ends the stem of a lasso that is shorter than the best one.
-  private func consider(_ node: Int, _ outgoing: Outgoing, _ depth: Int, _ best: inout Candidate?) {
+  /// Replaces `best` if a shorter lasso has a stem that ends at this node.
+  private func consider(_ node: ProductNode, _ outgoing: Outgoing, _ depth: Int, _ best: inout Candidate?) {
     guard depth < best?.length ?? Int.max else { return }
     if outgoing.canStop {
       best = Candidate(node: node, depth: depth, loop: [])
-    } else if search.isFair(node), let loop = shortestLoop(from: node, shorterThan: (best?.length ?? Int.max) - depth) {
+    } else if isFair(node), let loop = shortestLoop(from: node, shorterThan: (best?.length ?? Int.max) - depth) {
       best = Candidate(node: node, depth: depth, loop: loop)
-    } else if search.isFair(node), best == nil, let loop = greedyLoop(from: node) {
+    } else if isFair(node), best == nil, let loop = greedyLoop(from: node) {
       best = Candidate(node: node, depth: depth, loop: loop)
     }
   }
 
-  /// A shortest fair loop; nil when it is too long, or the budget is used up, or there is no time left.
-  private func shortestLoop(from start: Int, shorterThan limit: Int) -> [Edge]? {
+  /// Returns a shortest fair loop, or nil if the loop is too long, the budget is used up, or time ran out.
+  private func shortestLoop(from start: ProductNode, shorterThan limit: Int) -> [Edge]? {
     var visits = [Visit(node: start)]
     var seen: Set<UInt64> = []
     var index = 0
@@ -213,12 +268,12 @@ final class LassoFinder<Store: NumberedStore> {
       budget -= 1
       let outgoing = expand(visit.node)
       let set = search.sets.union(visit.set, outgoing.set)
-      for edge in outgoing.edges where search.isFair(edge.target) {
+      for edge in outgoing.edges where isFair(edge.target) {
         let after = search.sets.union(set, edge.set)
         if edge.target == start && search.sets.isFair(after) {
           return path(through: edge, from: index, in: visits)
         }
-        if seen.insert(UInt64(edge.target) << 32 | UInt64(after)).inserted {
+        if seen.insert(UInt64(self.index(of: edge.target)) << 32 | UInt64(after)).inserted {
           visits.append(Visit(node: edge.target, parent: index, edge: edge, set: after, depth: visit.depth + 1))
         }
       }
@@ -227,16 +282,20 @@ final class LassoFinder<Store: NumberedStore> {
     return nil
   }
 
-  /// A fair loop: from one mark that is missing to the nearest next, and back. Nil when there is no time left.
-  private func greedyLoop(from start: Int) -> [Edge]? {
+  /// Builds a fair loop by always going to the nearest missing mark, and then back to the start. Returns nil if time
+  /// ran out.
+  private func greedyLoop(from start: ProductNode) -> [Edge]? {
     guard let component = component(of: start) else { return nil }
-    // All that is ever enabled in the component has to be taken, unless it is disabled on the way.
+    // The loop must take every condition that is enabled somewhere in the component, unless the loop disables it.
     var whole = MarkSets.identity
     for node in component.sorted() {
       if mustGiveUp() { return nil }
       whole = search.sets.union(whole, expand(node).set)
     }
-    var (loop, node, set) = ([Edge](), start, MarkSets.identity)
+
+    var loop = [Edge]()
+    var node = start
+    var set = MarkSets.identity
     while true {
       set = search.sets.union(set, expand(node).set)
       let lacking = search.sets.lacking(set, of: whole)
@@ -255,27 +314,32 @@ final class LassoFinder<Store: NumberedStore> {
     }
   }
 
-  /// The fair nodes that a node reaches and that reach it. Edges may also lead to other fair components, from which
-  /// there is no way back. Nil when there is no time left.
-  private func component(of start: Int) -> Set<Int>? {
-    var (predecessors, open) = ([start: [Int]()], [start])
+  /// The fair nodes in the strongly connected component of a node, or nil if time ran out. Edges can also lead to other
+  /// fair components, from which there is no way back.
+  private func component(of start: ProductNode) -> Set<ProductNode>? {
+    var predecessors: [ProductNode: [ProductNode]] = [start: []]
+    var open = [start]
     while let node = open.popLast() {
       if mustGiveUp() { return nil }
-      for edge in expand(node).edges where search.isFair(edge.target) {
+      for edge in expand(node).edges where isFair(edge.target) {
         if predecessors[edge.target] == nil { open.append(edge.target) }
         predecessors[edge.target, default: []].append(node)
       }
     }
-    var component: Set<Int> = [start]
+
+    var component: Set<ProductNode> = [start]
     open = [start]
     while let node = open.popLast() { open += (predecessors[node] ?? []).filter { component.insert($0).inserted } }
     return component
   }
 
-  /// The shortest path from a node within its component, up to an edge that is sought. Nil when there is no time left.
-  private func path(from start: Int, within component: Set<Int>, to isSought: (Edge) -> Bool) -> [Edge]? {
+  /// The shortest path within a component from a node to the first edge that satisfies `isSought`. Returns nil if time
+  /// ran out.
+  private func path(
+    from start: ProductNode, within component: Set<ProductNode>, to isSought: (Edge) -> Bool
+  ) -> [Edge]? {
     var visits = [Visit(node: start)]
-    var known: Set<Int> = [start]
+    var known: Set<ProductNode> = [start]
     var index = 0
     while index < visits.count {
       if mustGiveUp() { return nil }
@@ -290,7 +354,7 @@ final class LassoFinder<Store: NumberedStore> {
     preconditionFailure("a component that is fair has no fair loop")
   }
 
-  /// The edges that led to a visit, and one more.
+  /// The edges that led to a visit, followed by `last`.
   private func path(through last: Edge, from index: Int, in visits: [Visit]) -> [Edge] {
     var path = [last]
     var index = index
@@ -305,26 +369,27 @@ final class LassoFinder<Store: NumberedStore> {
 
   private func lasso(_ candidate: Candidate) -> NumberedLasso {
     var nodes = [candidate.node]
-    while Int(parents[nodes.last!]) - 1 != nodes.last! { nodes.append(Int(parents[nodes.last!]) - 1) }
+    while let parent = parent(of: nodes.last!) { nodes.append(parent) }
     nodes.reverse()
+
     var steps: [NumberedLasso.Step] = []
     for (node, target) in zip(nodes, nodes.dropFirst()) {
-      // Where the automaton was entered, no step was taken.
-      if node / limit == waiting && target / limit != waiting { continue }
+      // Entering the automaton takes no step.
+      if node.automatonState == waiting && target.automatonState != waiting { continue }
       steps.append(step(from: node, to: target))
     }
-    return NumberedLasso(initial: nodes[0] % limit, steps: steps + candidate.loop.map { $0.step }, loop: steps.count)
+    return NumberedLasso(initial: nodes[0].number, steps: steps + candidate.loop.map { $0.step }, loop: steps.count)
   }
 
-  private func step(from node: Int, to target: Int) -> NumberedLasso.Step {
-    if node / limit != waiting {
+  private func step(from node: ProductNode, to target: ProductNode) -> NumberedLasso.Step {
+    if node.automatonState != waiting {
       var step = expand(node).edges.first { $0.target == target }!.step
-      step.conditions = []  // fairness asks nothing of the stem
+      step.conditions = []  // fairness does not constrain the stem
       return step
     }
-    expansion.load(node % limit)
+    expansion.load(node.number)
     while !expansion.isDone {
-      for k in 0..<expansion.advance() where expansion.numbers[k] == target % limit { return expansion.step(k) }
+      for k in 0..<expansion.advance() where expansion.numbers[k] == target.number { return expansion.step(k) }
     }
     preconditionFailure("a step of the product is not there any more")
   }

@@ -1,9 +1,9 @@
 import DistCheckKernel
 import DistCheckSymmetry
 
-/// The steps of the product from a real state, and not from the representative of its orbit.
+/// Computes the steps of the product from an actual state, instead of the representative of its orbit.
 final class LiftedSteps<Store: NumberedStore> {
-  /// A real state, and the node of the quotient that stands for it.
+  /// An actual state, and the node of the quotient that stands for it.
   struct Point: Hashable {
     var state: [UInt64]
     var node: Int
@@ -12,10 +12,10 @@ final class LiftedSteps<Store: NumberedStore> {
   struct Edge {
     var choice: Path.Choice
     var target: Point
-    /// It makes the representative of the target.
+    /// The permutation that maps the target to its representative.
     var permutation: Permutation
     var marks: UInt64
-    /// -1 for none.
+    /// The fairness condition of the step, or -1 if it has none.
     var condition: Int
   }
 
@@ -27,7 +27,9 @@ final class LiftedSteps<Store: NumberedStore> {
   private let canonicalizer: Canonicalizer
 
   init(_ product: QuotientProduct<Store>, _ conditions: FairnessConditions, _ symmetry: Symmetry) {
-    (self.product, self.conditions, self.symmetry) = (product, conditions, symmetry)
+    self.product = product
+    self.conditions = conditions
+    self.symmetry = symmetry
     system = product.expansion.system
     scan = SuccessorScan(system)
     canonicalizer = Canonicalizer(symmetry)
@@ -38,19 +40,22 @@ final class LiftedSteps<Store: NumberedStore> {
     canonicalizer.deallocate()
   }
 
-  /// The representative of a node, and a permutation that leaves it as it is.
+  /// The representative of a node, and a permutation that maps it to itself.
   func representative(of node: Int) -> (point: Point, permutation: Permutation) {
     var state = system.packing.unpack(product.expansion.loadPacked(product.orbit(of: node)))
     let permutation = symmetry.canonicalize(&state, by: canonicalizer)
     return (Point(state: state, node: node), permutation)
   }
 
-  /// The edges to some nodes, and the fairness conditions of all steps.
+  /// The edges from a point to nodes that satisfy `isInside`, and the fairness conditions of all of the point's steps.
   func expand(_ point: Point, within isInside: (Int) -> Bool) -> (edges: [Edge], enabled: Set<Int>) {
-    let (automaton, state) = (product.automaton, point.state)
+    let automaton = product.automaton
+    let state = point.state
     let transitions = automaton.automaton.states[product.automatonState(of: point.node)]
     let letter = automaton.letter(state)
-    var (edges, enabled) = ([Edge](), Set<Int>())
+
+    var edges = [Edge]()
+    var enabled = Set<Int>()
     for (choice, successor) in scan.steps(from: state) where successor != state {
       let condition = conditions.condition(of: choice.action, choice.ordinal, in: state)
       if condition >= 0 { enabled.insert(condition) }
@@ -72,47 +77,54 @@ final class LiftedSteps<Store: NumberedStore> {
 
   // MARK: Loops
 
-  /// A fair and accepting loop of real states within a fair component: from one thing that is missing to the nearest
-  /// next, and back. Nil where it was given up.
+  /// Builds a fair and accepting loop of actual states within a fair component. The loop always goes to the nearest
+  /// missing mark or condition, and then back to the start. Returns nil if the search gave up.
   ///
-  /// - Parameter strengths: By assumption.
+  /// - Parameter strengths: The strength of each assumption.
   func loop(
-    from start: Point, within isInside: (Int) -> Bool, _ strengths: [Fairness.Strength?], pause: (Int) -> Bool
+    from start: Point, within isInside: (Int) -> Bool, _ strengths: [Fairness.Strength?], shouldStop: (Int) -> Bool
   ) -> [Path.Choice]? {
-    var (loop, point, marks) = ([Path.Choice](), start, UInt64(0))
-    // Conditions that were taken, and that were enabled in all states so far and in some.
-    var (taken, always, ever) = (Set<Int>(), expand(start, within: isInside).enabled, Set<Int>())
+    var loop = [Path.Choice]()
+    var point = start
+    var marks = UInt64(0)
+    // The conditions that were taken, that were enabled in every state so far, and that were enabled in some state.
+    var taken = Set<Int>()
+    var always = expand(start, within: isInside).enabled
+    var ever = Set<Int>()
     while true {
       let weak = always.subtracting(taken).filter { strengths[conditions.owners[$0]] == .weak }
       let missing = weak.union(ever.subtracting(taken).filter { strengths[conditions.owners[$0]] == .strong })
       let isFair = missing.isEmpty && marks.nonzeroBitCount == product.automaton.automaton.markCount
       if isFair && point == start && !loop.isEmpty { return loop }
-      let found = path(from: point, within: isInside, pause: pause) { edge, enabled in
+      let found = path(from: point, within: isInside, shouldStop: shouldStop) { edge, enabled in
         isFair
           ? edge.target == start
           : edge.marks & ~marks != 0 || missing.contains(edge.condition) || !weak.isSubset(of: enabled)
       }
       guard let found else { return nil }
+
       for edge in found {
         let (edges, enabled) = expand(point, within: isInside)
-        // A step takes all instances that lead to the same state.
+        // A step counts as taking all instances that lead to the same state.
         taken.formUnion(edges.filter { $0.target.state == edge.target.state }.map(\.condition))
         always.formIntersection(enabled)
         ever.formUnion(enabled)
-        (point, marks) = (edge.target, marks | edge.marks)
+        point = edge.target
+        marks |= edge.marks
         loop.append(edge.choice)
       }
     }
   }
 
-  /// A shortest path that ends with an edge that is sought.
+  /// A shortest path whose last edge satisfies `isSought`.
   private func path(
-    from start: Point, within isInside: (Int) -> Bool, pause: (Int) -> Bool,
+    from start: Point, within isInside: (Int) -> Bool, shouldStop: (Int) -> Bool,
     to isSought: (Edge, _ enabled: Set<Int>) -> Bool
   ) -> [Edge]? {
-    var (arrivals, known) = ([(edge: Edge, parent: Int)](), Set([start]))
+    var arrivals = [(edge: Edge, parent: Int)]()
+    var known = Set([start])
     for index in (-1)... {
-      guard index < arrivals.count, !pause(arrivals.count * (256 + 8 * start.state.count)) else { break }
+      guard index < arrivals.count, !shouldStop(arrivals.count * (256 + 8 * start.state.count)) else { break }
       let (edges, enabled) = expand(index < 0 ? start : arrivals[index].edge.target, within: isInside)
       if let last = edges.first(where: { isSought($0, enabled) }) {
         return sequence(first: index) { arrivals[$0].parent }.prefix { $0 >= 0 }.reversed().map { arrivals[$0].edge }

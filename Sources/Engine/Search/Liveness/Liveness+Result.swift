@@ -1,9 +1,10 @@
 import DistCheckKernel
 
 extension Liveness {
-  /// Writes what has come of the properties into a result, each counterexample replayed and checked once more.
+  /// Adds the outcomes of the temporal properties to a result. Each counterexample is first replayed and checked again.
   ///
-  /// - Parameter control: Of the search. Once that is stopped, there is a moment for traces, and no more.
+  /// - Parameter control: The search's control. Once the search is stopped, only a short time is left for building
+  ///   traces.
   func add(to result: inout CheckResult, _ system: TransitionSystem, _ control: UnsafeMutablePointer<SearchControl>) {
     for property in properties {
       let outcome = outcomes[property.index] ?? LivenessOutcome(obstacle: isWanted ? .stopped : .unwanted)
@@ -27,7 +28,7 @@ extension Liveness {
     }
   }
 
-  /// - Returns: nil where the search was stopped first.
+  /// - Returns: Nil if the search was stopped before the replay finished.
   private func replay(
     _ lasso: Lasso, _ property: Property, _ system: TransitionSystem, _ control: UnsafeMutablePointer<SearchControl>
   ) -> LassoCheck? {
@@ -47,7 +48,7 @@ extension Liveness {
 }
 
 extension Trace {
-  /// The trace of a lasso that was replayed.
+  /// Creates the trace of a replayed lasso.
   init(_ check: LassoCheck, control: UnsafeMutablePointer<SearchControl>? = nil) throws(ReplayFailure) {
     try self.init(check.lasso.path, of: check.system, control: control)
     loop = check.lasso.loop

@@ -5,54 +5,58 @@ import DistCheckTemporal
 /// Checks a temporal property on the states that a search has stored, while the workers are at a rendezvous.
 struct LivenessCheck<Store: NumberedStore> {
   let property: Liveness.Property
-  /// Whether to say which fairness it needs, whatever that costs.
+  /// Whether to find out which fairness assumptions the property needs, however long that takes.
   let explains: Bool
   let expansion: NumberedExpansion<Store>
-  /// Where no behaviour comes to a state twice, the search for bad ends, and whether it has shown that the property holds.
+  /// In an acyclic state graph, the search for violating final states. `holdsByEnds` says whether it has proved the
+  /// property.
   let ends: EndSearch<Store>?
   let holdsByEnds: Bool
   let stateCount: Int
   /// Whether no step leads out of the stored states.
   let isClosed: Bool
-  /// The initial states, and all states, by number.
+  /// The numbers of the initial states. `frontierRuns` is needed to enumerate all states.
   let initial: [Int]
   let frontierRuns: [FrontierRun]
-  /// Where some automata can be entered.
+  /// The entry states of the automata for which they have been precomputed.
   var entries: [EntryStates] = []
   /// Nil for a check by one thread.
   var livenessPool: LivenessWorkerPool<Store>?
-  /// Called now and then with the bytes in use; true to give up.
-  let pause: (Int) -> Bool
-  /// Why it was given up, with so many bytes in use.
+  /// Called periodically with the bytes in use. Returns true if the check should give up.
+  let shouldStop: (Int) -> Bool
+  /// Returns the reason for giving up, given the bytes in use.
   let obstacle: (Int) -> LivenessOutcome.Obstacle
 
-  /// A periodic check: the states that it begins with, and how many nodes of the product it visits before it gives up.
+  /// The limits of a periodic check: the states that it starts from, and the number of product nodes that it may visit.
   struct PeriodicCheck {
     let first: FirstStates<Store>
     let mostVisits: Int
   }
 
-  /// Whether the property is violated by a behaviour within the stored states, and if so by which.
+  /// Looks for a behaviour within the stored states that violates the property.
   ///
   /// - Parameters:
-  ///   - isFinal: Whether the states are all there are: a property that is not violated holds, and is explained.
-  ///   - periodicCheck: For a periodic check; nil for all that can be found.
+  ///   - isFinal: Whether the store has all reachable states. A property that is not violated then holds, and is
+  ///     explained.
+  ///   - periodicCheck: The limits of a periodic check, or nil for an exhaustive check.
   func check(isFinal: Bool, periodicCheck: PeriodicCheck? = nil) -> LivenessOutcome {
     let strengths = declared
     var outcome = LivenessOutcome()
     do throws(OutOfMemory) {
       // The result of a periodic check depends on its order of states, which is the same in all searches.
-      if let periodicCheck, try !glance(periodicCheck).isViolated { return LivenessOutcome(obstacle: .stopped) }
+      if let periodicCheck, try !boundedSearch(periodicCheck).isViolated { return LivenessOutcome(obstacle: .stopped) }
+
       if holdsByEnds {
         outcome.productStates = stateCount
         return try explained(outcome)
       }
       if expansion.system.hasFairnessWithinOrbits { return checkOnQuotient(isFinal: isFinal) }
-      if isFinal, let ending = property.ending, try holdsHoweverItBegins(strengths) {
+      if isFinal, let ending = property.ending, try holdsByEndingAlone(strengths) {
         outcome.productStates = stateCount * ending.stateCount
         outcome.isCut = !isClosed
         return try explained(outcome)
       }
+
       let search = try product(strengths, isQuick: false)
       outcome.productStates = search.visited
       outcome.isCut = search.isCut
@@ -60,14 +64,15 @@ struct LivenessCheck<Store: NumberedStore> {
         outcome.obstacle = obstacle(search.byteCount)
         return outcome
       }
+
       if search.isViolated {
         outcome.isViolated = true
-        let finder = try LassoFinder(search, budget: property.loopPairs) { pause(search.byteCount) }
+        let finder = try LassoFinder(search, budget: property.loopPairs) { shouldStop(search.byteCount) }
         guard let lasso = finder.find(from: initial) else { return outcome }
         outcome.lasso = Lasso(lasso, of: expansion.system, property.automaton, property.conditions) {
           expansion.loadPacked($0)
         }
-        // No execution: the specification is not what it says it is.
+        // The lasso could not be replayed, so the specification is not deterministic or not symmetric.
         if outcome.lasso == nil { outcome.isNoExecution = true }
         return outcome
       }
@@ -78,26 +83,29 @@ struct LivenessCheck<Store: NumberedStore> {
     return outcome
   }
 
-  /// Adds to a property that holds whether it is vacuous, and what it needs.
+  /// For a property that holds, adds whether it is vacuous and which fairness assumptions it needs.
   private func explained(
     _ outcome: LivenessOutcome, quotient: QuotientSearch<Store>? = nil
   ) throws(OutOfMemory) -> LivenessOutcome {
     var outcome = outcome
     outcome.isVacuous = isVacuous
     guard explains || outcome.isCheapToExplain(assumptions: declared.count) else { return outcome }
+
     if expansion.system.hasFairnessWithinOrbits {
       guard let search = quotient ?? (try? quotientSearch()) else { return outcome }
       outcome.needs = property.conditions.needs { weaker, _ in try? search.violation(weaker).map { _ in true } ?? false
       }
       return outcome
     }
+
     outcome.needs = try property.conditions.needs { weaker, assumption throws(OutOfMemory) in
       if ends?.holding([property.automaton], weaker)[0] ?? false { return false }
-      if try holdsHoweverItBegins(weaker) { return false }
-      // A behaviour that violates the property only under less fairness avoids these actions.
+      if try holdsByEndingAlone(weaker) { return false }
+      // A behaviour that violates the property only under weaker fairness avoids these actions.
       let actions = property.conditions.assumptions[assumption].actions.reduce(0 as UInt64) { $0 | 1 << UInt64($1) }
       let search = try product(weaker, isQuick: true, postponed: actions)
-      return search.isViolated ? true : search.isGivenUp ? nil : false
+      if search.isViolated { return true }
+      return search.isGivenUp ? nil : false
     }
     return outcome
   }
@@ -116,8 +124,8 @@ struct LivenessCheck<Store: NumberedStore> {
   // MARK: On orbits, with fairness for each instance
 
   private func quotientSearch() throws(LivenessOutcome.Obstacle) -> QuotientSearch<Store> {
-    guard let search = try? QuotientSearch(property, expansion, pause: pause) else { throw .memory }
-    guard search.product.explore(from: initial, pause: pause) else { throw .stopped }
+    guard let search = try? QuotientSearch(property, expansion, shouldStop: shouldStop) else { throw .memory }
+    guard search.product.explore(from: initial, shouldStop: shouldStop) else { throw .stopped }
     return search
   }
 
@@ -128,34 +136,35 @@ struct LivenessCheck<Store: NumberedStore> {
       guard let violation = try search.violation(declared) else {
         return isFinal ? (try? explained(outcome, quotient: search)) ?? outcome : outcome
       }
-      (outcome.isViolated, outcome.lasso) = (true, search.lasso(of: violation, declared))
+      outcome.isViolated = true
+      outcome.lasso = search.lasso(of: violation, declared)
       return outcome
     } catch { return LivenessOutcome(obstacle: error == .stopped ? obstacle(0) : error) }
   }
 
   // MARK: On states
 
-  /// The property holds where no behaviour can end as a violation does. How it began is not looked at, so this does not
-  /// always tell.
+  /// Tries to prove the property by showing that no behaviour can end in the way that a violation ends. The test
+  /// ignores how behaviours begin, so it can be inconclusive.
   ///
-  /// - Returns: False where some behaviour may violate the property, where there was no time to look, and where the whole
-  ///   search is no dearer.
-  private func holdsHoweverItBegins(_ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> Bool {
-    // A search from the initial states has work for no more workers than there are such states.
+  /// - Returns: False if some behaviour may violate the property, if time ran out, or if the full search would cost no
+  ///   more.
+  private func holdsByEndingAlone(_ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> Bool {
+    // A search from the initial states can keep only one worker busy for each initial state.
     let isShared = livenessPool != nil && isClosed && !property.automaton.automaton.pairsAll
-    // Under less fairness, the whole search mostly ends soon.
+    // Under weaker fairness, the full search usually ends quickly.
     let pays =
       strengths == declared
       ? property.beginsWithEnding(isClosed: isClosed) || isShared : property.hasBeginning && isClosed
-    // Where there are no cycles, the end of a violation is that of a behaviour, and `EndSearch` has looked for it.
+    // In an acyclic graph a violation ends by stopping, and `EndSearch` has already looked for that.
     guard ends == nil, property.ending != nil, pays else { return false }
     let search = try product(strengths, isQuick: true, ofEnding: true)
     return !search.isViolated && !search.isGivenUp
   }
 
   /// - Parameters:
-  ///   - ofEnding: Whether only what violations do in the end is looked for.
-  ///   - postponed: Actions that are tried last, by their bits.
+  ///   - ofEnding: Whether to search only for the way in which violations end.
+  ///   - postponed: A bit mask of the actions to try last.
   private func product(
     _ strengths: [Fairness.Strength?], isQuick: Bool, ofEnding: Bool = false, postponed: UInt64 = 0
   ) throws(OutOfMemory) -> ProductSearch<Store> {
@@ -166,9 +175,10 @@ struct LivenessCheck<Store: NumberedStore> {
     {
       return search
     }
+
     let search = try ProductSearch(
       automaton, property.conditions, strengths: strengths, expansion, isQuick: isQuick,
-      postponed: postponed, pause: pause)
+      postponed: postponed, shouldStop: shouldStop)
     if automaton.automaton.entersAnywhere {
       expansion.store.forEachNumber(frontierRuns: frontierRuns) {
         search.enter($0, known: known)
@@ -180,22 +190,23 @@ struct LivenessCheck<Store: NumberedStore> {
     return search
   }
 
-  /// The same by all workers of a pool; each begins with other states. Nil where the specification failed: a search by
-  /// one thread will say how.
+  /// Searches the product with all workers of a pool, each starting from different states. Returns nil after an
+  /// evaluation error, which a single-threaded search will then report.
   private func sharedProduct(
     _ automaton: ProductAutomaton, _ known: EntryStates?, _ strengths: [Fairness.Strength?],
     _ livenessPool: LivenessWorkerPool<Store>, isQuick: Bool, postponed: UInt64
   ) throws(OutOfMemory) -> ProductSearch<Store>? {
     let search = try ProductSearch(
       automaton, property.conditions, strengths: strengths, expansion, worker: 0, isQuick: isQuick,
-      postponed: postponed, pause: livenessPool.members[0].pause)
+      postponed: postponed, shouldStop: livenessPool.members[0].shouldStop)
     var searches = [search]
     for member in livenessPool.members.dropFirst() {
       let other = try ProductSearch(
         automaton.copy(), member.conditions, strengths: strengths, member.expansion, worker: searches.count,
-        beside: search, isQuick: isQuick, postponed: postponed, pause: member.pause)
+        beside: search, isQuick: isQuick, postponed: postponed, shouldStop: member.shouldStop)
       searches.append(other)
     }
+
     let isDone = livenessPool.forEachNumber(among: automaton.automaton.pairsAll ? nil : initial) {
       [searches] worker, number in
       searches[worker].enter(number, known: known)
@@ -205,11 +216,11 @@ struct LivenessCheck<Store: NumberedStore> {
     return isDone && !search.isPathTooLong ? search : nil
   }
 
-  /// A quick search from the first states alone.
-  private func glance(_ periodicCheck: PeriodicCheck) throws(OutOfMemory) -> ProductSearch<Store> {
+  /// Runs a quick search with a limited number of visits, starting only from the first states.
+  private func boundedSearch(_ periodicCheck: PeriodicCheck) throws(OutOfMemory) -> ProductSearch<Store> {
     let search = try ProductSearch(
       property.automaton, property.conditions, strengths: declared, expansion, isQuick: true,
-      mostVisits: periodicCheck.mostVisits, pause: pause)
+      mostVisits: periodicCheck.mostVisits, shouldStop: shouldStop)
     if property.automaton.automaton.entersAnywhere {
       var position = 0
       while position < periodicCheck.mostVisits && !search.isGivenUp, let number = periodicCheck.first[position] {
@@ -222,7 +233,7 @@ struct LivenessCheck<Store: NumberedStore> {
     return search
   }
 
-  /// Whether what the property hinges on is true in no state.
+  /// Whether the property's trigger is false in every state.
   private var isVacuous: Bool {
     guard let trigger = property.automaton.property.trigger else { return false }
     var isTriggered = false

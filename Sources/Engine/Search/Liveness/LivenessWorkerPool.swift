@@ -2,31 +2,31 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Workers that check one temporal property together, each with what it needs for itself.
+/// Workers that check one temporal property together, each with its own working data.
 final class LivenessWorkerPool<Store: NumberedStore> {
   let members: [Member]
   private let pool: WorkerPool
   private let store: Store
   private let frontierRuns: [FrontierRun]
-  /// The next part of the states that nobody has taken yet.
+  /// The next slice of the states that no worker has taken yet.
   private let next: UnsafeMutablePointer<UInt64>
-  /// Whether nobody is to take another part, and whether the specification has failed.
+  /// Whether workers should stop taking slices, and whether the specification has had an evaluation error.
   private let isOver: UnsafeMutablePointer<UInt64>
   private let hasFailed: UnsafeMutablePointer<UInt64>
-  /// Called by the first worker while it waits for others, to tell how it goes.
+  /// Reports progress. The first worker calls it while waiting for the others.
   private let report: () -> Void
 
   struct Member {
     let expansion: NumberedExpansion<Store>
-    /// The same for all, but which there are becomes known to each on its own way.
+    /// All members have the same conditions, but each discovers and numbers them separately.
     let conditions: FairnessConditions
-    /// Called now and then with the bytes in use; true to give up.
-    let pause: (Int) -> Bool
+    /// Called periodically with the bytes in use. Returns true if the worker should give up.
+    let shouldStop: (Int) -> Bool
   }
 
   init(
     _ pool: WorkerPool, _ store: Store, _ frontierRuns: [FrontierRun], _ expansions: [NumberedExpansion<Store>],
-    report: @escaping () -> Void, pause: @escaping (_ worker: Int, _ bytes: Int) -> Bool
+    report: @escaping () -> Void, shouldStop: @escaping (_ worker: Int, _ bytes: Int) -> Bool
   ) {
     self.pool = pool
     self.store = store
@@ -38,17 +38,17 @@ final class LivenessWorkerPool<Store: NumberedStore> {
     self.isOver = isOver
     members = expansions.enumerated().map { worker, expansion in
       Member(expansion: expansion, conditions: FairnessConditions(expansion.system)) {
-        ce_load(isOver) != 0 || pause(worker, $0)
+        ce_load(isOver) != 0 || shouldStop(worker, $0)
       }
     }
   }
 
   deinit { next.deallocate() }
 
-  /// Goes through all states, or through those that are given.
+  /// Visits all states, or only the given ones.
   ///
-  /// - Parameter visit: Is given a worker and the number of a state. Where it is false, nobody goes on.
-  /// - Returns: false where the specification failed meanwhile. What it was doing is left as it was then.
+  /// - Parameter visit: Receives a worker and the number of a state. If it returns false, all workers stop.
+  /// - Returns: False if the specification had an evaluation error. The interrupted visit is then left unfinished.
   func forEachNumber(among given: [Int]? = nil, _ visit: @escaping (_ worker: Int, _ number: Int) -> Bool) -> Bool {
     for word in [next, isOver, hasFailed] { ce_store(word, 0) }
     pool.run(alone: members.count == 1, whileWaiting: report) { [self] worker in

@@ -1,29 +1,30 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Summaries of the marks on a part of a behaviour that is repeated for ever. Each distinct set has one number.
+/// Interned summaries of the marks on a part of a behaviour that repeats forever. Each distinct set has one number.
 ///
-/// A set has three parts, with a bit for each mark: `seen`, what was taken; `always`, what was enabled in every state;
-/// `ever`, the strong conditions that were enabled in some state. The acceptance marks of the automaton, and a mark
-/// that every step has, count as enabled everywhere. What is repeated is fair, and accepted, when `always` and `ever`
-/// are in `seen`: weak fairness has to be satisfied where a condition is enabled throughout, strong fairness where it
-/// is enabled at all. (Generalised acceptance: nothing is multiplied out, whatever the number of conditions.)
+/// A set has three parts, each with one bit per mark: `seen` has the marks that were taken, `always` those that were
+/// enabled in every state, and `ever` the strong conditions that were enabled in some state. The automaton's acceptance
+/// marks count as enabled everywhere, and so does one extra mark that every step has. A cycle is fair and accepting if
+/// `always` and `ever` are subsets of `seen`. That is, a weak condition must be taken if it is enabled throughout, and
+/// a strong one if it is enabled at all. (This is generalised acceptance, so more conditions do not enlarge the
+/// product.)
 ///
-/// Two parts that are repeated together have the union, the intersection and the union.
+/// Combining two sets takes the union of `seen`, the intersection of `always`, and the union of `ever`.
 final class MarkSets {
   /// The set of an empty part, which is neutral for `union`.
   static let identity: UInt32 = 0
 
-  /// Marks that are not conditions: that of every step, then the automaton's.
+  /// The number of marks that are not fairness conditions: the mark of every step, followed by the automaton's marks.
   let acceptanceCount: Int
   private let conditions: FairnessConditions
-  /// Which assumptions count; the others are as if they were not declared.
+  /// The strength of each assumption. An assumption whose strength is nil is treated as undeclared.
   private let strengths: [Fairness.Strength?]
 
-  /// Bytes in use for sets.
+  /// The memory that the sets take.
   var byteCount: Int { capacity * 3 * width * 8 + tableSize * 4 }
 
-  /// Words of each of the three parts.
+  /// The number of words in each of the three parts.
   private var width: Int
   private var words: UnsafeMutablePointer<UInt64>
   private var capacity = 1 << 8
@@ -31,25 +32,25 @@ final class MarkSets {
   @exclusivity(unchecked) private(set) var count = 0
   private var table: UnsafeMutablePointer<UInt32>
   private var tableSize = 1 << 10
-  /// How many sets are so many that some are to be forgotten.
-  private var crowd = leastCrowd
-  /// Unions that were asked for lately.
+  /// The number of sets at which the unused ones should be discarded.
+  private var cleanupThreshold = minimumCleanupThreshold
+  /// A cache of recent unions.
   private let cache: UnsafeMutablePointer<(key: UInt64, result: UInt32)>
   private static let cacheSize = 1 << 12
-  /// Sets of states that were asked for lately, by what `enabledHash` says of their conditions.
+  /// A cache of the sets of recent states, indexed by the `enabledHash` of their conditions.
   private let states: UnsafeMutablePointer<UInt32>
   private var enabledHash: UInt64 = 0
-  /// The set that is being made; and the conditions of the state whose set is begun, with the acceptance marks.
+  /// The set under construction. `enabled` has the acceptance marks and the conditions enabled in the current state.
   private var scratch: UnsafeMutablePointer<UInt64>
   private var enabled: UnsafeMutablePointer<UInt64>
-  /// The conditions that are strong, and all that count.
+  /// Masks of the strong conditions, and of all conditions that are not ignored.
   private var strong: UnsafeMutablePointer<UInt64>
   private var active: UnsafeMutablePointer<UInt64>
   private var known = 0
-  /// By set: 0 when nobody has asked, 1 when it is not fair, 2 when it is.
+  /// The cached result of `isFair` for each set: 0 if unknown, 1 if unfair, and 2 if fair.
   @exclusivity(unchecked) private var fairness: [UInt8] = []
 
-  /// - Parameter strengths: By assumption; nil to leave it out.
+  /// - Parameter strengths: The strength of each assumption, or nil to ignore that assumption.
   init(_ conditions: FairnessConditions, strengths: [Fairness.Strength?], marks: Int) {
     self.conditions = conditions
     self.strengths = strengths
@@ -85,7 +86,7 @@ final class MarkSets {
   ///
   /// - Parameters:
   ///   - marks: The acceptance marks of the automaton's transition.
-  ///   - condition: The condition that the step satisfies; -1 for none.
+  ///   - condition: The condition that the step satisfies, or -1 for none.
   func step(marks: UInt64, condition: Int) -> UInt32 {
     ensureWidth()
     for word in 0..<width {
@@ -99,7 +100,7 @@ final class MarkSets {
     return intern()
   }
 
-  /// Begins the set of a state.
+  /// Starts building the set of a state.
   @inline(__always)
   func beginState() {
     ensureWidth()
@@ -108,18 +109,19 @@ final class MarkSets {
     enabledHash = 0
   }
 
-  /// A condition is enabled in the state.
+  /// Records that a condition is enabled in the current state.
   @inline(__always)
   func enable(_ condition: Int) {
     if condition >= known { learnMore() }
-    let (bit, word) = (acceptanceCount &+ condition, enabled + (acceptanceCount &+ condition) / 64)
+    let bit = acceptanceCount &+ condition
+    let word = enabled + (acceptanceCount &+ condition) / 64
     let mask = 1 &<< UInt64(truncatingIfNeeded: bit & 63) as UInt64
     if word.pointee & mask != 0 { return }
     word.pointee |= mask
     enabledHash ^= (UInt64(truncatingIfNeeded: bit) &+ 1) &* 0x9E37_79B9_7F4A_7C15
   }
 
-  /// The set of the state; nothing that does not count is in it.
+  /// Returns the set of the current state, without the conditions that are ignored.
   @inline(__always)
   func endState() -> UInt32 {
     let slot = states + Int(truncatingIfNeeded: (enabledHash &* 0x9E37_79B9_7F4A_7C15) &>> 52)
@@ -127,7 +129,7 @@ final class MarkSets {
     return slot.pointee
   }
 
-  /// Whether the conditions that are enabled are those of a set, which is that of a state.
+  /// Whether the given set, which must be that of a single state, has exactly the currently enabled conditions.
   private func isState(_ set: UInt32) -> Bool {
     let always = words + (Int(set) * 3 + 1) * width
     for word in 0..<width where always[word] != enabled[word] & active[word] { return false }
@@ -141,7 +143,7 @@ final class MarkSets {
       scratch[width + word] = enabled[word] & active[word]
       scratch[2 * width + word] = enabled[word] & strong[word]
     }
-    scratch[2 * width] |= 1  // there is a state in it; and every state has a step
+    scratch[2 * width] |= 1  // the set includes a state, so it requires the mark of every step
     return intern()
   }
 
@@ -150,7 +152,7 @@ final class MarkSets {
 
   // MARK: Queries
 
-  /// The set of two parts that are repeated together.
+  /// The combined set of two parts of a cycle.
   @inline(__always)
   func union(_ a: UInt32, _ b: UInt32) -> UInt32 {
     if a == b { return a }
@@ -164,18 +166,19 @@ final class MarkSets {
 
   @inline(never)
   private func makeUnion(_ a: UInt32, _ b: UInt32) -> UInt32 {
-    let (left, right) = (words + Int(a) * 3 * width, words + Int(b) * 3 * width)
+    let left = words + Int(a) * 3 * width
+    let right = words + Int(b) * 3 * width
     for word in 0..<width {
       scratch[word] = left[word] | right[word]
       scratch[width + word] = left[width + word] & right[width + word]
       scratch[2 * width + word] = left[2 * width + word] | right[2 * width + word]
     }
-    // A large component seldom learns anything new.
+    // A large component seldom gains a new mark, so try to avoid interning.
     if equal(scratch, left, width: 3 * width) { return a }
     return intern()
   }
 
-  /// `isFair`, of a set that is asked for often.
+  /// A cached form of `isFair`, for sets that are tested often.
   @inline(__always)
   func isKnownFair(_ set: UInt32) -> Bool {
     if Int(set) >= fairness.count || fairness[Int(set)] == 0 { noteFairness(set) }
@@ -188,14 +191,14 @@ final class MarkSets {
     fairness[Int(set)] = isFair(set) ? 2 : 1
   }
 
-  /// Whether what has this set can be repeated for ever.
+  /// Whether a cycle with this set is fair and accepting.
   func isFair(_ set: UInt32) -> Bool {
     let set = words + Int(set) * 3 * width
     return (0..<width).allSatisfy { (set[width + $0] | set[2 * width + $0]) & ~set[$0] == 0 }
   }
 
-  /// Whether no part of what has this set can be repeated for ever: it lacks an acceptance mark, or a condition that is
-  /// enabled throughout.
+  /// Whether no cycle within a component with this set can be fair and accepting. That is so if the component misses an
+  /// acceptance mark, or never takes a condition that is enabled throughout.
   func isHopeless(_ set: UInt32) -> Bool {
     let set = words + Int(set) * 3 * width
     return (0..<width).contains { set[width + $0] & ~set[$0] != 0 }
@@ -207,13 +210,14 @@ final class MarkSets {
     return (0..<width).map { set[2 * width + $0] & ~set[$0] }
   }
 
-  /// Whether any of some conditions is enabled in the states of a set.
+  /// Whether any of the given conditions is enabled in every state of a set.
   func isEnabled(_ set: UInt32, anyOf conditions: [UInt64]) -> Bool {
     let set = words + Int(set) * 3 * width
     return (0..<min(width, conditions.count)).contains { set[width + $0] & conditions[$0] != 0 }
   }
 
-  /// Whether no condition is enabled in the states of a set throughout: one may stop there.
+  /// Whether a set has no condition that is enabled throughout. For a single state, that means that a behaviour may
+  /// stop there.
   func hasNothingEnabled(_ set: UInt32) -> Bool {
     let set = words + Int(set) * 3 * width
     return (0..<width).allSatisfy { word in
@@ -223,12 +227,15 @@ final class MarkSets {
 
   private func acceptance(_ word: Int) -> UInt64 {
     let bits = acceptanceCount - word * 64
-    return bits >= 64 ? .max : bits <= 0 ? 0 : (1 << UInt64(bits)) - 1
+    if bits >= 64 { return .max }
+    if bits <= 0 { return 0 }
+    return (1 << UInt64(bits)) - 1
   }
 
-  /// How many marks a set still has to see within a component whose set is `whole`.
+  /// The number of marks that a set still has to see, within a component whose set is `whole`.
   func lacking(_ set: UInt32, of whole: UInt32) -> Int {
-    let (set, whole) = (words + Int(set) * 3 * width, words + Int(whole) * 3 * width)
+    let set = words + Int(set) * 3 * width
+    let whole = words + Int(whole) * 3 * width
     return (0..<width).reduce(0) { count, word in
       let wanted = set[width + word] | whole[2 * width + word]
       return count + (wanted & ~set[word]).nonzeroBitCount
@@ -273,10 +280,12 @@ final class MarkSets {
     let larger = UnsafeMutablePointer<UInt64>.allocateLines(capacity: capacity * 3 * newWidth)
     for index in 0..<count {
       for part in 0..<3 {
-        let (old, new) = (words + (index * 3 + part) * width, larger + (index * 3 + part) * newWidth)
-        // New conditions are not enabled in known states. A set without states leaves them open.
+        let old = words + (index * 3 + part) * width
+        let new = larger + (index * 3 + part) * newWidth
+        // New conditions are disabled in the known states. A set without states keeps all bits of `always` set.
         let isOpen = part == 1 && words[(index * 3 + 2) * width] & 1 == 0
-        for word in 0..<newWidth { new[word] = word < width ? old[word] : isOpen ? .max : 0 }
+        let padding: UInt64 = isOpen ? .max : 0
+        for word in 0..<newWidth { new[word] = word < width ? old[word] : padding }
       }
     }
     words.deallocate()
@@ -285,15 +294,16 @@ final class MarkSets {
 
   // MARK: Forgetting sets
 
-  /// Whether there are so many sets that those nobody knows any more are worth forgetting.
+  /// Whether there are enough sets to make discarding the unused ones worthwhile.
   @inline(__always)
-  var isCrowded: Bool { count >= crowd }
+  var isCrowded: Bool { count >= cleanupThreshold }
 
-  /// Forgets all sets but those that are kept, which get new numbers.
+  /// Discards all sets except those that the body keeps, which get new numbers.
   ///
-  /// - Parameter body: Is given a function that keeps a set, and returns its new number.
+  /// - Parameter body: Receives a function that keeps a set and returns its new number.
   func forget(keeping body: ((UInt32) -> UInt32) -> Void) {
-    let (oldWords, oldCount) = (words, count)
+    let oldWords = words
+    let oldCount = count
     capacity = max(1 << 8, capacity / 2)
     words = .allocateLines(capacity: capacity * 3 * width)
     count = 0
@@ -301,6 +311,7 @@ final class MarkSets {
     cache.initialize(repeating: (.max, 0), count: Self.cacheSize)
     states.initialize(repeating: .max, count: Self.cacheSize)
     fairness = []
+
     var numbers = [UInt32](repeating: .max, count: oldCount)
     func keep(_ set: UInt32) -> UInt32 {
       if numbers[Int(set)] == .max {
@@ -312,18 +323,20 @@ final class MarkSets {
     _ = keep(Self.identity)
     body { keep($0) }
     oldWords.deallocate()
-    crowd = max(Self.leastCrowd, 2 * count)
+    cleanupThreshold = max(Self.minimumCleanupThreshold, 2 * count)
   }
 
-  private static let leastCrowd = 1 << 14
+  private static let minimumCleanupThreshold = 1 << 14
 
-  // MARK: Conditions that come up
+  // MARK: Newly discovered conditions
 
   private func learnMore() {
     if acceptanceCount + conditions.count <= 64 * width { return learnConditions() }
     scratch.deallocate()
     scratch = .allocateLines(capacity: 3 * 2 * width)
-    (enabled, strong, active) = (widened(enabled), widened(strong), widened(active))
+    enabled = widened(enabled)
+    strong = widened(strong)
+    active = widened(active)
     growWords(to: 2 * width)
     width *= 2
     table.initialize(repeating: .max, count: tableSize)
@@ -332,7 +345,7 @@ final class MarkSets {
     learnConditions()
   }
 
-  /// Twice the width, with zeros.
+  /// Returns a zero-padded copy of twice the width, and frees the original.
   private func widened(_ part: UnsafeMutablePointer<UInt64>) -> UnsafeMutablePointer<UInt64> {
     let larger = UnsafeMutablePointer<UInt64>.allocateLines(capacity: 2 * width)
     for word in 0..<2 * width { larger[word] = word < width ? part[word] : 0 }

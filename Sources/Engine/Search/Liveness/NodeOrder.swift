@@ -1,12 +1,12 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// The status of each node of a product, in four bytes: unvisited; its position on the path of a search, from 1
-/// on; or its result.
+/// The status of each node of a product, in four bytes. A node is unvisited, or has a position on the path of a search
+/// (counted from 1), or has a result.
 ///
-/// Several searches can work on the same nodes. What lies on the path of one is `taken` for the others.
+/// Several searches can share the nodes. A node on the path of one search is `taken` for the others.
 struct NodeOrder {
-  /// A node that is done: it is on no fair cycle, or it is on one.
+  /// The results of a finished node: `dead` if it is on no fair cycle, and `fair` if it is on one.
   static var dead: UInt32 { .max }
   static var fair: UInt32 { .max - 1 }
   static var taken: UInt32 { .max - 2 }
@@ -14,14 +14,14 @@ struct NodeOrder {
   private static var positionBits: UInt32 { 26 }
   /// How many searches can share the nodes.
   static var mostSearches: Int { 62 }
-  /// Nodes have numbers less than this.
+  /// An exclusive upper bound on node numbers.
   private static var nodeLimit: Int { Int(UInt32.max) - 2 }
 
   private let memory: PagedMemory
   private let words: UnsafeMutablePointer<UInt32>
-  /// The number of the search, in the bits above the position; 0 for a search that has the nodes to itself.
+  /// The number of the search, in the bits above the position. It is 0 if the nodes are not shared.
   private let owner: UInt32
-  /// The greatest position that there is room for.
+  /// The greatest position that fits.
   let maxPosition: UInt32
 
   init(nodes: Int) throws(OutOfMemory) {
@@ -35,13 +35,13 @@ struct NodeOrder {
     self.maxPosition = maxPosition
   }
 
-  /// Four zeroed bytes for each node.
+  /// Allocates four zeroed bytes for each node.
   static func array(nodes: Int) throws(OutOfMemory) -> PagedMemory {
     guard nodes < nodeLimit, let memory = PagedMemory(byteCount: max(8, nodes * 4)) else { throw OutOfMemory() }
     return memory
   }
 
-  /// The same nodes, for one of the searches that share them.
+  /// A view of the same nodes for one of the searches that share them.
   func shared(by search: Int) -> NodeOrder {
     NodeOrder(memory, owner: UInt32(search + 1) << Self.positionBits, maxPosition: 1 << Self.positionBits - 1)
   }
@@ -62,37 +62,37 @@ struct NodeOrder {
     return position <= maxPosition ? position : Self.taken
   }
 
-  /// Puts an unvisited node at a position on this search's path; false if another search was faster.
+  /// Puts an unvisited node at a position on this search's path. Returns false if another search was faster.
   @inline(__always)
   func take(_ node: Int, to position: UInt32) -> Bool { write(owner | position, where: node) }
 
-  /// Notes that a node of which nothing is known is on no cycle; false where another search was faster.
+  /// Records that an unvisited node is on no cycle. Returns false if another search was faster.
   @inline(__always)
   func dismiss(_ node: Int) -> Bool { write(Self.dead, where: node) }
 
-  /// Writes where nothing is known yet, or the node is reserved for this search.
+  /// Sets the status of a node, provided that the node is unvisited or reserved for this search.
   @inline(__always)
   private func write(_ new: UInt32, where node: Int) -> Bool {
     let word = ce_load32(words + node)
     return (word == 0 || word == owner) && ce_compare_exchange32(words + node, word, new) == word
   }
 
-  /// Notes what came of a node.
+  /// Records the result of a node.
   @inline(__always)
   func close(_ node: Int, as result: UInt32) { ce_store32(words + node, result) }
 
   /// Forgets the position of a node on this search's path. Other searches still cannot take the node.
   func reserve(_ node: Int) { ce_store32(words + node, owner) }
 
-  /// Leaves a node on the own path to whoever comes first.
+  /// Releases a node from this search's path, so that any search can take it.
   func leave(_ node: Int) { ce_store32(words + node, 0) }
 
-  /// The search on whose path a node lies, by a number that grows with the number of the search; 0 for none.
+  /// One plus the number of the search that has a node on its path, or 0 if no search does.
   func owner(of node: Int) -> UInt32 {
     let word = ce_load32(words + node)
     return word > Self.taken ? 0 : word >> Self.positionBits
   }
 
-  /// Whether the own number is less than another one.
+  /// Whether this search has a lower number than the given owner.
   func isBefore(_ other: UInt32) -> Bool { owner >> Self.positionBits < other }
 }

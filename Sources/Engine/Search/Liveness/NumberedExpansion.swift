@@ -3,39 +3,41 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// Expands stored states one at a time: their successors by number, without those that change nothing.
+/// Expands stored states one at a time, and gives the numbers of their successors. Steps that change nothing are
+/// omitted.
 ///
-/// No step is stored; whoever needs them once more computes them once more. All successors of a state, or as many as
-/// there is room for, are packed and encoded and their slots prefetched before they are looked up, so that the
-/// latencies of memory overlap.
+/// Steps are not stored, but recomputed when they are needed again. The successors of a state are produced in batches
+/// of up to `capacity`. A whole batch is packed, encoded and prefetched before it is looked up, so that the memory
+/// latencies overlap.
 ///
-/// The specification is not expected to fail here: every instance in every state has been tried by the search before.
-/// Where it does, because it is not deterministic, or an atom fails, this is left by a jump, and may be used again.
+/// Actions are not expected to fail here, because the search has already tried every instance in every state. But an
+/// atom can fail, and so can a nondeterministic specification. Control then leaves this code by a long jump, and the
+/// expansion remains usable.
 final class NumberedExpansion<Store: NumberedStore> {
-  /// Successors at a time.
+  /// The maximum number of successors in a batch.
   static var capacity: Int { 256 }
 
   let system: TransitionSystem
-  /// The code of the actions. An array of functions would count a reference to each for every state.
+  /// The code of the actions. A plain array of functions would retain and release each one for every state.
   private let functions: [Unmanaged<ActionFunction>]
   let packing: Packing
   let store: Store
   let probe: Store.Probe
-  /// Behind a pointer, because Swift would copy so large an optional for each call.
+  /// Stored behind a pointer, because Swift would copy such a large optional for each call.
   private let canonicalizer: UnsafeMutablePointer<Canonicalizer>?
   private let isSymmetric: Bool
   private let asksConstraint: Bool
   private let oneWayBits: [UInt64]
   private let partComponents: PartComponents?
   private let usesTables: Bool
-  /// Which of the states that were written are not to be looked up.
+  /// Marks the generated successors that need no lookup.
   private let isExcluded: UnsafeMutablePointer<Bool>
   private let scratch: UnsafeMutablePointer<UInt64>
   private let words: Int
   private let numberLimit: Int
   private let memory: ScratchMemory = ScratchMemory()
 
-  /// The state: as the specification sees it, packed, and what the store notes of it.
+  /// The current state, unpacked and packed, and the store's memo for it.
   let source: UnsafeMutablePointer<UInt64>
   private let packedSource: UnsafeMutablePointer<UInt64>
   private let memo: UnsafeMutablePointer<UInt32>
@@ -50,24 +52,25 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let rawActions: UnsafeMutablePointer<Int32>
   private let cursor: UnsafeMutablePointer<Cursor>
 
-  /// Where to go on.
+  /// The position at which `advance` continues.
   private struct Cursor {
-    /// The number of the state that was taken up.
+    /// The number of the current state.
     var state = -1
     var action = 0
     var ordinal = 0
   }
 
-  /// The successors at hand: the number of each, -1 where it is not stored or not wanted; the action and the instance;
-  /// and which of the states that were written it is, or -1 as long as it is not written.
+  /// The current batch. For each successor, `numbers` has its number, or -1 if it is not stored or not wanted.
+  /// `actions` and `ordinals` identify its instance. `origins` has its index in `successors`, or -1 if it has not been
+  /// written yet.
   let numbers: UnsafeMutablePointer<Int>
   let actions: UnsafeMutablePointer<Int32>
   let ordinals: UnsafeMutablePointer<UInt32>
   private let origins: UnsafeMutablePointer<Int32>
 
   /// - Parameters:
-  ///   - excludesMany: Whether it pays to ask the constraint before successors are packed and looked up.
-  ///   - usesTables: Whether steps come from the tables, where the store has any.
+  ///   - excludesMany: Whether it pays to evaluate the state constraint before packing and looking up successors.
+  ///   - usesTables: Whether to take steps from the transition tables, if the store has any.
   init(
     _ system: TransitionSystem, _ packing: Packing, _ store: Store, worker: Int = 0, excludesMany: Bool = false,
     shortcuts: CycleShortcuts = CycleShortcuts(), usesTables: Bool = true
@@ -83,6 +86,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     oneWayBits = shortcuts.oneWayBits.map { $0.rising | $0.falling }
     partComponents = shortcuts.partComponents
     self.usesTables = usesTables
+
     isExcluded = memory.allocate(Self.capacity)
     words = packing.stateWords
     numberLimit = store.numberLimit
@@ -115,9 +119,10 @@ final class NumberedExpansion<Store: NumberedStore> {
     memory.deallocate()
   }
 
-  /// Takes up a state.
+  /// Makes a stored state the current one.
   @inline(__always)
   func load(_ number: Int) {
+    assert(number >= 0 && number < numberLimit)
     if number != cursor.pointee.state {
       probe.restore(number, into: packedSource, memo: memo)
       packing.unpack(packedSource, into: source)
@@ -125,32 +130,33 @@ final class NumberedExpansion<Store: NumberedStore> {
     cursor.pointee = Cursor(state: number)
   }
 
-  /// The same where all states are taken up, in the order of their numbers.
+  /// Like `load`, with prefetching for a caller that loads all states in the order of their numbers.
   @inline(__always)
   func loadInTurn(_ number: Int) {
     if number &+ 8 < numberLimit { probe.prefetch(number: number &+ 8) }
     load(number)
   }
 
-  /// The packed form of the state that was taken up.
+  /// The packed form of the current state.
   var packedState: [UInt64] { Array(UnsafeBufferPointer(start: packedSource, count: packing.width)) }
 
-  /// Takes up a state, and returns its packed form.
+  /// Loads a state, and returns its packed form.
   func loadPacked(_ number: Int) -> [UInt64] {
     load(number)
     return packedState
   }
 
-  /// Calls the body for each step of the state that was taken up, with its index among the successors at hand.
+  /// Calls the body for each step of the current state, with the step's index in the current batch.
   @inline(__always)
   func forEachStep(_ body: (Int) -> Void) { while !isDone { for k in 0..<advance() { body(k) } } }
 
-  /// The step to a successor at hand, as a part of a lasso.
+  /// The step to a successor in the current batch, as part of a lasso.
   func step(_ k: Int, letter: UInt64? = nil) -> NumberedLasso.Step {
-    NumberedLasso.Step(action: Int(actions[k]), ordinal: Int(ordinals[k]), number: numbers[k], letter: letter)
+    assert(k >= 0 && k < Self.capacity)
+    return NumberedLasso.Step(action: Int(actions[k]), ordinal: Int(ordinals[k]), number: numbers[k], letter: letter)
   }
 
-  /// The number of a packed state; -1 when it is not stored.
+  /// The number of a packed state, or -1 if the state is not stored.
   func number(of state: [UInt64]) -> Int { probe.number(key: key(of: state), state) }
 
   /// The `DepthLabel` of a packed state.
@@ -164,6 +170,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   }
 
   private func encode(_ count: Int, excluded: UnsafeMutablePointer<Bool>? = nil) {
+    assert(count <= Self.capacity)
     probe.encode(
       EncodingBlock(
         count: count, packed: packed, sources: packedSource, memos: memo, runs: run, excluded: excluded,
@@ -171,20 +178,23 @@ final class NumberedExpansion<Store: NumberedStore> {
       into: keys)
   }
 
-  /// Whether all successors of the state have been at hand.
+  /// Whether all successors of the current state have been generated.
   @inline(__always)
   var isDone: Bool { cursor.pointee.action == system.actions.count }
 
-  /// A successor at hand, as the action has written it.
+  /// A successor in the current batch, unpacked and not canonicalised.
   @inline(__always)
   func successor(_ k: Int) -> UnsafePointer<UInt64> {
+    assert(k >= 0 && k < Self.capacity)
     if origins[k] < 0 { writeSuccessor(k) }
+    assert(origins[k] >= 0 && Int(origins[k]) < Self.capacity)
     return UnsafePointer(successors + Int(origins[k]) &* words)
   }
 
-  /// The tables have given only its number.
+  /// Runs the action for a successor of which the transition tables gave only the number.
   private func writeSuccessor(_ k: Int) {
-    let (successor, ordinal) = (successors + k &* words, Int(ordinals[k]))
+    let successor = successors + k &* words
+    let ordinal = Int(ordinals[k])
     var buffer = SuccessorBuffer(next: successor, room: 1, stride: words &* 8, ordinals: rawOrdinals)
     ce_enter()
     _ = functions[Int(actions[k])]._withUnsafeGuaranteedRef { $0.expand(source, &buffer, ordinal, ordinal &+ 1) }
@@ -193,39 +203,45 @@ final class NumberedExpansion<Store: NumberedStore> {
     origins[k] = Int32(truncatingIfNeeded: k)
   }
 
-  /// A unique key of a successor at hand. Under symmetry that is its contents, because its number names its orbit.
+  /// A key that identifies a successor in the current batch. Under symmetry the key is its contents, because its number
+  /// only identifies its orbit.
   func member(_ k: Int) -> [UInt64] {
+    assert(k >= 0 && k < Self.capacity)
     if !isSymmetric { return [UInt64(numbers[k])] }
     return Array(UnsafeBufferPointer(start: successor(k), count: words))
   }
 
-  /// Whether a successor is the state that was taken up.
+  /// Whether a successor equals the current state.
   func isSource(_ successor: UnsafePointer<UInt64>) -> Bool {
     packing.pack(successor, into: packed)
     return equal(packed, packedSource, width: packing.width)
   }
 
-  /// Computes the next successors, and says how many that change something are at hand; call it until `isDone`.
+  /// Computes the next batch of successors that differ from the current state, and returns its size. Call it until
+  /// `isDone`.
   ///
-  /// - Parameter automaton: Where only cycles of the product with it matter. A successor is then not looked up if the step is
-  ///   known to lie on none.
+  /// - Parameter automaton: An automaton, if only the cycles of its product matter. A successor is then not looked up
+  ///   if the step is known to be on no cycle.
   func advance(onCyclesOf automaton: ProductAutomaton? = nil) -> Int {
-    // Atoms about steps can fail. Whether that is found must not depend on what is known of cycles.
+    // Step atoms can fail. Whether such an error is found must not depend on what is known about cycles.
     let needsCyclesOnly = automaton?.hasSteps == false
     if usesTables, let partKeys = probe.partKeys, cursor.pointee.action == 0, cursor.pointee.ordinal == 0,
       let count = partKeys.steps(
         ofSlot: cursor.pointee.state, within: needsCyclesOnly ? partComponents : nil, atMost: Self.capacity,
         actions: actions, ordinals: ordinals, slots: numbers)
     {
+      assert(count <= Self.capacity)
       origins.update(repeating: -1, count: count)
       cursor.pointee.action = system.actions.count
       return count
     }
+
     let written = writeSuccessors()
     if written == 0 { return 0 }
     exclude(written, automaton)
     let count = packChanged(written)
     if needsCyclesOnly && !oneWayBits.isEmpty { excludeOneWaySteps(count) }
+
     run.pointee = SuccessorRun(end: count, source: 0, action: 0)
     encode(count, excluded: isExcluded)
     var wantedCount = 0
@@ -234,6 +250,7 @@ final class NumberedExpansion<Store: NumberedStore> {
       wanted[wantedCount] = k
       wantedCount &+= ce_one_if(!isExcluded[k])
     }
+
     let wanted = UnsafeBufferPointer(start: wanted, count: wantedCount)
     for k in wanted { probe.prefetch(key: keys[k]) }
     for k in wanted { probe.prefetchState(key: keys[k]) }
@@ -253,6 +270,8 @@ final class NumberedExpansion<Store: NumberedStore> {
         $0.expand(source, &buffer, cursor.pointee.ordinal, Int.max)
       }
       ce_leave()
+
+      assert(buffer.room >= 0 && buffer.room <= Self.capacity &- count)
       let end = Self.capacity &- buffer.room
       while count < end {
         rawActions[count] = Int32(truncatingIfNeeded: action)
@@ -269,6 +288,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   }
 
   private func exclude(_ count: Int, _ automaton: ProductAutomaton?) {
+    assert(count <= Self.capacity)
     ce_enter()
     for k in 0..<count { isExcluded[k] = asksConstraint && !system.isWithinConstraint(successors + k &* words) }
     ce_leave()
@@ -279,8 +299,9 @@ final class NumberedExpansion<Store: NumberedStore> {
     }
   }
 
-  /// Drops the successors that change nothing, packs the others, and says how many these are.
+  /// Drops the successors that equal the current state, packs the others, and returns their number.
   private func packChanged(_ count: Int) -> Int {
+    assert(count <= Self.capacity)
     let width = packing.width
     if packing.packsDifferences {
       packing.pack(
@@ -288,10 +309,11 @@ final class NumberedExpansion<Store: NumberedStore> {
     } else {
       packing.pack(successors, into: packed, count: count, omitted: isExcluded)
     }
+
     var kept = 0
     for k in 0..<count {
-      // The state itself is not excluded, and an excluded one is not packed. What changes nothing is told before the
-      // representatives are taken: a step within an orbit changes something.
+      // An excluded successor is not packed, and cannot be the current state, which is not excluded. The comparison
+      // comes before canonicalisation, because a step within an orbit still changes the state.
       var change: UInt64 = isExcluded[k] ? 1 : 0
       for word in 0..<width { change |= packed[k &* width &+ word] ^ packedSource[word] }
       if change == 0 { continue }

@@ -3,32 +3,33 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckTemporal
 
-/// The automaton of what violates a property, laid out for the product with a system's states.
+/// The automaton that accepts the violations of a property, laid out for building its product with a system's states.
 ///
-/// A node of the product is a state and an automaton state, by one number: `automaton state × limit + state`.
+/// A node of the product is a pair of a state and an automaton state, numbered `automaton state × limit + state`.
 final class ProductAutomaton {
   let property: TemporalProperty
   let automaton: BuchiAutomaton
   let stateCount: Int
-  /// Where the transitions of each state begin, and at last where they all end.
+  /// For each automaton state, the index of its first transition, followed by the total number of transitions.
   let starts: UnsafeMutablePointer<Int>
   let transitions: UnsafeMutablePointer<BuchiAutomaton.Transition>
-  /// No array: threads would count references to the same one.
+  /// A buffer instead of an array, whose reference count the threads would contend for.
   let entries: UnsafeMutableBufferPointer<BuchiAutomaton.Entry>
-  /// The most transitions that a state has.
+  /// The maximum number of transitions of an automaton state.
   let degree: Int
   let stateAtoms: UInt64
-  /// One function for all atoms: to take one after another from an array would count references for each state.
+  /// One function evaluates all atoms, because reading functions from an array would cost reference counting for each
+  /// state.
   private let ofState: (UnsafeRawPointer) -> UInt64
   private let ofStep: (UnsafeRawPointer, UnsafeRawPointer) -> UInt64
   let hasSteps: Bool
   /// Whether every accepting cycle has an entry, so that steps on no cycle need not be followed.
   let entersCycles: Bool
-  /// Whether there are states with atoms that admit no transition.
+  /// Whether some combination of atoms admits no transition.
   let dismissesMany: Bool
   private let memory: ScratchMemory = ScratchMemory()
 
-  /// - Throws: When the formula is too large.
+  /// - Throws: `AutomatonError` if the formula is too large.
   convenience init(violating property: TemporalProperty) throws(AutomatonError) {
     let automaton = try property.automatonOfViolations()
     self.init(property, automaton, entersCycles: false)
@@ -41,11 +42,13 @@ final class ProductAutomaton {
     self.automaton = automaton
     stateAtoms = property.stateAtoms
     stateCount = automaton.states.count
+
     transitions = memory.copy(of: automaton.states.flatMap { $0 }).baseAddress!
     starts = memory.zeros(stateCount + 1)
     for (index, state) in automaton.states.enumerated() { starts[index + 1] = starts[index] + state.count }
     entries = memory.copy(of: automaton.entries)
     degree = automaton.states.map(\.count).max() ?? 0
+
     var ofState: ((UnsafeRawPointer) -> UInt64)?
     var ofStep: (UnsafeRawPointer, UnsafeRawPointer) -> UInt64 = { _, _ in 0 }
     for (index, atom) in property.atoms.enumerated() {
@@ -62,7 +65,7 @@ final class ProductAutomaton {
 
   deinit { memory.deallocate() }
 
-  /// The same for another thread, see `TransitionSystem.copy`.
+  /// A copy for another thread; see `TransitionSystem.copy`.
   func copy() -> ProductAutomaton {
     var property = property
     property.atoms = property.atoms.map { atom in
@@ -74,15 +77,15 @@ final class ProductAutomaton {
     return ProductAutomaton(property, automaton, entersCycles: entersCycles)
   }
 
-  /// Whether it can be entered anywhere in a behaviour, but only in states with certain atoms.
+  /// Whether the automaton can be entered at any point of a behaviour, but only in states with certain atoms.
   var isChoosy: Bool { automaton.entersAnywhere && automaton.entries.allSatisfy { $0.positive | $0.negative != 0 } }
 
-  /// That of `BuchiAutomaton.recurring`.
+  /// The product automaton for `BuchiAutomaton.recurring`.
   var recurring: ProductAutomaton? {
     automaton.recurring(entryAtoms: stateAtoms).map { ProductAutomaton(property, $0, entersCycles: true) }
   }
 
-  /// The atoms about states that are true in one.
+  /// The state atoms that are true in a state.
   @inline(__always)
   func letter(_ state: UnsafeRawPointer) -> UInt64 {
     ce_enter()
@@ -90,7 +93,7 @@ final class ProductAutomaton {
     return ofState(state)
   }
 
-  /// The atoms about steps that are true of one.
+  /// The step atoms that are true of a step.
   @inline(__always)
   func letter(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> UInt64 {
     if !hasSteps { return 0 }
@@ -99,14 +102,14 @@ final class ProductAutomaton {
     return ofStep(before, after)
   }
 
-  /// Whether a transition can be taken in a state with these atoms, as far as they tell.
+  /// Whether these state atoms allow a transition. Step atoms are not considered.
   @inline(__always)
   func admits(_ transition: BuchiAutomaton.Transition, ofState letter: UInt64) -> Bool {
     let positive = transition.positive & stateAtoms
     return letter & positive == positive && letter & transition.negative == 0
   }
 
-  /// The same for any transition of some automaton states.
+  /// Whether these state atoms allow any transition from a range of automaton states.
   @inline(__always)
   func admitsAny(from states: Range<Int>, ofState letter: UInt64) -> Bool {
     (starts[states.lowerBound]..<starts[states.upperBound]).contains { admits(transitions[$0], ofState: letter) }

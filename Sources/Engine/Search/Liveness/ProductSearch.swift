@@ -3,93 +3,94 @@ import DistCheckRuntime
 import DistCheckSystem
 import DistCheckTemporal
 
-/// Looks for behaviours that are fair and violate a property: cycles of the product of the stored states with the
-/// automaton of the violation, and states in which one may stop.
+/// Looks for fair behaviours that violate a property. These are cycles in the product of the stored states and the
+/// automaton of violations, and states in which a behaviour may stop.
 ///
-/// One depth-first pass over the product, which exists nowhere: strongly connected components by the path-based
-/// algorithm (Gabow, "Path-based depth-first search for strong and biconnected components", 2000), with the union of
-/// what is known of each candidate beside it (Couvreur, "On-the-fly verification of linear temporal logic", 1999). A
-/// component in which only a strong condition is unsatisfied is searched once more without the states in which that is
-/// enabled (Emerson, Lei, "Modalities for model checking", 1987), at most as often as there are strong conditions.
-/// Everything is linear in the product but for that.
+/// The search makes one depth-first pass over the product, which it generates on the fly. It finds strongly connected
+/// components with the path-based algorithm (Gabow, "Path-based depth-first search for strong and biconnected
+/// components", 2000), and keeps the combined mark set of each candidate component (Couvreur, "On-the-fly verification
+/// of linear temporal logic", 1999). If a component fails only a strong condition, it is searched again without the
+/// states in which that condition is enabled (Emerson, Lei, "Modalities for model checking", 1987), at most once for
+/// each strong condition. Apart from those repetitions, the time is linear in the size of the product.
 ///
-/// Several searches can share the nodes of a product, each with a thread of its own: what one of them has done, the
-/// others need not look at (Renault et al., "Parallel explicit model checking for generalized Büchi automata", TACAS
-/// 2015). A search that comes to a node on the path of another one waits until that is done. Lest two wait for each
-/// other, only the one with the lower number keeps its own path meanwhile; the other one begins it anew.
+/// Several searches can share the nodes of a product, each on its own thread, and skip the nodes that another has
+/// finished (Renault et al., "Parallel explicit model checking for generalized Büchi automata", TACAS 2015). A search
+/// that reaches a node on another search's path waits until that node is finished. To prevent deadlock, only the search
+/// with the lower number keeps its path while it waits; the other one releases its path and starts again.
 ///
-/// Takes four bytes for each node of the product, and eight to twenty for each on the current path.
+/// The search takes four bytes for each node of the product, and eight to twenty for each node on the current path.
 final class ProductSearch<Store: NumberedStore> {
   let automaton: ProductAutomaton
   let conditions: FairnessConditions
   let sets: MarkSets
   let expansion: NumberedExpansion<Store>
   private let limit: Int
-  /// Called now and then; true to give up.
-  private let pause: (Int) -> Bool
-  /// Whether to give up once a violation is found: nobody asks for a shortest one.
+  /// Called periodically with the bytes in use. Returns true if the search should give up.
+  private let shouldStop: (Int) -> Bool
+  /// Whether to stop at the first violation, because the caller does not need a shortest one.
   private let isQuick: Bool
-  /// After so many visits, the search is given up.
+  /// The number of visits after which the search gives up.
   private let mostVisits: Int
 
-  /// The positions in it are those on the stack of live nodes, counted from 1.
+  /// The status of each node. Positions refer to the `live` stack, and are counted from 1.
   private let order: NodeOrder
   private let ownsOrder: Bool
   private let live: PagedStack<UInt32>
   private let roots: PagedStack<Root>
-  /// Nodes to visit, each with the set of the step that leads there, and below those of a node a marker for itself.
+  /// The nodes to visit, each with the mark set of the step that leads to it. Below the successors of a node is a
+  /// marker for that node.
   private let pending: PagedStack<Pending>
-  /// The transitions that the state at hand admits.
+  /// The automaton transitions that the current state admits.
   private let admitted: UnsafeMutablePointer<BuchiAutomaton.Transition>
-  /// The sets of steps by condition, for automata with few marks. Unchecked, as in `MarkSets`.
+  /// The cached mark sets of steps, for automata with few marks. Exclusivity is unchecked, as in `MarkSets`.
   @exclusivity(unchecked) private var stepSets: [UInt32] = []
   private let markSpan: Int
-  /// Whether it pays to ask of each new successor if it admits any transition.
+  /// Whether it pays to test each new successor for admitting any transition.
   private let dismissesMany: Bool
-  /// Whether stopping is accepted, by the atoms that are true and the automaton state.
+  /// Whether the automaton accepts stopping, keyed by the true atoms and the automaton state.
   private var stops: [[UInt64]: Bool] = [:]
-  /// Actions whose successors are visited after those of the others: a violation is expected without them.
+  /// Actions whose successors are visited last, because a violation is expected to avoid them.
   private let postponed: UInt64
-  /// In a component that is searched once more: conditions in whose presence a state is left out.
+  /// While a component is searched again, states in which one of these conditions is enabled are skipped.
   @exclusivity(unchecked) private var forbidden: [UInt64] = []
 
   private var entered = 0
-  /// Nodes visited, some more than once.
+  /// The number of visits to nodes. Some nodes are visited more than once.
   private(set) var visited = 0
   private(set) var hasFairCycle = false
   private(set) var hasFairStop = false
-  /// Whether a step led to a state that is not stored, because a constraint or a bound excludes it. Means nothing where
-  /// only cycles are followed.
+  /// Whether a step led to a state that is not stored, because a constraint or a bound excludes it. The value is
+  /// meaningless if the search follows only cycles.
   private(set) var isCut = false
   private(set) var isGivenUp = false
-  /// Whether it was given up because a path has more nodes than can be told apart beside other searches.
+  /// Whether the search gave up because its path had more nodes than a shared `NodeOrder` can number.
   private(set) var isPathTooLong = false
 
   var isViolated: Bool { hasFairCycle || hasFairStop }
 
-  /// The first node of what may become a component.
+  /// The root of a candidate component.
   private struct Root {
     var position: UInt32
     var set: UInt32
-    /// The set of the step that led to it.
+    /// The mark set of the step that led to the root.
     var incoming: UInt32
   }
 
   private struct Pending {
     var node: UInt32
-    /// The set of the step; `marker` for the node whose successors lie above.
+    /// The mark set of the step, or `marker` for a node whose successors are above it on the stack.
     var set: UInt32
     @inline(__always) static var marker: UInt32 { .max }
   }
 
   /// - Parameters:
-  ///   - worker: The number of this search among several that share the nodes; nil for a search by itself.
+  ///   - worker: The number of this search among those that share the nodes, or nil if it runs alone.
   ///   - first: The search that owns the shared nodes, unless it is this one.
-  ///   - postponed: Actions that are tried last, by their bits.
+  ///   - postponed: A bit mask of the actions to try last.
   init(
     _ automaton: ProductAutomaton, _ conditions: FairnessConditions, strengths: [Fairness.Strength?],
     _ expansion: NumberedExpansion<Store>, worker: Int? = nil, beside first: ProductSearch? = nil, isQuick: Bool,
-    mostVisits: Int = .max, postponed: UInt64 = 0, pause: @escaping (Int) -> Bool
+    mostVisits: Int = .max, postponed: UInt64 = 0, shouldStop: @escaping (Int) -> Bool
   ) throws(OutOfMemory) {
     self.automaton = automaton
     self.conditions = conditions
@@ -97,12 +98,14 @@ final class ProductSearch<Store: NumberedStore> {
     self.isQuick = isQuick
     self.mostVisits = mostVisits
     self.postponed = postponed
-    self.pause = pause
+    self.shouldStop = shouldStop
+
     limit = expansion.store.numberLimit
     let nodes: NodeOrder
     if let first { nodes = first.order } else { nodes = try NodeOrder(nodes: limit * automaton.stateCount) }
     order = worker.map { nodes.shared(by: $0) } ?? nodes
     ownsOrder = first == nil
+
     live = try PagedStack()
     roots = try PagedStack()
     pending = try PagedStack()
@@ -124,10 +127,10 @@ final class ProductSearch<Store: NumberedStore> {
     (ownsOrder ? order.byteCount : 0) + live.byteCount + roots.byteCount + pending.byteCount + sets.byteCount
   }
 
-  /// Whether a node lies on a fair cycle that is accepted. Known of all nodes after a search that was not quick.
+  /// Whether a node is on a fair and accepting cycle. This is known for all nodes after a search that was not quick.
   func isFair(_ node: Int) -> Bool { order[node] == NodeOrder.fair }
 
-  /// Adds what a search beside this one has found. Both are done.
+  /// Merges the findings of another search that shared the nodes. Both searches must have finished.
   func add(_ other: ProductSearch) {
     visited += other.visited
     hasFairCycle = hasFairCycle || other.hasFairCycle
@@ -137,20 +140,21 @@ final class ProductSearch<Store: NumberedStore> {
     isPathTooLong = isPathTooLong || other.isPathTooLong
   }
 
-  // MARK: From where
+  // MARK: Entering the product
 
-  /// Enters the product at a state, where the automaton's entries admit it.
+  /// Searches from a state, at each entry of the automaton that admits the state.
   ///
-  /// - Parameter known: The states that they admit, if these are known.
+  /// - Parameter known: The states that the entries admit, if they have been precomputed.
   func enter(_ number: Int, known: EntryStates? = nil) {
     entered &+= 1
-    if entered & 0xFFF == 0 && pause(byteCount) { isGivenUp = true }
+    if entered & 0xFFF == 0 && shouldStop(byteCount) { isGivenUp = true }
     if let known {
       guard known.contains(number) else { return }
       expansion.probe.prefetch(number: known.nearest(after: number))
     } else if number &+ 8 < limit {
       expansion.probe.prefetch(number: number &+ 8)
     }
+
     for entry in automaton.entries {
       let node = entry.state * limit + number
       if order[node] != 0 || isGivenUp { continue }
@@ -177,17 +181,18 @@ final class ProductSearch<Store: NumberedStore> {
         visit(Int(next.node), incoming: next.set)
       } else if position < NodeOrder.taken {
         merge(position, next.set)
-        judge()
+        stopIfViolated()
       } else if position == NodeOrder.taken {
         giveWay(to: next, from: node, base)
       }
     }
   }
 
-  /// Another search has a node on its path, which is the next to visit here.
+  /// Handles the case that the next node to visit is on another search's path.
   private func giveWay(to next: Pending, from start: Int, _ base: Int) {
-    // It will go through all that this node leads to.
+    // The other search will explore everything that this node leads to.
     if live.count == 0 { return }
+
     let node = Int(next.node)
     let other = order.owner(of: node)
     if other == 0 || order.isBefore(other) {
@@ -200,9 +205,10 @@ final class ProductSearch<Store: NumberedStore> {
       pending.removeLast(to: base)
       pending.push(Pending(node: UInt32(truncatingIfNeeded: start), set: MarkSets.identity))
     }
+
     while other != 0 && order.owner(of: node) == other && !isGivenUp {
       sched_yield()
-      if pause(byteCount) { isGivenUp = true }
+      if shouldStop(byteCount) { isGivenUp = true }
     }
   }
 
@@ -210,20 +216,24 @@ final class ProductSearch<Store: NumberedStore> {
 
   private func visit(_ node: Int, incoming: UInt32) {
     visited &+= 1
-    if visited > mostVisits || visited & 63 == 0 && pause(byteCount) {
+    if visited > mostVisits || visited & 63 == 0 && shouldStop(byteCount) {
       isGivenUp = true
       return
     }
-    let (automatonState, number) = (node / limit, node % limit)
+
+    let automatonState = node / limit
+    let number = node % limit
     expansion.load(number)
     let admittedCount = admit(from: automatonState)
     if admittedCount == 0 || !forbidden.isEmpty && isForbidden(number) {
       if !order.dismiss(node) { visited &-= 1 }
       return
     }
+
     let position = UInt32(truncatingIfNeeded: live.count &+ 1)
     if position > order.maxPosition {
-      (isPathTooLong, isGivenUp) = (true, true)
+      isPathTooLong = true
+      isGivenUp = true
       return
     }
     guard order.take(node, to: position) else {
@@ -234,6 +244,7 @@ final class ProductSearch<Store: NumberedStore> {
     roots.push(
       Root(position: UInt32(truncatingIfNeeded: live.count), set: MarkSets.identity, incoming: incoming))
     pending.push(Pending(node: UInt32(truncatingIfNeeded: node), set: Pending.marker))
+
     sets.beginState()
     var postponedEnd = pending.count
     while !expansion.isDone {
@@ -255,7 +266,7 @@ final class ProductSearch<Store: NumberedStore> {
           let position = order[target]
           if position > NodeOrder.taken { continue }
           if position == 0 && dismissesMany {
-            // The successor is at hand now, and would have to be restored later.
+            // Evaluate the atoms now. Later, the successor would have to be restored first.
             if successorLetter == nil { successorLetter = automaton.letter(expansion.successor(k)) }
             if isDismissed(target, successorLetter!) { continue }
           }
@@ -276,9 +287,10 @@ final class ProductSearch<Store: NumberedStore> {
         }
       }
     }
+
     let set = sets.endState()
     roots.top.set = sets.union(roots.top.set, set)
-    judge()
+    stopIfViolated()
     if !hasFairStop && sets.hasNothingEnabled(set) && acceptsStop(from: automatonState) {
       hasFairStop = true
       if isQuick { isGivenUp = true }
@@ -310,7 +322,7 @@ final class ProductSearch<Store: NumberedStore> {
     return isAccepted
   }
 
-  /// Notes that a node is on no cycle, if a state with these atoms admits no transition there.
+  /// If these atoms admit no transition from a node, records that the node is on no cycle and returns true.
   @inline(__always)
   private func isDismissed(_ node: Int, _ letter: UInt64) -> Bool {
     let automatonState = node / limit
@@ -319,7 +331,7 @@ final class ProductSearch<Store: NumberedStore> {
     return true
   }
 
-  /// Which transitions the state at hand admits, as far as its own atoms tell.
+  /// Fills `admitted` with the transitions that the current state's atoms allow, and returns their number.
   @inline(__always)
   private func admit(from automatonState: Int) -> Int {
     let letter = automaton.letter(expansion.source)
@@ -363,7 +375,7 @@ final class ProductSearch<Store: NumberedStore> {
     return stepSets[index]
   }
 
-  /// Whether a condition that is forbidden is enabled in the state at hand.
+  /// Whether a forbidden condition is enabled in the current state.
   private func isForbidden(_ number: Int) -> Bool {
     sets.beginState()
     while !expansion.isDone {
@@ -379,7 +391,7 @@ final class ProductSearch<Store: NumberedStore> {
 
   // MARK: Components
 
-  /// A step leads back to a live node: all candidates from its own one on are one.
+  /// Handles a step back to a live node: merges that node's candidate component with all later ones.
   @inline(__always)
   private func merge(_ position: UInt32, _ set: UInt32) {
     var set = set
@@ -390,17 +402,17 @@ final class ProductSearch<Store: NumberedStore> {
     roots.top.set = sets.union(roots.top.set, set)
   }
 
-  /// In a quick search: whether what is known of the candidate on top is a violation already. Not before the set of
-  /// every state in it is known.
+  /// In a quick search, stops if the top candidate component is a violation already. Call this only once the mark sets
+  /// of all its states are known.
   @inline(__always)
-  private func judge() {
+  private func stopIfViolated() {
     if isQuick && sets.isKnownFair(roots.top.set) {
       hasFairCycle = true
       isGivenUp = true
     }
   }
 
-  /// The component on top is complete.
+  /// Finishes the top component, which is complete.
   private func close() {
     let root = roots.pop()
     let first = Int(root.position) - 1
@@ -415,8 +427,8 @@ final class ProductSearch<Store: NumberedStore> {
     live.removeLast(to: first)
   }
 
-  /// Strong conditions are enabled in the component, and never taken: behaviour that stays in it is fair only where
-  /// they are not enabled.
+  /// Searches a component again in which some strong conditions are enabled but never taken. A behaviour that stays in
+  /// the component is fair only if it avoids the states in which they are enabled.
   private func searchAgain(_ first: Int, without conditions: [UInt64]) {
     let nodes = (first..<live.count).map { live[$0] }
     live.removeLast(to: first)

@@ -7,17 +7,17 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   let expansion: NumberedExpansion<Store>
   private let conditions: FairnessConditions
   private let limit: Int
-  /// By automaton state and orbit, the node plus 1. The last state only waits for the automaton to be entered.
+  /// For each automaton state and orbit, the node plus 1. The last automaton state means "not entered yet".
   private let memory: PagedMemory
   private var numbers: UnsafeMutablePointer<UInt32> { memory.base.assumingMemoryBound(to: UInt32.self) }
-  /// By node: its place in `numbers`, and the node from which it was reached first.
+  /// For each node, its index in `numbers`, and the node from which it was first reached.
   private var places: [UInt32] = []
   private var parents: [Int32] = []
   private var offsets = [0]
   private var targets: [Int32] = []
-  /// By node, the acceptance marks of its edges.
+  /// For each node, the acceptance marks of its edges.
   private(set) var marks: [UInt64] = []
-  /// The nodes in which a behaviour violates the property by stopping, with the assumptions that are against that.
+  /// The nodes in which stopping would violate the property, each with the assumptions that forbid stopping there.
   private(set) var stops: [(node: Int, assumptions: Set<Int>)] = []
   /// Whether a step led to a state that is not stored.
   private(set) var isCut = false
@@ -25,7 +25,9 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   init(
     _ automaton: ProductAutomaton, _ conditions: FairnessConditions, _ expansion: NumberedExpansion<Store>
   ) throws(OutOfMemory) {
-    (self.automaton, self.conditions, self.expansion) = (automaton, conditions, expansion)
+    self.automaton = automaton
+    self.conditions = conditions
+    self.expansion = expansion
     limit = expansion.store.numberLimit
     memory = try NodeOrder.array(nodes: (automaton.stateCount + 1) * limit)
   }
@@ -36,43 +38,49 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   func edgeIndices(from node: Int) -> Range<Int> { offsets[node]..<offsets[node + 1] }
   func target(ofEdge index: Int) -> Int { Int(targets[index]) }
 
-  /// With what a search for components adds.
+  /// The memory in use, including what a search for components will add.
   var byteCount: Int { memory.byteCount + 64 * places.count + 4 * targets.capacity }
 
   func orbit(of node: Int) -> Int { Int(places[node]) % limit }
   func automatonState(of node: Int) -> Int { Int(places[node]) / limit }
 
-  /// -1 where there is none.
+  /// The node for an orbit and an automaton state, or -1 if there is none.
   func node(orbit: Int, automatonState: Int) -> Int { Int(numbers[automatonState * limit + orbit]) - 1 }
 
   private var waiting: Int { automaton.stateCount }
 
-  /// - Parameter pause: Called now and then with the bytes in use; true to give up.
-  /// - Returns: False where it was given up.
-  func explore(from initial: [Int], pause: (Int) -> Bool) -> Bool {
-    for orbit in initial { meet(orbit, in: waiting, from: -1) }
+  /// - Parameter shouldStop: Called periodically with the bytes in use. Returns true to give up.
+  /// - Returns: False if the exploration gave up.
+  func explore(from initial: [Int], shouldStop: (Int) -> Bool) -> Bool {
+    for orbit in initial { discover(orbit, in: waiting, from: -1) }
     var acceptsStop: [[UInt64]: Bool] = [:]
-    // Only the first stop with the same assumptions against it can matter.
+    // Among the stops that the same assumptions forbid, only the first can matter.
     var knownStops: Set<Set<Int>> = []
+
     while marks.count < places.count {
       let node = marks.count
-      if node & 63 == 0 && pause(byteCount) || places.count > Int32.max / 2 { return false }
+      if node & 63 == 0 && shouldStop(byteCount) || places.count > Int32.max / 2 { return false }
       let state = automatonState(of: node)
       expansion.load(orbit(of: node))
       let letter = automaton.letter(expansion.source)
       marks.append(0)
       defer { offsets.append(targets.count) }
+
       if state == waiting {
-        for entry in automaton.entries where entry.admits(letter) { meet(orbit(of: node), in: entry.state, from: node) }
+        for entry in automaton.entries where entry.admits(letter) {
+          discover(orbit(of: node), in: entry.state, from: node)
+        }
         if automaton.automaton.entersAnywhere {
-          expansion.forEachStep { meet(expansion.numbers[$0], in: waiting, from: node) }
+          expansion.forEachStep { discover(expansion.numbers[$0], in: waiting, from: node) }
         }
         continue
       }
+
       guard automaton.admitsAny(from: state..<state + 1, ofState: letter) else { continue }
       let still = letter | automaton.letter(expansion.source, expansion.source)
       let mayStop = acceptsStop[[still, UInt64(state)]] ?? automaton.automaton.accepts(constant: still, from: state)
       acceptsStop[[still, UInt64(state)]] = mayStop
+
       var against: Set<Int> = []
       expansion.forEachStep { k in
         if mayStop {
@@ -83,7 +91,7 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
         isCut = isCut || expansion.numbers[k] < 0
         let step = letter | automaton.letter(expansion.source, expansion.successor(k))
         for transition in automaton.automaton.states[state] where transition.admits(step) {
-          guard let target = meet(expansion.numbers[k], in: transition.target, from: node) else { continue }
+          guard let target = discover(expansion.numbers[k], in: transition.target, from: node) else { continue }
           targets.append(Int32(target))
           marks[node] |= transition.marks
         }
@@ -94,7 +102,7 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   }
 
   @discardableResult
-  private func meet(_ orbit: Int, in state: Int, from parent: Int) -> Int? {
+  private func discover(_ orbit: Int, in state: Int, from parent: Int) -> Int? {
     guard orbit >= 0 else { return nil }
     let place = state * limit + orbit
     if numbers[place] == 0 {
@@ -105,16 +113,18 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
     return Int(numbers[place]) - 1
   }
 
-  /// The way from an initial state to a node, as a lasso that stops there.
+  /// The path from an initial state to a node, as a lasso that stops there.
   func stem(to last: Int) -> NumberedLasso {
     let nodes = Array(sequence(first: last) { self.parents[$0] < 0 ? nil : Int(self.parents[$0]) }.reversed())
     var steps: [NumberedLasso.Step] = []
     for (node, next) in zip(nodes, nodes.dropFirst()) {
-      let (state, target) = (automatonState(of: node), automatonState(of: next))
-      // Where the automaton is entered, no step is taken.
+      let state = automatonState(of: node)
+      let target = automatonState(of: next)
+      // Entering the automaton takes no step.
       if state == waiting && target != waiting { continue }
       expansion.load(orbit(of: node))
-      let (letter, count) = (automaton.letter(expansion.source), steps.count)
+      let letter = automaton.letter(expansion.source)
+      let count = steps.count
       expansion.forEachStep { k in
         let step = automaton.letter(expansion.source, expansion.successor(k))
         guard steps.count == count, expansion.numbers[k] == orbit(of: next),

@@ -3,13 +3,14 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// Looks for fair violations among orbits where fairness is for each process or message. (Emerson and Sistla,
+/// Looks for fair violations among orbits when fairness applies to each process or message. (Emerson and Sistla,
 /// "Utilizing Symmetry when Model-Checking under Fairness Assumptions: An Automata-Theoretic Approach", 1997.)
 ///
-/// An orbit does not show who has taken a step. So each component of the quotient is *lifted*: a spanning tree gives each
-/// node one real state. Every other edge leads to an image of the real state of its target, and the permutations of these
-/// edges generate a group. The real component consists of the images of the chosen states under this group. So it takes a
-/// condition somewhere exactly if some chosen state takes an image of that condition, and likewise for being disabled.
+/// An orbit does not show which process took a step. So each component of the quotient is *lifted*: a spanning tree
+/// gives each node one actual state. Every other edge leads to an image of its target's actual state, and the
+/// permutations of these edges generate a group. The actual component consists of the images of the chosen states under
+/// this group. So it takes a condition somewhere exactly if some chosen state takes an image of that condition, and
+/// likewise for being disabled.
 final class QuotientSearch<Store: NumberedStore> {
   enum Violation {
     case stop(node: Int)
@@ -20,34 +21,35 @@ final class QuotientSearch<Store: NumberedStore> {
   let product: QuotientProduct<Store>
   private let steps: LiftedSteps<Store>
   private let images: ConditionImages?
-  /// Called now and then with the bytes in use; true to give up.
-  private let pause: (Int) -> Bool
+  /// Called periodically with the bytes in use. Returns true if the search should give up.
+  private let shouldStop: (Int) -> Bool
   private var conditions: FairnessConditions { steps.conditions }
-  /// By node, the number of the last component that it was in.
+  /// For each node, the number of the last component that it was in.
   private var members: [Int] = []
   private var componentCount = 0
   private var liftedCount = 0
 
   init(
-    _ property: Liveness.Property, _ expansion: NumberedExpansion<Store>, pause: @escaping (Int) -> Bool
+    _ property: Liveness.Property, _ expansion: NumberedExpansion<Store>, shouldStop: @escaping (Int) -> Bool
   ) throws(OutOfMemory) {
     let symmetry = Symmetry(expansion.system)
     product = try QuotientProduct(property.automaton, property.conditions, expansion)
     steps = LiftedSteps(product, property.conditions, symmetry)
     images = ConditionImages(expansion.system, symmetry, property.conditions)
-    self.pause = pause
+    self.shouldStop = shouldStop
   }
 
-  /// A violation under some fairness; nil if there is none. The product has been explored.
+  /// Returns a violation under the given fairness, or nil if there is none. The product must have been explored.
   ///
-  /// - Parameter strengths: By assumption; nil to leave it out.
+  /// - Parameter strengths: The strength of each assumption, or nil to ignore that assumption.
   func violation(_ strengths: [Fairness.Strength?]) throws(LivenessOutcome.Obstacle) -> Violation? {
     if let stop = product.stops.first(where: { $0.assumptions.allSatisfy { strengths[$0] == nil } }) {
       return .stop(node: stop.node)
     }
+
     members = Array(repeating: -1, count: product.nodeCount)
     var isLeft = [Bool](repeating: true, count: product.nodeCount)
-    // Each round leaves out the states in which a strong condition is enabled that their component never takes.
+    // Each iteration removes the states that enable a strong condition which their component never takes.
     while true {
       let (components, count) = product.stronglyConnectedComponents { isLeft[$0] }
       let nodes = components.indices.filter { isLeft[$0] }
@@ -57,6 +59,7 @@ final class QuotientSearch<Store: NumberedStore> {
       } element: {
         nodes[$0]
       }
+
       for node in nodes { isLeft[node] = false }
       for first in nodes where rows[components[first]].first == first {
         let component = rows[components[first]]
@@ -72,7 +75,7 @@ final class QuotientSearch<Store: NumberedStore> {
 
   private func isAccepting(_ marks: UInt64) -> Bool { marks.nonzeroBitCount == product.automaton.automaton.markCount }
 
-  /// The nodes of a component that can lie on a fair and accepting cycle, as far as its lifting tells.
+  /// The nodes of a component that can be on a fair and accepting cycle, judging by the lifted component.
   private func fairPart(
     of component: ArraySlice<Int>, _ strengths: [Fairness.Strength?]
   ) throws(LivenessOutcome.Obstacle) -> [Int] {
@@ -80,16 +83,23 @@ final class QuotientSearch<Store: NumberedStore> {
     componentCount += 1
     for node in component { members[node] = componentCount }
     let root = steps.representative(of: component[component.startIndex])
-    // By node, the permutation that makes the representative of its real state.
-    var (frames, open) = ([root.point.node: root.permutation], [root.point])
-    var (generators, marks) = (Generators(), UInt64(0))
-    var (taken, always, strong) = (Set<Int>(), Set<Int>?.none, [Int: [Int]]())
+
+    // For each node, the permutation that maps its actual state to the representative.
+    var frames = [root.point.node: root.permutation]
+    var open = [root.point]
+    var generators = Generators()
+    var marks = UInt64(0)
+    var taken = Set<Int>()
+    var always: Set<Int>?
+    var strong = [Int: [Int]]()
+
     while let point = open.popLast() {
-      if pause(product.byteCount + 256 * frames.count) { throw .stopped }
-      // As the search tests symmetry: all of the first states, and a sample of the others.
+      if shouldStop(product.byteCount + 256 * frames.count) { throw .stopped }
+      // Like the main search, test symmetry on all of the first states and on a sample of the others.
       liftedCount += 1
       let isTested = liftedCount <= 2_000 || liftedCount & 63 == 0
       guard !isTested || images.isEquivariant(in: point.state, steps.scan) else { throw .symmetry }
+
       let (edges, enabled) = steps.expand(point) { members[$0] == componentCount }
       always = always?.intersection(enabled) ?? enabled
       strong[point.node] = enabled.filter { strengths[conditions.owners[$0]] == .strong }
@@ -104,19 +114,21 @@ final class QuotientSearch<Store: NumberedStore> {
         }
       }
     }
+
     guard frames.count == component.count else { throw .symmetry }
     guard isAccepting(marks), let always else { return [] }
     for condition in always where strengths[conditions.owners[condition]] == .weak {
       let orbit = images.orbit(of: condition, under: generators.all)
       if orbit.isSubset(of: always) && orbit.isDisjoint(with: taken) { return [] }
     }
+
     let neglected = Set(strong.values.joined()).subtracting(taken).filter {
       images.orbit(of: $0, under: generators.all).isDisjoint(with: taken)
     }
     return component.filter { neglected.isDisjoint(with: strong[$0] ?? []) }
   }
 
-  /// The behaviour of the violation that was found last; nil where there is no time or no memory to find it.
+  /// The behaviour of the most recently found violation, or nil if there is not enough time or memory to find it.
   func lasso(of violation: Violation, _ strengths: [Fairness.Strength?]) -> Lasso? {
     let system = product.expansion.system
     let first =
@@ -131,7 +143,7 @@ final class QuotientSearch<Store: NumberedStore> {
     guard let state = try? lasso.path.states(in: system).last,
       let loop = steps.loop(
         from: .init(state: system.canonical(state), node: first), within: { members[$0] == componentCount }, strengths,
-        pause: { pause(product.byteCount + $0) })
+        shouldStop: { shouldStop(product.byteCount + $0) })
     else { return nil }
     lasso.path.choices += loop
     return lasso
@@ -139,7 +151,7 @@ final class QuotientSearch<Store: NumberedStore> {
 }
 
 extension TransitionSystem {
-  /// Whether the search is of orbits, and fairness depends on which instance of an action is taken.
+  /// Whether the search uses symmetry while fairness depends on which instance of an action is taken.
   var hasFairnessWithinOrbits: Bool {
     isSymmetric
       && actions.contains { $0.fairness.strength != nil && ($0.fairness.scope != .action || $0.isFair != nil) }
