@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
 
-/// Reads and validates what `Checkpointer` has written, from behind the note of the spill on.
+/// Reads and validates a checkpoint that `Checkpointer` has written, starting after the description of the spill.
 final class CheckpointLoader<Store: SavedStore> {
   private let system: TransitionSystem
   private let store: Store
@@ -11,7 +11,7 @@ final class CheckpointLoader<Store: SavedStore> {
   /// Where the kept levels that were loaded end, and how many frontier entries they have in memory.
   private(set) var copies: (cursor: FrontierCursor, count: Int)
 
-  /// - Parameter store: Is empty.
+  /// - Parameter store: An empty store.
   init(_ system: TransitionSystem, _ store: Store, _ arena: FrontierArena, spill: Spill?) {
     self.system = system
     self.store = store
@@ -23,21 +23,24 @@ final class CheckpointLoader<Store: SavedStore> {
   /// Fills the store and the arena.
   ///
   /// - Parameter hasLiveness: Whether the search has temporal properties.
-  /// - Throws: `FileError` where a number is out of range, or does not fit the others.
+  /// - Throws: `FileError` if a number is out of range or inconsistent with the others.
   func load(_ reader: inout CheckpointReader, hasLiveness: Bool) throws(FileError) -> SearchSnapshot {
-    let most = reader.rest + (spill?.states.count ?? 0)  // states, of at least a word each
+    let most = reader.rest + (spill?.states.count ?? 0)  // each state takes at least one word
     let depth = try reader.readNumber("the depth", atMost: most)
     var counters = try reader.readCounters(of: system, mostStates: most)
     let witnesses = try reader.readWitnesses(of: system, depth: depth)
     let nextPeriodicCheck = try reader.readNumber()
     guard !hasLiveness || nextPeriodicCheck > 0 else { throw reader.damaged("the next look at temporal properties") }
     counters.isAcyclicSoFar = try reader.readNumber("whether every step led on", atMost: 1) == 1
+
     try store.restore(from: &reader)
     guard store.newEntryCount + (spill?.states.count ?? 0) == counters.storedStates else {
       throw reader.damaged("it does not hold \(counters.storedStates) states")
     }
+
     let frontier = try readLevel(from: &reader, depth: depth)
     let next = try readLevel(from: &reader, depth: depth + 1)
+
     var kept = KeptLevels([Frontier()], entryWords: arena.entryWords)
     func keep(_ depth: Int) throws(FileError) {
       var cursor = FrontierCursor(after: copies.cursor, depth: depth, sharesChunks: true)
@@ -50,6 +53,7 @@ final class CheckpointLoader<Store: SavedStore> {
       try keep(try reader.readNumber("the depth of a level", atMost: depth))
     }
     try keep(depth)
+
     try reader.finish()
     return SearchSnapshot(
       depth: depth, counters: counters, witnesses: witnesses, nextPeriodicCheck: nextPeriodicCheck, frontier: frontier,
@@ -71,6 +75,7 @@ final class CheckpointLoader<Store: SavedStore> {
       cursor.address.pointee = entry
       cursor.commit()
     }
+
     var frontier = Frontier(runs: cursor.runs)
     let onDisk = spill?.frontier.count ?? 0
     for _ in 0..<(try reader.readCount("the number of parts of a level on disk", words: 2)) {
@@ -81,7 +86,8 @@ final class CheckpointLoader<Store: SavedStore> {
     return frontier
   }
 
-  /// Whether a state can be in a level: it has been met there, as far as that is not known on disk alone.
+  /// Whether a frontier entry can belong to a level. The store must have it at that depth, unless some states are on
+  /// disk.
   private func mayBe(entry: UInt64, ofDepth depth: Int) -> Bool {
     guard entry >> 56 == 0 else { return false }
     guard spill?.states.count ?? 0 == 0 else { return true }
@@ -124,9 +130,9 @@ extension CheckpointReader {
     return witnesses
   }
 
-  /// Opens what was on disk when the checkpoint was written; nil when nothing was to go there.
+  /// Reopens the spill files of the checkpoint. Returns nil if the search had no spill.
   ///
-  /// - Parameter other: Where they are looked for first, since they may have been moved or copied there.
+  /// - Parameter other: A folder to look in first, because the files may have been moved or copied there.
   mutating func openSpill(orIn other: String?) throws(FileError) -> Spill? {
     var folder = try readText()
     let header = WordFile.Header(search: try read())

@@ -6,15 +6,15 @@ final class CheckpointSchedule {
   var options: CheckpointOptions
   private let lock: FolderLock
   private var next: ContinuousClock.Instant
-  /// Why the last one could not be written; the one before it is still there.
+  /// Why the last checkpoint could not be written. The previous checkpoint is then still there.
   private(set) var failure: FileError?
   private(set) var isWritten = false
 
-  /// Takes the folder for this search.
+  /// Locks the checkpoint folder for this search.
   ///
-  /// - Parameter resumes: Whether the search goes on from a checkpoint that is there.
-  /// - Throws: `FileError` when another search has it, or when something lies there that is no checkpoint; or one is
-  ///   there that would be lost.
+  /// - Parameter resumes: Whether the search resumes from a checkpoint in that folder.
+  /// - Throws: `FileError` if another search is using the folder, if it holds something that is not a checkpoint, or if
+  ///   an existing checkpoint would be overwritten.
   init(_ options: CheckpointOptions, resumes: Bool) throws(FileError) {
     self.options = options
     try Folder.make(options.folder)
@@ -37,6 +37,6 @@ final class CheckpointSchedule {
     next = ContinuousClock.now + options.interval
   }
 
-  /// The search is done: nothing is left to resume.
+  /// Removes the checkpoint of a finished search.
   func remove() { CheckpointFile.remove(in: options.folder) }
 }

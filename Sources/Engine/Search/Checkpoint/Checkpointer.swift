@@ -8,7 +8,7 @@ final class Checkpointer {
   private let store: any SavedStore
   private let spill: Spill?
 
-  /// Nil without a schedule.
+  /// Returns nil if there is no schedule, or the store cannot be saved.
   init?(_ store: some StateStore, _ spill: Spill?, _ schedule: CheckpointSchedule?, _ system: TransitionSystem) {
     guard let schedule, let store = store as? any SavedStore else { return nil }
     self.schedule = schedule
@@ -25,7 +25,9 @@ final class Checkpointer {
     var writer = try CheckpointWriter(folder: options.folder)
     try writer.put(notes: notes, identity: system.checkpointIdentity, spilled)
 
-    let (depth, counters, kept) = (snapshot.depth, snapshot.counters, snapshot.kept)
+    let depth = snapshot.depth
+    let counters = snapshot.counters
+    let kept = snapshot.kept
     try writer.put(depth)
     try writer.put(counters, witnesses: snapshot.witnesses)
     try writer.put(snapshot.nextPeriodicCheck)
@@ -90,12 +92,20 @@ extension CheckpointWriter {
 }
 
 extension TransitionSystem {
-  /// Tells whether a checkpoint fits: constants, actions, layout, initial states, representatives, properties.
+  /// Identifies the system that a checkpoint belongs to: its constants, actions, layout, initial states, kind of
+  /// representatives and properties.
   var checkpointIdentity: [UInt64] {
     var hash: UInt64 = 0x9E37_79B9_7F4A_7C15
     let names = properties.map(\.name) + [faultLimits?.budget.description ?? ""]
     for name in names { for byte in name.utf8 { hash = mix(hash, UInt64(byte)) } }
-    let orbits: UInt64 = !isSymmetric ? 0 : isRefinedOnly ? 1 : 2
+    let orbits: UInt64 =
+      if !isSymmetric {
+        0
+      } else if isRefinedOnly {
+        1
+      } else {
+        2
+      }
     return [UInt64(fingerprint), UInt64(packing.bits), UInt64(actions.count), UInt64(properties.count), orbits, hash]
   }
 }

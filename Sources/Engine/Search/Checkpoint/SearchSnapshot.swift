@@ -5,7 +5,7 @@ struct SearchSnapshot {
   let counters: SearchCounters
   /// For each property, the state that witnesses it, if one was found.
   let witnesses: [Position?]
-  /// 0 where there are no temporal properties.
+  /// The threshold for the next periodic liveness check, or 0 if there are no temporal properties.
   let nextPeriodicCheck: Int
   /// The unexplored part of the current level, and what was found of the next.
   let frontier: Frontier

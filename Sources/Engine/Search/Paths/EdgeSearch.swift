@@ -1,9 +1,9 @@
 import DistCheckKernel
 import DistCheckSymmetry
 
-/// Expands stored states again, and reports the steps that meet a condition. For one worker.
+/// Expands stored states again, and reports the steps that satisfy a condition. Each worker has its own.
 final class EdgeSearch {
-  /// Is given a state, its successor, and the packed form of that.
+  /// Receives a state, its successor, and the packed successor.
   typealias Condition = (UnsafePointer<UInt64>, UnsafePointer<UInt64>, [UInt64]) -> Bool
 
   /// A step between packed states of two levels.
@@ -25,7 +25,7 @@ final class EdgeSearch {
   private let isSought: Condition
   private let report: (Edge) -> Void
   private let scan: SuccessorScan
-  /// States are gathered, so that one guard against evaluation errors serves many.
+  /// States are expanded in batches, so that one handler for evaluation errors covers many.
   private var batch: [[UInt64]] = []
   private var edges: [Edge] = []
   private var packed: [UInt64]

@@ -2,11 +2,11 @@ import DistCheckKernel
 import DistCheckSymmetry
 
 extension Path {
-  /// The choices that lead through packed states, or under symmetry through states of their orbits; of several that
-  /// lead from one to the next, the first.
+  /// Finds the choices that lead through a chain of packed states, or through their orbits under symmetry. If several
+  /// choices lead to the same state, takes the first.
   ///
-  /// Instances on the way may fail: they are gone round. nil when there is no such path: the specification is not
-  /// symmetric then, or not deterministic.
+  /// Instances with evaluation errors are skipped. Returns nil if there is no such path, which means that the
+  /// specification is not symmetric or not deterministic.
   init?(through chain: [[UInt64]], of system: TransitionSystem, control: UnsafeMutablePointer<SearchControl>? = nil) {
     let packer = StatePacker(system.packing, system.symmetry)
     defer { packer.deallocate() }
@@ -33,6 +33,7 @@ extension Path {
       packer.pack(successor, into: &packed)
       if packed == target { found = (choice, Array(UnsafeBufferPointer(start: successor, count: state.count))) }
     }
+
     do {
       try catchingEvaluationErrors {
         scan.forEachSuccessor(of: state) { choice, successor in
@@ -43,7 +44,7 @@ extension Path {
     } catch {
       scan.forEachInstance(of: state) { choice, result in
         if case .success(let successor?) = result {
-          // To pack a state of an orbit, identities are exchanged by the specification's own code.
+          // Packing can trap, because under symmetry it runs the specification's own code to permute identities.
           ignoringTraps { note(choice, successor) }
         }
         return found == nil

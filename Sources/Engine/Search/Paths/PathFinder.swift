@@ -2,30 +2,30 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// Finds shortest paths to positions by recomputation: for each level, from the last to the first, the states of the
-/// level before are expanded, and of those that lead to the state that is sought the least is taken.
+/// Finds shortest paths to positions by recomputation. Working backwards from the last level, it expands the states of
+/// the previous level, and picks the least one that leads to the target.
 ///
-/// Takes at most about as long as the search itself, and no memory. All positions are sought in the same passes.
+/// This takes at most about as long as the search did, and needs no extra memory. All positions share the same passes.
 struct PathFinder {
   let system: TransitionSystem
   let pool: WorkerPool
   /// If the search is stopped, no paths are found.
   let control: UnsafeMutablePointer<SearchControl>
-  /// In a distributed search, takes the place of `predecessors`.
+  /// Replaces `predecessors` in a distributed search.
   var predecessorsOnAllRanks: ((_ targets: [[UInt64]], _ depth: Int) -> [[UInt64]?])?
   /// Calls a body with the packed form of each state in a worker's part of a level that may lead to one of the targets.
   let forEachCandidate: (_ targets: [[UInt64]], _ depth: Int, _ part: Int, (UnsafePointer<UInt64>) -> Void) -> Void
 
-  /// A path to each of the positions; nil where there is none, see `Path.init(through:)`.
+  /// A path to each position, or nil if there is none; see `Path.init(through:)`.
   func paths(to positions: [Position]) -> [Path?] {
     var chains = positions.map { [$0.source.state] }
     let depths = positions.map { $0.source.depth }
     for depth in (1..<(depths.max() ?? 1)).reversed() {
       let sought = positions.indices.filter { depths[$0] > depth && !chains[$0].isEmpty }
-      if sought.isEmpty { continue }  // after a stop; the level may have to be read from disk
+      if sought.isEmpty { continue }  // after a stop, avoid reading the level from disk
       let found = (predecessorsOnAllRanks ?? predecessors)(sought.map { chains[$0].last! }, depth)
       for (index, predecessor) in zip(sought, found) {
-        // None where the specification is not deterministic: it led there once, and does not any more.
+        // A predecessor can be missing if the specification is not deterministic.
         if let predecessor { chains[index].append(predecessor) } else { chains[index] = [] }
       }
     }
@@ -35,7 +35,7 @@ struct PathFinder {
     }
   }
 
-  /// For each target the least state of a level that leads to it.
+  /// For each target, the least state of a level that leads to it.
   func predecessors(of targets: [[UInt64]], depth: Int) -> [[UInt64]?] {
     let symmetry = system.symmetry
     let results = pool.map { part -> [[UInt64]?] in

@@ -1,12 +1,12 @@
 import DistCheckKernel
 
-/// A state or transition, by content: what it is called does not depend on who met it first.
+/// A state or a transition, identified by its contents, so that it does not depend on which worker found it first.
 enum Position: Equatable {
-  /// A state that was first met at a depth, in its packed form.
+  /// A packed state, and the depth at which it was first reached.
   ///
-  /// A lossy search cannot restore the states before it, and notes where its log records the path.
+  /// A lossy search cannot restore the preceding states, so it also records where the path is in its log.
   case state([UInt64], depth: Int, ParentPointer?)
-  /// The transition of a state by an instance of an action.
+  /// The transition from a state by an instance of an action.
   case transition(from: [UInt64], depth: Int, Path.Choice, ParentPointer?)
 
   /// The state itself, or the source of the transition.
@@ -17,7 +17,7 @@ enum Position: Equatable {
     }
   }
 
-  /// States on the path that ends here.
+  /// The number of states on the path that ends here.
   var length: Int {
     switch self {
     case .state(_, let depth, _): depth
@@ -25,7 +25,7 @@ enum Position: Equatable {
     }
   }
 
-  /// Of two positions of the same kind and length, the one that is reported.
+  /// Whether this position should be reported in preference to another. Shorter paths come first.
   func precedes(_ other: Position) -> Bool {
     if length != other.length { return length < other.length }
     switch (self, other) {
@@ -40,7 +40,7 @@ enum Position: Equatable {
 }
 
 extension Path {
-  /// The path to a position, when this one leads to its state.
+  /// Extends this path, which must end in the position's state, by the position's transition if it has one.
   func extended(to position: Position) -> Path {
     guard case .transition(_, _, let choice, _) = position else { return self }
     return Path(initial: initial, choices: choices + [choice])

@@ -1,14 +1,14 @@
 import DistCheckKernel
 
 extension SimplestPathFinder {
-  /// A path from a state to the end, and what there is to read on it.
+  /// A path from a state to the goal, with the measures of how hard it is to read.
   struct PathSuffix: Comparable {
     /// A bit for each process that takes a step.
     var processes: UInt64 = 0
     var switches = 0
     var faults = 0
     var changes = 0
-    /// The process of the first step, by number, or -1 for nobody; nil at the end, where there is none.
+    /// The number of the process that takes the first step, -1 if no process does, or nil for the empty suffix.
     var first: Int?
     /// The first step, the index of its target state in the next level, and the index of the suffix that continues from
     /// that state.
@@ -21,23 +21,23 @@ extension SimplestPathFinder {
         < (right.processes.nonzeroBitCount, right.switches, right.faults, right.changes)
     }
 
-    /// Whether it is no worse than another path from the same state, whatever leads there: who has taken the step
-    /// before can make a difference of one switch.
+    /// Whether this suffix is no worse than another from the same state, whatever precedes them. The process of the
+    /// preceding step can make a difference of one switch.
     func isAsGood(as other: PathSuffix) -> Bool {
       processes & ~other.processes == 0
         && (switches + (first == other.first ? 0 : 1), faults, changes) <= (other.switches, other.faults, other.changes)
     }
   }
 
-  /// States of one depth from which the end can be reached in time, and the paths that are worth keeping.
+  /// The states at one depth from which the goal can be reached in the remaining steps, and the suffixes worth keeping.
   struct Level {
     var states: [[UInt64]] = []
     var stateIndices: [[UInt64]: Int] = [:]
     var suffixes: [[PathSuffix]] = []
-    /// Whether nothing was left out that could have been better.
+    /// Whether the level is exact: no suffix that might have been better was dropped.
     var isWhole = true
 
-    /// The last level.
+    /// Creates the last level.
     init(ends: [[UInt64]]) {
       for state in ends where stateIndices[state] == nil {
         stateIndices[state] = states.count
@@ -46,7 +46,7 @@ extension SimplestPathFinder {
       }
     }
 
-    /// - Parameter edges: Those to the next level, in their order.
+    /// - Parameter edges: The edges to the next level, in sorted order.
     init(_ edges: [EdgeSearch.Edge], to next: Level, _ reader: StepReader, mostSuffixes: Int) {
       for edge in edges {
         if states.last != edge.source {
@@ -54,7 +54,8 @@ extension SimplestPathFinder {
           states.append(edge.source)
           suffixes.append([])
         }
-        let (target, step) = (next.stateIndices[edge.target]!, reader.read(edge))
+        let target = next.stateIndices[edge.target]!
+        let step = reader.read(edge)
         for (rest, suffix) in next.suffixes[target].enumerated() {
           add(
             PathSuffix(
@@ -71,7 +72,7 @@ extension SimplestPathFinder {
       }
     }
 
-    /// Adds a path from the last of the states.
+    /// Adds a suffix that starts in the last state, unless an existing one is as good.
     private mutating func add(_ suffix: PathSuffix) {
       let last = states.count - 1
       if suffixes[last].contains(where: { $0.isAsGood(as: suffix) }) { return }
@@ -79,18 +80,20 @@ extension SimplestPathFinder {
       suffixes[last].append(suffix)
     }
 
-    /// Leaves out the states with the worst paths, if there are more than so many.
+    /// Keeps only the `count` states with the best suffixes.
     mutating func keepSimplest(_ count: Int) {
       guard states.count > count else { return }
       let best = suffixes.map { $0.min()! }
       let kept = states.indices.sorted { best[$0] < best[$1] || !(best[$1] < best[$0]) && $0 < $1 }.prefix(count)
         .sorted()
-      (states, suffixes, isWhole) = (kept.map { states[$0] }, kept.map { suffixes[$0] }, false)
+      states = kept.map { states[$0] }
+      suffixes = kept.map { suffixes[$0] }
+      isWhole = false
       stateIndices = Dictionary(uniqueKeysWithValues: states.enumerated().map { ($1, $0) })
     }
   }
 
-  /// Says of steps what a reader has to take in.
+  /// Measures how much a reader has to take in for each step.
   final class StepReader {
     private let system: TransitionSystem
     private let finder: InteractionFinder
@@ -101,11 +104,13 @@ extension SimplestPathFinder {
       finder = InteractionFinder(system)
     }
 
-    /// The number of the process that takes a step, -1 for nobody, whether it is a fault, and how many fields change.
+    /// The number of the process that takes a step (-1 for none), whether the step is a fault, and how many fields it
+    /// changes.
     ///
-    /// From the 64th on, processes count as one.
+    /// The 64th and all later processes share one number.
     func read(_ edge: EdgeSearch.Edge) -> (process: Int, isFault: Bool, changes: Int) {
-      let (before, after) = (system.packing.unpack(edge.source), system.packing.unpack(edge.target))
+      let before = system.packing.unpack(edge.source)
+      let after = system.packing.unpack(edge.target)
       let process = finder.process(of: edge.choice, from: before, to: after).map { name in
         let number = processes[name] ?? min(processes.count, 63)
         processes[name] = number

@@ -4,15 +4,16 @@ import DistCheckRuntime
 /// Finds, among all shortest paths to any violation of a property or to any deadlock, the one that is easiest to read:
 /// fewest processes, then fewest switches between them, then fewest faults, then fewest changed fields.
 ///
-/// Goes from the last level of the search to the first, as `PathFinder` does, and keeps of each level the states from which a
-/// violation can still be reached in time, each with the best paths to it. A path is dropped only where another is as good whatever
-/// comes before it, so the result is exact (dynamic programming) as long as no level has more than `mostStates` such states, and
-/// none of them more than `mostSuffixes` paths. Beyond that the simplest are kept: a beam search.
+/// Like `PathFinder`, it works backwards from the last level of the search. At each level it keeps the states from
+/// which a violation can still be reached in the remaining steps, each with its best suffixes. A suffix is dropped only
+/// if another is as good whatever precedes it. So this dynamic programme is exact as long as no level has more than
+/// `mostStates` such states, and no state has more than `mostSuffixes` suffixes. Beyond those limits only the simplest
+/// are kept, as in a beam search.
 ///
-/// Takes about as much time as the search did, and memory for the states that it keeps.
+/// This takes about as much time as the search did, and memory for the states that are kept.
 struct SimplestPathFinder {
   enum Goal {
-    /// A state or a step that the predicate excludes.
+    /// A state or a step that violates the predicate.
     case violation(PropertyTable.Predicate)
     case deadlock
   }
@@ -23,14 +24,14 @@ struct SimplestPathFinder {
   let control: UnsafeMutablePointer<SearchControl>
   let mostStates: Int
   private let mostSuffixes = 32
-  /// As in `PathFinder`.
+  /// Calls a body with the packed form of each state in one part of a level.
   let forEachState: (_ depth: Int, _ part: Int, _ parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) -> Void
 
-  /// - Parameter length: States on a shortest path, that of the violation included.
+  /// - Parameter length: The number of states on a shortest path, including the violating one.
   func path(to goal: Goal, length: Int) -> (path: Path, simplicity: Simplicity)? {
     guard length > 1 else { return nil }
     let reader = StepReader(system)
-    // The last one first.
+    // The levels are collected in reverse order.
     var levels: [Level]
     var edges: [EdgeSearch.Edge] = []
     switch goal {
@@ -39,6 +40,7 @@ struct SimplestPathFinder {
       levels = [Level(ends: edges.map(\.target))]
     case .deadlock: levels = [Level(ends: deadlocks(length))]
     }
+
     for depth in (1..<length).reversed() {
       let next = levels.last!
       if edges.isEmpty { edges = self.edges(depth) { _, _, packed in next.stateIndices[packed] != nil } }
@@ -51,7 +53,7 @@ struct SimplestPathFinder {
     return simplest(levels.reversed())
   }
 
-  /// - Parameter levels: The first one first.
+  /// - Parameter levels: The levels, starting with the initial states.
   private func simplest(_ levels: [Level]) -> (path: Path, simplicity: Simplicity)? {
     let packing = system.packing
     let suffixes = levels[0].suffixes
@@ -59,6 +61,7 @@ struct SimplestPathFinder {
     guard var current = beginnings.min(by: { suffixes[$0.state][$0.suffix] < suffixes[$1.state][$1.suffix] }),
       let initial = system.initialStates.firstIndex(where: { packing.pack($0) == levels[0].states[current.state] })
     else { return nil }
+
     let whole = suffixes[current.state][current.suffix]
     var path = Path(initial: initial, choices: [])
     for level in levels.dropLast() {
@@ -66,6 +69,7 @@ struct SimplestPathFinder {
       path.choices.append(suffix.choice)
       current = (suffix.target, suffix.rest)
     }
+
     let simplicity = Simplicity(
       processes: whole.processes.nonzeroBitCount, switches: whole.switches, faults: whole.faults,
       changes: whole.changes,
@@ -75,7 +79,7 @@ struct SimplestPathFinder {
 
   // MARK: Levels
 
-  /// The steps that a condition picks out of all that lead away from the states of a level.
+  /// The steps from the states of a level that satisfy a condition.
   private func edges(_ depth: Int, where leads: @escaping EdgeSearch.Condition) -> [EdgeSearch.Edge] {
     pool.map { part -> [EdgeSearch.Edge] in
       var found: [EdgeSearch.Edge] = []

@@ -3,18 +3,19 @@ import DistCheckRuntime
 import DistCheckSymmetry
 import DistCheckSystem
 
-/// How each state of a lossy search was reached: 16 bytes a state on disk, as the states themselves are gone.
+/// Records how each state of a lossy search was reached, because the states themselves are not kept. The log takes 16
+/// bytes per state on disk.
 ///
-/// Every worker appends to a file of its own, which has no name: it goes when the process does. It lies in the folder
-/// that DISTCHECK_TMP names, else TMPDIR, else in /tmp, and is not made before the first 64 kB are full. Written rather
-/// than mapped, so that a full disk causes a write error, not SIGBUS.
+/// Every worker appends to its own unnamed file, which disappears when the process ends. The file is created in
+/// DISTCHECK_TMP, or else TMPDIR, or else /tmp, once the first 64 kB are full. It is written instead of mapped, so that
+/// a full disk causes a write error and not SIGBUS.
 final class TransitionLog {
   private let writers: UnsafeMutablePointer<LogWriter>
   private let workers: Int
 
   init(workers: Int) {
     self.workers = workers
-    signal(SIGXFSZ, SIG_IGN)  // a limit on the size of files is an error of `pwrite`, too
+    signal(SIGXFSZ, SIG_IGN)  // so that a file size limit just makes `pwrite` fail
     writers = .copying((0..<workers).map { LogWriter(worker: $0) })
   }
 
@@ -23,14 +24,14 @@ final class TransitionLog {
     writers.deallocate()
   }
 
-  /// Why it cannot be written, if that is so.
+  /// The error that prevents writing the log, if any.
   var failure: FileError? { (0..<workers).lazy.compactMap { self.writers[$0].failure }.first }
 
   func writer(_ worker: Int) -> UnsafeMutablePointer<LogWriter> { writers + worker }
 
-  /// The path that a log entry is the end of. No worker is at work.
+  /// The path that ends at a log entry. No worker may be running.
   ///
-  /// - Returns: nil when the log cannot be read.
+  /// - Returns: Nil if the log cannot be read.
   private func path(to parent: ParentPointer) -> Path? {
     var choices: [Path.Choice] = []
     var entry = parent.entry
@@ -58,7 +59,7 @@ final class TransitionLog {
     }
   }
 
-  /// Under symmetry the choices that are logged are those of representatives.
+  /// The packed representatives along a logged path. Under symmetry, the logged choices apply to representatives.
   private static func representatives(
     along path: Path, of system: TransitionSystem, _ symmetry: Symmetry
   ) -> [[UInt64]] {
@@ -77,9 +78,9 @@ final class TransitionLog {
   }
 }
 
-/// How a state was reached: from the state of which entry, by which instance of which action.
+/// How a state was reached: the log entry of its source state, and the action and instance.
 struct LogEntry {
-  /// The source of an initial state, whose number is the ordinal.
+  /// The `source` of an initial state. The ordinal is then the index of that initial state.
   static let origin = UInt64.max
 
   var source: UInt64
@@ -87,7 +88,7 @@ struct LogEntry {
   var ordinal: UInt32
 }
 
-/// Where in the log a path ends: at the state of an entry, or one choice behind it.
+/// The end of a path in the log: the state of an entry, optionally followed by one more choice.
 struct ParentPointer: Equatable {
   var entry: UInt64
   var choice: Path.Choice?
@@ -115,14 +116,15 @@ struct LogWriter {
     if file >= 0 { close(file) }
   }
 
-  /// Sees to it that one more entry can be appended. False when it cannot be written to disk what was before; that is
-  /// still in memory then.
+  /// Makes room for one more entry. Returns false if the buffered entries cannot be written to disk; they then stay in
+  /// memory.
   @inline(__always)
   mutating func ensureRoom() -> Bool { buffered < Self.capacity || flush() }
 
-  /// Adds an entry, for which there is room, and returns its number.
+  /// Appends an entry and returns its number. The caller must have made room.
   @inline(__always)
   mutating func append(_ entry: LogEntry) -> UInt64 {
+    assert(buffered < Self.capacity)
     (buffer + buffered).initialize(to: entry)
     buffered &+= 1
     return first + UInt64(written &+ buffered &- 1)
@@ -148,7 +150,7 @@ struct LogWriter {
     return folders.first { !$0.isEmpty } ?? "/tmp"
   }
 
-  /// A file without a name; negative when there can be none.
+  /// Opens an unnamed temporary file. The result is negative on failure.
   private static func open() -> Int32 {
     var path = Array("\(folder)/distcheck-XXXXXX".utf8CString)
     let file = mkstemp(&path)

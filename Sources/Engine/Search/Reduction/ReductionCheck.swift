@@ -1,11 +1,11 @@
 import DistCheckKernel
 
-/// Tests all that a reduced search relies on, in a state that it has stored.
+/// Tests the assumptions of a reduced search in a state that the search has stored.
 ///
-/// Each analysis is about the system as it is written. A stored state has also been through the others: its dead locals
-/// and fields are reset, its dead messages are gone, its identities are exchanged, and it has a budget for faults.
+/// Each analysis is about the system as it is written, but a stored state has been transformed by all of them. Its dead
+/// locals and fields are reset, its dead messages are removed, its identities are permuted, and it has a fault budget.
 final class ReductionCheck {
-  /// With actions that take nothing out.
+  /// The system, with actions that do not erase dead values.
   private let system: TransitionSystem
   private let scan: SuccessorScan
   private let deadValues: DeadValueCheck
@@ -13,12 +13,12 @@ final class ReductionCheck {
 
   private struct Transition {
     var action: Int
-    /// As the relation numbers it.
+    /// The number of the step in the `StepRelation`.
     var step: Int
     var target: [UInt64]
   }
 
-  /// Nil unless the system is reduced.
+  /// Returns nil unless the system is reduced.
   init?(_ searched: TransitionSystem, _ chooser: StepChooser?) {
     guard chooser != nil || !searched.deadValues.isEmpty else { return nil }
     var system = searched
@@ -32,8 +32,8 @@ final class ReductionCheck {
   deinit { scan.deallocate() }
 
   /// - Parameters:
-  ///   - most: How many steps of the state are tested.
-  ///   - seed: Chooses them.
+  ///   - most: The maximum number of steps to test.
+  ///   - seed: Selects which steps are tested.
   func flaw(in state: [UInt64], most: Int, seed: Int) -> Flaw? {
     var reason: String?
     // An evaluation error happens again when the state is explored, and is reported then.
@@ -49,14 +49,17 @@ final class ReductionCheck {
 
   private func flawOfRelation(_ first: Transition, among all: [Transition], from state: [UInt64]) -> String? {
     guard let relation = system.relation, system.isWithinConstraint(first.target) else { return nil }
-    let (name, later) = (system.actions[first.action].name, transitions(from: first.target))
+    let name = system.actions[first.action].name
+    let later = transitions(from: first.target)
     let enabled = Set(all.map(\.step))
+
     for second in later where !enabled.contains(second.step) {
       let obstacles = relation.guards[second.step].map { relation.conditions[$0] }.filter { !$0.isTrue(of: state) }
       if ([relation.enablers[second.step]] + obstacles.map(\.enablers)).contains(where: { !$0.contains(first.step) }) {
         return "\(name) enables \(system.actions[second.action].name)"
       }
     }
+
     for second in all where second.step != first.step && !relation.conflicts[first.step].contains(second.step) {
       guard !relation.conflicts[second.step].contains(first.step) else { continue }
       let ends = Set(later.filter { $0.step == second.step }.map(\.target))

@@ -1,21 +1,20 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Chooses the steps of a state that are enough to explore: the enabled ones of a stubborn set.
+/// Chooses a sufficient subset of a state's steps to explore: the enabled steps of a stubborn set.
 ///
 /// A set of steps is stubborn in a state if
-/// - with each step that is enabled it has those that conflict with it, and
-/// - with each step that is disabled it has all that can make true some condition that the step needs and that is
-///   false.
+/// - for each enabled step, it contains the steps that conflict with that step, and
+/// - for each disabled step, it contains all steps that can make one particular false condition of that step true.
 ///
-/// Then whatever happens without a step of the set neither enables nor disables one of the set, and leads to the same
-/// state before it and after it. The search for the least set begins with each enabled step and adds what is missing.
-/// (Valmari, "Stubborn Sets for Reduced State Space Generation", 1989; with conditions in place of processes: Laarman,
-/// Pater, van de Pol and Hansen, "Guard-Based Partial-Order Reduction", 2013.)
+/// Steps outside the set then neither enable nor disable a step in the set, and commute with it. To find a small set,
+/// the chooser starts from each enabled step in turn and adds the missing steps. (Valmari, "Stubborn Sets for Reduced
+/// State Space Generation", 1989; with conditions in place of processes: Laarman, Pater, van de Pol and Hansen,
+/// "Guard-Based Partial-Order Reduction", 2013.)
 ///
-/// The choice depends only on which steps are enabled and which conditions are true, so it is remembered by these.
+/// The choice depends only on which steps are enabled and which conditions are true, so it is cached under that key.
 struct StepChooser {
-  /// Words of a set of steps, and of a set of conditions.
+  /// The number of words in a set of steps, and in a set of conditions.
   let words: Int
   private let conditionWords: Int
   private let actionCount: Int
@@ -35,16 +34,16 @@ struct StepChooser {
   private let values: UnsafeMutablePointer<UInt64>
   private let conditionEnablers: UnsafeMutablePointer<UInt64>
 
-  /// The steps that are enabled: filled by the caller, who may clear it with `begin`.
+  /// The enabled steps. The caller clears this set with `begin`, and then fills it.
   let enabled: UnsafeMutablePointer<UInt64>
   /// The enabled steps that are to be explored.
   let chosen: UnsafeMutablePointer<UInt64>
   private let truth: UnsafeMutablePointer<UInt64>
   private let set: UnsafeMutablePointer<UInt64>
   private let done: UnsafeMutablePointer<UInt64>
-  /// Enabled steps of which the least set is known, or known to be too large.
+  /// The enabled steps whose smallest stubborn set is known, or known to be too large.
   private let tried: UnsafeMutablePointer<UInt64>
-  /// Choices by what they depend on; each entry begins with whether there is one.
+  /// The cache of choices. Each entry has a word that marks it as used, then its key, then the choice.
   private let memory: UnsafeMutablePointer<UInt64>
 
   private static var memorySize: Int { 1 << 12 }
@@ -62,6 +61,7 @@ struct StepChooser {
     conditionCount = relation.conditions.count
     words = max(1, (stepCount + 63) / 64)
     conditionWords = max(1, (conditionCount + 63) / 64)
+
     actions = .copying(relation.actions)
     groups = .copying(relation.groups.words)
     conflicts = .copying(relation.conflicts.flatMap(\.words))
@@ -69,6 +69,7 @@ struct StepChooser {
     guardStarts = .copying(Self.starts(relation.guards))
     guards = .copying(relation.guards.flatMap { $0.map { Int32($0) } })
     bitStarts = .copying(Self.starts(relation.conditions.map(\.bits)))
+
     var bits: [Bits] = []
     var tables: [Int] = []
     var values: [UInt64] = []
@@ -91,6 +92,7 @@ struct StepChooser {
     self.tables = .copying(tables)
     self.values = .copying(values)
     conditionEnablers = .copying(relation.conditions.flatMap(\.enablers.words))
+
     let none = Array(repeating: UInt64(0), count: words)
     enabled = .copying(none)
     chosen = .copying(none)
@@ -120,7 +122,7 @@ struct StepChooser {
 
   // MARK: A state
 
-  /// No step is enabled, as far as is known.
+  /// Clears the set of enabled steps.
   @inline(__always)
   func begin() { for word in 0..<words { enabled[word] = 0 } }
 
@@ -147,9 +149,10 @@ struct StepChooser {
 
   /// Chooses among the enabled steps.
   ///
-  /// - Returns: Whether some are left out.
+  /// - Returns: Whether some enabled steps were left out.
   func choose(in state: UnsafePointer<UInt64>) -> Bool {
     evaluate(state)
+
     var key: UInt64 = 0x9E37_79B9_7F4A_7C15
     for word in 0..<words { key = mix(key, enabled[word]) }
     for word in 0..<conditionWords { key = mix(key, truth[word]) }
@@ -162,6 +165,7 @@ struct StepChooser {
       for word in 0..<conditionWords { entry[1 + words + word] = truth[word] }
       for word in 0..<words { result[word] = chosen[word] }
     }
+
     var isReduced = false
     for word in 0..<words {
       chosen[word] = result[word]
@@ -178,7 +182,7 @@ struct StepChooser {
     return true
   }
 
-  /// Finds out which conditions are true.
+  /// Evaluates all conditions in a state, and writes the results to `truth`.
   @inline(__always)
   private func evaluate(_ state: UnsafePointer<UInt64>) {
     for word in 0..<conditionWords { truth[word] = 0 }
@@ -213,11 +217,14 @@ struct StepChooser {
     }
   }
 
-  /// Makes the least stubborn set that the heuristic finds with a step in it.
+  /// Builds a stubborn set that contains `seed`, as small as the heuristic can make it.
   ///
-  /// - Returns: How many of its steps are enabled; nil once they are no fewer than the limit.
+  /// - Returns: The number of enabled steps in the set, or nil as soon as that number reaches the limit.
   private func close(over seed: Int, below limit: Int) -> Int? {
-    for word in 0..<words { (set[word], done[word]) = (0, 0) }
+    for word in 0..<words {
+      set[word] = 0
+      done[word] = 0
+    }
     set[seed / 64] = 1 << UInt64(seed % 64)
     var count = 1
     while let step = next() {
@@ -229,19 +236,20 @@ struct StepChooser {
       } else {
         add(reason(for: step))
       }
+
       count = 0
       var isTried = false
       for word in 0..<words {
         count += (set[word] & enabled[word]).nonzeroBitCount
         if set[word] & tried[word] != 0 { isTried = true }
       }
-      // With a step that was tried comes its set, which is no smaller than the least one.
+      // A step that was tried before brings in its own set, which is no smaller than the best one.
       if count >= limit || isTried { return nil }
     }
     return count
   }
 
-  /// Enabled steps first: if there are too many, that shows soon.
+  /// The next step to process. Enabled steps come first, so that an oversized set is detected early.
   private func next() -> Int? {
     for word in 0..<words {
       let rest = set[word] & enabled[word] & ~done[word]
@@ -260,7 +268,8 @@ struct StepChooser {
 
   /// The enablers of a disabled step: those of the false condition that adds the fewest steps to the set.
   private func reason(for step: Int) -> UnsafeMutablePointer<UInt64> {
-    var (best, least) = (enablers + step * words, Int.max)
+    var best = enablers + step * words
+    var least = Int.max
     for guardIndex in guardStarts[step]..<guardStarts[step + 1] {
       let condition = Int(guards[Int(guardIndex)])
       if Self.contains(truth, condition) { continue }
@@ -270,7 +279,10 @@ struct StepChooser {
         let new = steps[word] & ~set[word]
         cost += new.nonzeroBitCount + (new & enabled[word]).nonzeroBitCount * stepCount
       }
-      if cost < least { (best, least) = (steps, cost) }
+      if cost < least {
+        best = steps
+        least = cost
+      }
     }
     return best
   }

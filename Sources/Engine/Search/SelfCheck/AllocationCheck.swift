@@ -2,10 +2,10 @@ internal import CDistCheckEngine
 import DistCheckKernel
 
 extension TransitionSystem {
-  /// The parts that allocate in one of the first states, in the order of their declaration.
+  /// The parts of the specification that allocate memory in one of the first states, in declaration order.
   ///
-  /// Evaluates again what a search has evaluated before, and must come to its end. Each thing is evaluated twice: what
-  /// the first evaluation alone has allocated was set up once and for all.
+  /// This repeats evaluations that a search has already made, so they must terminate. Each part is evaluated twice,
+  /// because allocations during the first evaluation alone are one-time set-up.
   public func allocations() -> [Allocation] {
     let check = AllocationCheck(self)
     check.run()
@@ -22,7 +22,7 @@ private final class AllocationCheck {
   private let scan: SuccessorScan
   private let fault = UnsafeMutablePointer<ce_fault>.allocate(capacity: 1)
   let parts: [(part: SpecificationPart, evaluate: ([UInt64]) -> Void)]
-  /// By the number of a part: where it allocates.
+  /// The stack frames of an allocation, keyed by the index of the part.
   private(set) var found: [Int: [UInt64]] = [:]
 
   init(_ system: TransitionSystem) {
@@ -30,6 +30,7 @@ private final class AllocationCheck {
     let scan = SuccessorScan(system)
     self.scan = scan
     fault.initialize(to: ce_fault())
+
     var parts: [(part: SpecificationPart, evaluate: ([UInt64]) -> Void)] = system.actions.indices.map { action in
       (.action(action), { state in scan.forEachSuccessor(of: state, action: action) { _, _ in true } })
     }
@@ -59,6 +60,7 @@ private final class AllocationCheck {
       let state = states[next]
       next += 1
       for number in parts.indices where found[number] == nil { watch(number, state) }
+
       var successors: [[UInt64]] = []
       ignoringTraps { [system, scan] in
         guard system.isWithinConstraint(state) else { return }

@@ -2,32 +2,32 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
 
-/// The first states of a system in a fixed order, with hashes of all that is said of them: what two builds of a
-/// specification have to agree on.
+/// Hashes everything that a specification computes for its first states, in a fixed order. Two builds of the
+/// specification must agree on these hashes.
 ///
-/// Breadth-first from the initial states, by one thread, symmetry aside. States outside the constraint are evaluated
-/// and not left. Builds that agree on all states so far agree on what comes next, so the first state whose hashes
-/// differ is one that both reach, at the same position in the order.
+/// The order is breadth-first from the initial states, on one thread and without symmetry. States outside the
+/// constraint are evaluated but not expanded. Builds that agree on all states so far also agree on the next state. So
+/// the first state whose hashes differ is one that both builds reach, at the same position.
 public final class BuildComparison {
-  /// States of which there is one hash.
+  /// The number of states that one hash covers.
   public static let blockSize = ComparisonBlock.size
-  /// Processor time after which a state is given up.
+  /// The processor time, in seconds, after which the evaluation of a state is abandoned.
   private static let patience = 2
   private static let mostStates = 200_000
 
   private let system: TransitionSystem
   private let packing: Packing
   private let evaluation: StateEvaluation
-  /// Packed states, in the order in which they were met, and how deep they are.
+  /// The packed states in order of discovery, and their depths.
   private var states: [UInt64] = []
   private var depths: [Int32] = []
-  /// A hash that two states share keeps one of them out, in both builds the same.
+  /// The hashes of those states. A collision omits a state, but the same one in both builds.
   private var seen: Set<UInt64> = []
 
   public struct Outcome {
     /// How many states were evaluated.
     public var states = 0
-    /// A hash for each block of them.
+    /// One hash for each block of states.
     public var blocks: [UInt64] = []
     /// The part of the specification whose evaluation did not end in the next state.
     public var endless: Int?
@@ -50,7 +50,7 @@ public final class BuildComparison {
 
   // MARK: Exploration
 
-  /// Evaluates states, until there are so many, or until so much processor time is used.
+  /// Evaluates states until `limit` states are done or the processor time is used up.
   ///
   /// - Parameter visit: Called with the number of each state, and its hashes.
   public func explore(
@@ -58,11 +58,13 @@ public final class BuildComparison {
   ) -> Outcome {
     let start = clock()
     let ticks = time / .microseconds(1) * Double(CLOCKS_PER_SEC) / 1e6
+
     var outcome = Outcome()
     var hash: UInt64 = 0
     for word in states { hash = mix(hash, word) }
     outcome.blocks.append(hash)
     hash = 0
+
     while outcome.states < min(limit, depths.count) && Double(clock() - start) < ticks {
       let index = outcome.states
       let depth = depths[index]
@@ -73,6 +75,7 @@ public final class BuildComparison {
         outcome.endless = evaluation.part
         break
       }
+
       for part in 0..<evaluation.count { hash = mix(hash, evaluation.hashes[part]) }
       visit(index, evaluation.hashes)
       outcome.states += 1
@@ -111,14 +114,14 @@ public final class BuildComparison {
   }
 }
 
-/// Ends an evaluation that goes on for too long, as if the specification had called `abort`: that is caught like any
-/// evaluation error. For a process with one thread.
+/// Aborts an evaluation that runs for too long, as if the specification had called `abort`. That is caught like any
+/// other evaluation error. The process must have only one thread.
 enum Stopwatch {
   nonisolated(unsafe) private static var isRunning = false
-  /// Whether the last body was ended.
+  /// Whether the last body was aborted.
   nonisolated(unsafe) private(set) static var hasExpired = false
 
-  /// Runs a body that evaluates something under a guard.
+  /// Runs a body with a limit on processor time. The body must catch evaluation errors.
   static func run(seconds: Int, _ body: () -> Void) {
     signal(SIGVTALRM) { _ in
       guard Stopwatch.isRunning else { return }

@@ -2,28 +2,29 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
 
-/// Whether what a specification says of a state depends on the state alone: states are evaluated again, in every search
-/// a sample, in the self-check all.
+/// Tests that a specification's results depend only on the state, by evaluating states again. Every search tests a
+/// sample, and the self-check tests all states.
 ///
-/// One for each worker. The sample: the initial states (1,024 a worker at most), the first states of the worker, and
-/// then about one in a thousand. The very first are evaluated several times, so that a guard that tosses a coin is
-/// noticed in a model of two states; a few are kept and evaluated once more at later levels and at the end, for what
-/// depends on how often it was asked. What happens rarely is still missed.
+/// Each worker has its own check. The sample consists of the initial states (at most 1,024 per worker), the worker's
+/// first states, and then about one state in a thousand. The very first states are evaluated several times, so that a
+/// guard that tosses a coin is noticed even in a model with two states. A few are kept and evaluated again at later
+/// levels and at the end, to catch results that depend on the number of calls. Rare nondeterminism can still be missed.
 ///
 /// States are evaluated as they were restored from the store, so a bug in packing cannot look like a flaw of the
 /// specification. The check also tests that a state is restored as it was.
 final class DeterminismCheck {
   private static let thorough = 4
   private static let firstStates = 256
-  /// These are examined however long it takes, so that an unoptimised build notices what an optimised one does.
+  /// The number of states that are examined regardless of time, so that an unoptimised build notices what an optimised
+  /// one does.
   private static let leastStates = 32
   private static let firstInitialStates = 1024
   /// The time budget for evaluating all of the first states.
   private static let firstTime = Duration.microseconds(500)
   private static let keptStates = 16
-  /// How often the first states are evaluated again, however long that takes: of two orders of a set, one in as many
-  /// begins with the same element.
-  private static let fewest = 5
+  /// How often the first states are evaluated again regardless of time. Several tries are needed, because two orderings
+  /// of a `Set` can begin with the same element by chance.
+  private static let minimumRepetitions = 5
 
   private let system: TransitionSystem
   private let packing: Packing
@@ -43,25 +44,32 @@ final class DeterminismCheck {
   /// The part that was evaluated last, if its evaluation had not ended when the search was stopped.
   var unfinished: Int? { evaluation.isUnfinished ? evaluation.part : nil }
 
-  /// Whether the next state belongs to the first ones.
+  /// Whether the next state is one of the first states, which are all examined.
   func wantsNext(depth: Int) -> Bool {
     if examined < Self.leastStates { return true }
     return depth == 1 ? examined < Self.firstInitialStates : examined < Self.firstStates && spent < Self.firstTime
   }
 
-  /// Evaluates a state twice, or one of the very first several times; returns what is wrong.
+  /// Evaluates a state twice, or several times if it is one of the very first, and returns any flaw.
   func examine(_ packed: UnsafePointer<UInt64>, _ position: @autoclosure () -> Position) -> Flaw? {
     let start = ContinuousClock.now
     defer { spent += ContinuousClock.now - start }
     let state = packing.unpack(Array(UnsafeBufferPointer(start: packed, count: packing.width)))
-    let most = examined < Self.thorough ? 16 : examined < 4 * Self.thorough ? 4 : 2
+    let most =
+      if examined < Self.thorough {
+        16
+      } else if examined < 4 * Self.thorough {
+        4
+      } else {
+        2
+      }
     if let flaw = repeated(state, most, since: start) { return flaw }
     if evaluation.isUnfinished { return nil }
     if kept.count < Self.keptStates { kept.append((state, first, position())) }
     return restored(state)
   }
 
-  /// - Parameter sums: Where truth values are added up, so that builds can be compared.
+  /// - Parameter sums: Accumulates hashes of the truth values, so that builds can be compared.
   func examineThoroughly(_ packed: UnsafePointer<UInt64>, _ sums: UnsafeMutablePointer<UInt64>) -> Flaw? {
     let state = packing.unpack(Array(UnsafeBufferPointer(start: packed, count: packing.width)))
     let flaw = repeated(state, 2, since: nil)
@@ -70,10 +78,10 @@ final class DeterminismCheck {
     return flaw
   }
 
-  /// Evaluates a state again and again; the results are in `first`.
+  /// Evaluates a state repeatedly, and leaves the results in `first`.
   ///
-  /// Each thing several times in a row, and every second state once more than asked for: what differs at each second or
-  /// third call would else keep step.
+  /// Each part is evaluated several times in a row, and every second state gets one extra evaluation. Otherwise a
+  /// result that changes on every second or third call could stay in step with the check.
   private func repeated(_ state: [UInt64], _ most: Int, since start: ContinuousClock.Instant?) -> Flaw? {
     examined += 1
     evaluation.evaluate(state)
@@ -86,7 +94,7 @@ final class DeterminismCheck {
       for block in moved { free(block) }
       if let flaw = difference(from: first) { return flaw }
       if evaluation.isUnfinished { return nil }
-      if round >= Self.fewest, let start, ContinuousClock.now - start > Self.firstTime { break }
+      if round >= Self.minimumRepetitions, let start, ContinuousClock.now - start > Self.firstTime { break }
     }
     return nil
   }
@@ -98,7 +106,7 @@ final class DeterminismCheck {
       .map { .notDeterministic(StateEvaluation.name(of: $0, in: system)) }
   }
 
-  /// Evaluates the states that were kept once more: what depends on how often it was asked may differ by now.
+  /// Evaluates the kept states again. A result that depends on the number of calls may have changed by now.
   func examineAgain() -> (flaw: Flaw, at: Position)? {
     for (state, hashes, position) in kept {
       evaluation.evaluate(state)
@@ -107,9 +115,9 @@ final class DeterminismCheck {
     return nil
   }
 
-  // MARK: The engine's part
+  // MARK: Bugs in packing
 
-  /// Whether a successor of the state, once stored and restored, is another state to the specification.
+  /// Tests whether the specification treats a successor of the state differently after it is stored and restored.
   private func restored(_ state: [UInt64]) -> Flaw? {
     guard let raw = firstChanged(state) else { return nil }
     evaluation.evaluate(raw)
@@ -122,7 +130,7 @@ final class DeterminismCheck {
     return difference(from: first) == nil ? .otherWhenRestored : nil
   }
 
-  /// The first successor with a bit that is not stored: padding, as a rule.
+  /// The first successor with a bit that is not stored, which is usually padding.
   private func firstChanged(_ state: [UInt64]) -> [UInt64]? {
     var found: [UInt64]?
     let scan = SuccessorScan(system)
@@ -138,7 +146,7 @@ final class DeterminismCheck {
     return found
   }
 
-  /// Why an execution that the search has found is none: looks at states near the initial ones.
+  /// Examines states near the initial ones, to find out why a path from the search cannot be replayed.
   static func reasonForNoExecution(_ system: TransitionSystem) -> Flaw {
     let packing = system.packing
     let check = DeterminismCheck(system)

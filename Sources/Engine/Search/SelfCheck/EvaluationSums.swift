@@ -1,15 +1,16 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Sums over all that was evaluated, by which the self-check compares two builds of a specification.
+/// Checksums of all evaluations, with which the self-check compares two builds of a specification.
 ///
-/// A sum is over hashes of state, instance and successor, or of state and value, in no order, so it does not depend on
-/// who evaluates what. They are in the order of `StateEvaluation`.
+/// Each sum adds up hashes of a state, an instance and its successor, or of a state and a value. Addition is
+/// commutative, so a sum does not depend on which worker evaluates what. The sums are in the order of the parts of
+/// `StateEvaluation`.
 struct EvaluationSums {
   private let width: Int
   let sums: UnsafeMutablePointer<UInt64>
   let sumCount: Int
-  /// Whether each state is evaluated again, and truth values are added up as well; if not, steps alone are.
+  /// Whether each state is evaluated again, so that the sums cover truth values as well as steps.
   let isThorough: Bool
 
   init(_ system: TransitionSystem, isThorough: Bool) {
