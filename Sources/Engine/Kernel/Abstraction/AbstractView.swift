@@ -1,10 +1,10 @@
 import DistCheckRuntime
 
-/// The author's claim that some states behave alike: a function that gives all of them the same representative.
+/// The author's claim that certain states behave alike, given as a function that maps them to the same representative.
 /// (TLC's `VIEW`; Lamport, "Specifying Systems", 2002, section 14.3.3.)
 package struct AbstractView {
   package var name: String
-  /// Changes a state into its representative.
+  /// Replaces a state with its representative.
   package var represent: (UnsafeMutableRawPointer) -> Void
 
   package init(name: String, represent: @escaping (UnsafeMutableRawPointer) -> Void) {
@@ -29,12 +29,15 @@ package struct AbstractView {
     system.canonical(state.changed(by: represent))
   }
 
-  /// The execution that a path through representatives stands for; nil where there is none, so that the claim is false.
+  /// The execution that a path through representatives stands for. Returns nil if there is none, which disproves the
+  /// claim.
   package func execution(of path: Path, _ viewed: TransitionSystem, in system: TransitionSystem) -> Path? {
     guard let states = try? path.states(in: viewed) else { return nil }
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
-    var (found, state) = (Path(initial: path.initial, choices: []), system.initialStates[path.initial])
+
+    var found = Path(initial: path.initial, choices: [])
+    var state = system.initialStates[path.initial]
     for (choice, target) in zip(path.choices, states.dropFirst()) {
       var match: (choice: Path.Choice, state: [UInt64])?
       scan.forEachSuccessor(of: state, action: choice.action) { candidate, successor in
@@ -51,7 +54,7 @@ package struct AbstractView {
     return found
   }
 
-  // MARK: The test on samples
+  // MARK: Testing the claim on samples
 
   package func flaw(_ difference: String) -> Flaw {
     Flaw(
@@ -63,9 +66,11 @@ package struct AbstractView {
     let walk = PlainWalk(system, seed: Int(truncatingIfNeeded: sample.reduce(0, mix)), from: sample)
     for _ in 0..<6 {
       guard walk.step() else { return nil }
-      let (state, image) = (system.canonical(walk.state), representative(of: walk.state, system))
+      let state = system.canonical(walk.state)
+      let image = representative(of: walk.state, system)
       guard state != image else { continue }
       guard let part = difference(between: state, image, system) else { continue }
+
       let changes = Value.changes(from: system.layout.value(at: state), to: system.layout.value(at: image))
       let texts = changes.prefix(3).map { change in
         if case .replaced(let before, let after) = change.kind {
@@ -79,7 +84,7 @@ package struct AbstractView {
     return nil
   }
 
-  /// The first part of the specification that tells a state from its representative.
+  /// The first part of the specification that distinguishes a state from its representative.
   private func difference(between state: [UInt64], _ image: [UInt64], _ system: TransitionSystem) -> String? {
     let part = unlessFailing { () -> String? in
       guard evaluating({ system.isWithinConstraint(state) }) else { return nil }
@@ -87,10 +92,12 @@ package struct AbstractView {
       return pairs.first { $0 != $1 && $0.hash != nil && $1.hash != nil }?.0.part
     }
     if let part { return part }
+
     func values(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> Set<Bool?> {
       Set([state, image].map { (words: [UInt64]) -> Bool? in unlessFailing { evaluating { holds(words) } } })
     }
-    // Invariants and goals also count outside the constraint, and where a step fails. Only a goal may fail on one side.
+    // Invariants and goals also matter outside the constraint, and in states where a step fails. Only a goal may have
+    // an evaluation error in just one of the two states.
     let differing = system.properties.first { property in
       switch property.predicate {
       case .always(let holds): values(holds).count > 1
@@ -101,9 +108,10 @@ package struct AbstractView {
     return differing.map { "property \"\($0.name)\"" }
   }
 
-  /// For each part of the specification, a hash of its results in a state; nil for a property that fails.
+  /// For each part of the specification, a hash of its results in a state, or nil for a property with an evaluation
+  /// error.
   ///
-  /// The search does not evaluate goals everywhere, so a failure that it never meets must not hide the other parts.
+  /// The search does not evaluate goals in every state, so an error that it never meets must not hide the other parts.
   private func observations(of state: [UInt64], _ system: TransitionSystem) -> [(part: String, hash: UInt64?)] {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
@@ -114,6 +122,7 @@ package struct AbstractView {
       }
       return hash.map { [$0] }
     }
+
     scan.forEachSuccessor(of: state) { choice, successor in
       let next = representative(of: Array(UnsafeBufferPointer(start: successor, count: state.count)), system)
       let hash = next.reduce(1, mix)
@@ -125,6 +134,7 @@ package struct AbstractView {
       }
       return true
     }
+
     var results: [(part: String, hash: UInt64?)] = []
     for (action, hashes) in zip(system.actions, successors) {
       results.append(("action \(action.name)", hashes.reduce(0, &+)))

@@ -1,27 +1,31 @@
 import DistCheckRuntime
 
-/// A part of the state whose value makes no difference in some states. There a reduced search stores one value for many.
+/// A part of the state whose value does not matter in some states. In those states, a reduced search stores one value
+/// in place of many.
 package struct DeadField: Codable, Sendable {
   package enum Change: Codable, Sendable {
-    /// To these bytes.
+    /// Overwrite the field with these bytes.
     case reset([UInt8])
-    /// Of one byte, by its value.
+    /// Replace a single byte, using its value as an index into this table.
     case replace([UInt8])
   }
 
-  /// The stored property that it belongs to.
+  /// The name of the stored property that contains the field.
   package var name: String
   package var offset: Int
   package var change: Change
   package var isLive: BitCondition
 
-  /// Those of a state that it changes.
+  /// The bytes of a state that the change affects.
   package var bytes: Range<Int> {
     if case .reset(let value) = change { offset..<offset + value.count } else { offset..<offset + 1 }
   }
 
   package init(name: String, offset: Int, change: Change, isLive: BitCondition) {
-    (self.name, self.offset, self.change, self.isLive) = (name, offset, change, isLive)
+    self.name = name
+    self.offset = offset
+    self.change = change
+    self.isLive = isLive
   }
 }
 
@@ -29,7 +33,7 @@ package struct DeadField: Codable, Sendable {
 final class FieldResetter {
   private struct Entry {
     var offset: Int
-    /// 0 where `values` is a table for one byte.
+    /// The size of the field, or 0 if `values` is a replacement table for one byte.
     var size: Int
     var values: UnsafeMutablePointer<UInt8>
     var tests: UnsafeMutablePointer<BitCondition.Test>
@@ -57,7 +61,7 @@ final class FieldResetter {
 
   deinit { memory.deallocate() }
 
-  /// One field after another. Each change leads to a state that behaves alike, so all of them together do.
+  /// Resets the dead fields one at a time. Each change preserves behaviour, so all of them together do too.
   func reset(_ state: UnsafeMutableRawPointer) {
     let bytes = state.assumingMemoryBound(to: UInt8.self)
     for entry in entries {

@@ -1,21 +1,24 @@
 import DistCheckRuntime
 
-/// The messages of a network whose receipt will never change anything again. A reduced search receives them at once.
+/// The messages of a network whose receipt can never change anything again. A reduced search receives them immediately.
 package struct DeadMessages: Codable, Sendable {
-  /// The stored property that the network belongs to.
+  /// The name of the stored property that contains the network.
   package var name: String
-  /// Where the network begins.
+  /// The offset of the network in the state.
   package var offset: Int
-  /// The bits of a message are numbered behind those of the state.
+  /// The condition under which a message is live. It numbers the bits of the message after those of the state.
   package var isLive: BitCondition
   package var firstBitOfMessage: Int
 
   package init(name: String, offset: Int, isLive: BitCondition, firstBitOfMessage: Int) {
-    (self.name, self.offset, self.isLive, self.firstBitOfMessage) = (name, offset, isLive, firstBitOfMessage)
+    self.name = name
+    self.offset = offset
+    self.isLive = isLive
+    self.firstBitOfMessage = firstBitOfMessage
   }
 }
 
-/// Takes the dead messages of one network out of states.
+/// Removes the dead messages of one network from states.
 package final class MessageDropper {
   private let tests: UnsafeMutablePointer<BitCondition.Test>
   private let first: Int32
@@ -23,14 +26,16 @@ package final class MessageDropper {
   private let countOffset: Int
   private let elementsOffset: Int
   private let stride: Int
-  /// Nil where messages have no order.
+  /// Returns the link of a message. Nil if the network does not keep messages in order.
   private let link: ((UnsafeRawPointer) -> Int)?
 
   package init(_ dead: DeadMessages, _ system: TransitionSystem) {
     let list = system.layout.networks.first { $0.bytes.lowerBound == dead.offset }!.list
-    (tests, first) = (.copying(dead.isLive.tests), dead.isLive.first)
+    tests = .copying(dead.isLive.tests)
+    first = dead.isLive.first
     firstBitOfMessage = Int32(dead.firstBitOfMessage)
-    (countOffset, elementsOffset) = (dead.offset + list.countOffset, dead.offset + list.elementsOffset)
+    countOffset = dead.offset + list.countOffset
+    elementsOffset = dead.offset + list.elementsOffset
     stride = list.element.stride
     let keepsOrder = system.initialStates[0].withUnsafeBytes { list.links!.keepsOrder($0.baseAddress! + dead.offset) }
     link = keepsOrder ? list.links?.link : nil
@@ -38,7 +43,7 @@ package final class MessageDropper {
 
   deinit { tests.deallocate() }
 
-  /// The first slot, from some slot on, with a dead message that can be received.
+  /// The first slot at or after `start` that holds a dead message which can be received.
   @inline(__always)
   fileprivate func deadSlot(in state: UnsafeRawPointer, from start: Int = 0) -> Int? {
     var slot = start
@@ -69,16 +74,19 @@ package final class MessageDropper {
     }
   }
 
-  /// The steps by which the dead messages of a state are received, and the state after them. Nil if the compiled code has no
-  /// such steps.
+  /// The steps that receive the dead messages of a state, and the resulting state. Returns nil if the compiled code has
+  /// no such steps.
   package func receipts(
     in state: [UInt64], of system: TransitionSystem
   ) -> (choices: [Path.Choice], state: [UInt64])? {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
-    var (choices, state) = ([Path.Choice](), state)
+
+    var choices = [Path.Choice]()
+    var state = state
     while let slot = deadSlot(in: state) {
-      let (before, count) = (state, choices.count)
+      let before = state
+      let count = choices.count
       state.withUnsafeMutableBytes { remove(slot, from: $0.baseAddress!) }
       for (index, action) in system.actions.enumerated() where action.takesMessage != nil && choices.count == count {
         scan.forEachSuccessor(of: before, action: index) { choice, successor in

@@ -1,6 +1,7 @@
-/// Tests with the compiled code that a state behaves like the one that is stored for it.
+/// Uses the compiled code to test that a state behaves like the reduced state that is stored for it.
 ///
-/// It takes the dead values out one after another, as a search does. So each analysis is tested on what the others have left.
+/// The check removes dead values one after another, as a search does. So each analysis is tested on the result of the
+/// earlier ones.
 package final class DeadValueCheck {
   private let system: TransitionSystem
   private let scan: SuccessorScan
@@ -14,7 +15,7 @@ package final class DeadValueCheck {
     var dropper: MessageDropper?
   }
 
-  /// - Parameter system: With actions that take nothing out.
+  /// - Parameter system: The system, with actions that do not remove dead values.
   package init(_ values: DeadValues, in system: TransitionSystem) {
     self.system = system
     scan = SuccessorScan(system)
@@ -31,7 +32,8 @@ package final class DeadValueCheck {
 
   deinit { scan.deallocate() }
 
-  /// Names the value that is not dead after all. An evaluation error, such as a full network, says nothing against one.
+  /// Names a value that turns out not to be dead. An evaluation error, such as a full network, does not count as
+  /// evidence.
   package func flaw(in given: [UInt64]) -> String? {
     var state = given
     for removal in removals {
@@ -45,12 +47,14 @@ package final class DeadValueCheck {
   }
 
   private func behaveAlike(_ state: [UInt64], _ image: [UInt64], _ removal: Removal) -> Bool {
-    // A goal may fail once it has a witness, and that must not hide the rest of the state.
+    // A goal may have evaluation errors once it has a witness. They must not hide the other comparisons.
     for holds in predicates where unlessFailing({ evaluating { holds(state) != holds(image) } }) == true {
       return false
     }
     guard system.isWithinConstraint(state) else { return true }
-    let (steps, others) = (scan.steps(from: state), scan.steps(from: image))
+
+    let steps = scan.steps(from: state)
+    let others = scan.steps(from: image)
     let targets = steps.map { $0.target.changed(by: removal.remove) }
     let otherTargets = others.map { $0.target.changed(by: removal.remove) }
     guard let dropper = removal.dropper else {

@@ -1,10 +1,11 @@
-/// The dead fields and messages, which a reduced search takes out of the states that it stores.
+/// The dead fields and messages, which a reduced search removes from the states that it stores.
 package struct DeadValues: Codable, Sendable {
   package var fields: [DeadField]
   package var messages: [DeadMessages]
 
   package init(fields: [DeadField] = [], messages: [DeadMessages] = []) {
-    (self.fields, self.messages) = (fields, messages)
+    self.fields = fields
+    self.messages = messages
   }
 
   package var isEmpty: Bool { fields.isEmpty && messages.isEmpty }
@@ -20,32 +21,35 @@ package struct DeadValues: Codable, Sendable {
     }
   }
 
-  /// The states that are stored for some others.
+  /// The reduced states that are stored for the given ones.
   package func images(of states: [[UInt64]], in system: TransitionSystem) -> [[UInt64]] {
     let remove = removal(in: system)
     return states.map { $0.changed(by: remove) }
   }
 
-  /// The system that is searched. Its initial states keep their messages, so that a path begins with a step of its own.
+  /// The system to search. Its initial states keep their dead messages, so that a path does not begin with their
+  /// receipts.
   package func applied(to system: TransitionSystem) -> TransitionSystem {
     guard !isEmpty else { return system }
     var reduced = system.changingSuccessors(removal(in: system))
     reduced.actionsWithDeadValues = system.actions
     reduced.initialStates = DeadValues(fields: fields).images(of: system.initialStates, in: system)
-    // An action that only takes dead messages is not seen to happen.
+    // An action that only receives dead messages never appears to be taken.
     for (index, action) in system.actions.enumerated() where action.takesMessage != nil && !messages.isEmpty {
       reduced.actions[index].isOptional = true
     }
     return reduced
   }
 
-  /// The execution that a path of the searched system stands for: with the receipts of dead messages. Nil if there is none.
+  /// The execution that a path of the reduced system stands for, including the receipts of dead messages. Returns nil
+  /// if there is none.
   ///
-  /// A reset field changes no ordinal, so the states on the way can be those of the search.
+  /// Resetting a field changes no ordinal, so the replay can use the same reduced states as the search.
   ///
-  /// - Parameter comesToRest: Whether the messages that die in the last step are received too.
+  /// - Parameter comesToRest: Whether to also receive the messages that die in the last step.
   package func execution(of path: Path, in system: TransitionSystem, comesToRest: Bool) -> Path? {
-    let (resets, droppers) = (DeadValues(fields: fields), messages.map { MessageDropper($0, system) })
+    let resets = DeadValues(fields: fields)
+    let droppers = messages.map { MessageDropper($0, system) }
     var found = Path(initial: path.initial, choices: [])
     var state = resets.images(of: [system.initialStates[path.initial]], in: system)[0]
     for (index, choice) in path.choices.enumerated() {
@@ -57,7 +61,8 @@ package struct DeadValues: Codable, Sendable {
       state = resets.images(of: [system.canonical(next)], in: system)[0]
       for dropper in droppers {
         guard let receipts = dropper.receipts(in: state, of: system) else { return nil }
-        (found.choices, state) = (found.choices + receipts.choices, receipts.state)
+        found.choices += receipts.choices
+        state = receipts.state
       }
     }
     return found
@@ -65,7 +70,7 @@ package struct DeadValues: Codable, Sendable {
 }
 
 extension TransitionSystem {
-  /// The system in which each successor is changed as soon as it is made.
+  /// A copy of the system that applies `change` to each successor as soon as it is generated.
   func changingSuccessors(_ change: @escaping (UnsafeMutableRawPointer) -> Void) -> TransitionSystem {
     var system = self
     for (index, expand) in actions.map(\.expand).enumerated() {

@@ -1,19 +1,21 @@
-/// Leaves values that nothing reads out of a search's states: ghost fields, and locals that are dead.
+/// Omits values that nothing reads from the states of a search: ghost fields and dead locals.
 ///
-/// Guards and effects are compiled code, so what they read is found out by running them. A search begins with as much erased
-/// as is not known to be read. Whatever reads an erased value fails at once, the failure teaches what has to be kept, and the
-/// search begins again. So a search that ends without such a failure has never depended on what it left out.
+/// Guards and effects are compiled code, so the only way to learn what they read is to run them. A search starts by
+/// erasing everything that is not known to be read. Reading an erased value traps at once. The trap shows which value
+/// has to be kept, and the search restarts. So a search that ends without such a trap has never depended on an erased
+/// value.
 package protocol Erasure: AnyObject {
-  /// The bytes that actions read and that it may reset: those of the locals.
+  /// The bytes that actions read and that erasure may reset, namely those of the locals.
   var resettableBytes: Set<Int> { get }
 
-  /// The system without what is not known to be read. Its steps have the same numbers and ordinals.
+  /// The system without the values that are not known to be read. Its steps keep their numbers and ordinals.
   func erasing(_ system: TransitionSystem) -> TransitionSystem
 
-  /// - Parameter isOfAction: Whether a guard or an effect has failed.
+  /// - Parameter isOfAction: Whether the error occurred in a guard or an effect.
   func learn(from fault: EvaluationError, isOfAction: Bool) -> ErasureLesson
 
-  /// Keeps all that can be read. A reduced search needs that, since it leaves out states in which a value would be read.
+  /// Keeps every value that can be read. A reduced search needs this, because it skips states in which a value would be
+  /// read.
   func keep(_ accesses: StateAccesses)
 
   /// Keeps the locals at each fair line that can lead to itself. Fairness has to know whether such a step changes something.
@@ -21,31 +23,31 @@ package protocol Erasure: AnyObject {
 
   /// Erases nothing from now on.
   ///
-  /// - Returns: Whether it has erased something until now.
+  /// - Returns: Whether anything was being erased until now.
   func keepEverything() -> Bool
 
-  /// All that was learned, for a checkpoint.
+  /// Everything that has been learned so far, in the form that a checkpoint saves.
   var knowledge: [UInt64] { get set }
 
   var ghosts: [GhostField] { get }
 
-  /// A state with one of the `ghosts` erased, and nothing else.
+  /// A copy of a state in which only one of the `ghosts` is erased.
   func erasing(ghost: Int, in state: [UInt64]) -> [UInt64]
 }
 
 package enum ErasureLesson {
-  /// Something erased was read, and is kept from now on.
+  /// An erased value was read, and is kept from now on.
   case learned
   /// An action has read a ghost field.
   case misuse(String)
-  /// The failure is no reading of an erased value.
+  /// The error was not caused by reading an erased value.
   case unrelated
 }
 
 /// A field that only records history.
 package struct GhostField: Equatable, Sendable {
   package var name: String
-  /// Whether states that differ in it are different states.
+  /// Whether the search distinguishes states that differ only in this field.
   package var isStored: Bool
 
   package init(name: String, isStored: Bool) {
@@ -55,15 +57,18 @@ package struct GhostField: Equatable, Sendable {
 }
 
 extension Erasure {
-  /// Learns from some random walks, which reach the last lines of programs long before a search does. They only save
-  /// restarts of the search, whose result does not depend on them.
+  /// Learns from a few random walks, which reach the last lines of programs long before a search does. The walks only
+  /// save restarts; the result of the search does not depend on them.
   ///
   /// - Returns: The step in which an action reads a ghost field, if a walk takes one.
   package func learnFromWalks(of system: TransitionSystem, checksLiveness: Bool) -> CheckResult.Fault? {
     let limit = EvaluationLimit(.seconds(5))
     defer { limit.end() }
-    var (erased, number) = (erasing(system), 0)
-    // Actions come first: once a property has a ghost field stored, nobody notices that an action reads it.
+
+    var erased = erasing(system)
+    var number = 0
+    // Run the actions alone first. Once a property causes a ghost field to be stored, a read by an action goes
+    // unnoticed.
     for isChecking in ghosts.isEmpty ? [true] : [false, true] {
       let end = number + 12
       while number < end && !limit.isReached {
@@ -101,6 +106,7 @@ extension Erasure {
         return found
       }
     }
+
     for number in 0..<12 {
       let walk = PlainWalk(system, seed: number)
       for _ in 0..<40 {

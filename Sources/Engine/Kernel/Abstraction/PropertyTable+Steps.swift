@@ -1,8 +1,8 @@
 extension PropertyTable {
-  /// The property for a system whose successors are changed after each step. A step property has to see the successor as the
-  /// effect has left it, so the steps that lead to the changed successor are taken once more.
+  /// Adapts the property to a system whose successors are normalised after each step. A step property must see the
+  /// successor as the effect left it, so the steps that lead to the normalised successor are taken again.
   ///
-  /// - Parameter actions: Without the change.
+  /// - Parameter actions: The actions without the normalisation.
   package func judgingSteps(
     of actions: [ActionTable.Expand], _ packing: Packing,
     normalizedBy normalize: @escaping (UnsafeMutableRawPointer) -> Void
@@ -15,11 +15,13 @@ extension PropertyTable {
       withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 3 * words + 1) { memory in
         memory.initialize(repeating: 0)
         let target = memory.baseAddress!
-        let (successor, normal) = (target + words, target + 2 * words)
+        let successor = target + words
+        let normal = target + 2 * words
         let ordinal = UnsafeMutableRawPointer(target + 3 * words).assumingMemoryBound(to: UInt32.self)
         target.update(from: after.assumingMemoryBound(to: UInt64.self), count: words)
         packing.clearUnusedPayloads(target)
         packing.clearPadding(target)
+
         for expand in actions {
           var next = 0
           while next >= 0 {

@@ -1,15 +1,19 @@
-/// Which bytes of a state the parts of a specification can depend on, in any state. All are offsets.
+/// The bytes of a state that each part of a specification can depend on, in any state. Bytes are identified by their
+/// offsets.
 package struct StateAccesses: Codable, Sendable {
   /// One instance of an action.
   package struct Step: Codable, Sendable {
     package var action: Int
     package var ordinal: Int
     package var read: Set<Int>
-    /// The bytes that mean something, and that it does not overwrite as a whole.
+    /// The significant bytes that the step does not completely overwrite.
     package var kept: Set<Int>
 
     package init(action: Int, ordinal: Int, read: Set<Int>, kept: Set<Int>) {
-      (self.action, self.ordinal, self.read, self.kept) = (action, ordinal, read, kept)
+      self.action = action
+      self.ordinal = ordinal
+      self.read = read
+      self.kept = kept
     }
   }
 

@@ -1,8 +1,10 @@
 extension TransitionSystem {
-  /// The same system, in which no fair step is taken for stuttering because its change was renumbered or viewed away.
+  /// A copy of the system in which a fair step is not mistaken for stuttering when renumbering or a view hides its
+  /// change.
   ///
-  /// Fairness counts only steps that change the state. If such a step seemed to change nothing, fairness would force another
-  /// one, and hide a behaviour. So it flips a bit behind the state, the pulse. All paths stay the same.
+  /// Fairness counts only steps that change the state. If such a step seemed to change nothing, fairness would force a
+  /// different step, which could hide a behaviour. So the step flips an extra bit after the state, called the pulse.
+  /// All paths stay the same.
   ///
   /// - Parameter plain: The actions before a view is applied.
   package func withPulse(_ plain: [ActionTable]) -> TransitionSystem {
@@ -11,8 +13,10 @@ extension TransitionSystem {
     var system = self
     system.addHiddenField(Layout(typeName: "pulse", size: 1, stride: 1, kind: .ordinal([.integer(0), .integer(1)])))
     system.flawOfView = flawOfView.map { flaw in { flaw(Array($0.prefix(words))) } }
+
     for (index, action) in actions.enumerated() {
-      let (expand, isFair) = (action.expand, action.fairness.strength != nil)
+      let expand = action.expand
+      let isFair = action.fairness.strength != nil
       let asWritten = plain[index].unnumbered ?? plain[index].expand
       system.actions[index].expand = { state, buffer, first, limit in
         let before = buffer.pointee
@@ -42,7 +46,8 @@ extension TransitionSystem {
 extension Packing {
   fileprivate func isSame(_ one: UnsafePointer<UInt64>, _ other: UnsafePointer<UInt64>) -> Bool {
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 2 * stateWords) { memory in
-      let (first, second) = (memory.baseAddress!, memory.baseAddress! + stateWords)
+      let first = memory.baseAddress!
+      let second = memory.baseAddress! + stateWords
       first.initialize(from: one, count: stateWords)
       second.initialize(from: other, count: stateWords)
       clearUnusedPayloads(first, count: 2)

@@ -1,19 +1,20 @@
 internal import CDistCheckEngine
 
-/// The instances of an action with the outcomes of their draws, as the instances of another action. To a search, a draw is
-/// then a choice like any other.
+/// Presents each combination of an action's instance and an outcome of its draws as one instance of a new action. To a
+/// search, a draw is then a choice like any other.
 ///
-/// An ordinal has the instance in its upper bits, and the outcome in the rest. So most ordinals are not enabled.
+/// An ordinal has the instance in its high bits and the outcome in the rest, so most ordinals are not enabled.
 package final class OutcomeTable {
   private let action: ActionTable
   private let words: Int
-  /// The bits of an outcome, where the number of instances is the same in all states.
+  /// The number of bits of an outcome, if the number of instances is the same in all states.
   private let fixedBits: Int?
 
   private static let ordinalBits = 31
 
   fileprivate init(_ action: ActionTable, words: Int) {
-    (self.action, self.words) = (action, words)
+    self.action = action
+    self.words = words
     guard case .ordinals(let parameters, let counts) = action.identity, parameters > 0 else {
       fixedBits = nil
       return
@@ -30,10 +31,11 @@ package final class OutcomeTable {
     fixedBits ?? Self.bits(instances: action.instanceCount(state))
   }
 
-  /// The instance as the specification knows it.
+  /// The original instance that an ordinal belongs to.
   package func instance(of ordinal: Int, in state: UnsafeRawPointer) -> Int { ordinal >> bits(in: state) }
 
-  /// On a growing network every message stays, also that of the first instance.
+  /// Whether an instance receives a message and leaves a duplicate behind. A network that only grows does not count:
+  /// there every message stays, even for the first instance.
   fileprivate func isDuplication(_ ordinal: Int, in state: UnsafeRawPointer) -> Bool {
     guard let takesMessage = action.takesMessage else { return false }
     return !takesMessage(state, instance(of: ordinal, in: state)) && takesMessage(state, 0)
@@ -42,14 +44,17 @@ package final class OutcomeTable {
   fileprivate func expand(
     _ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int
   ) -> Int {
-    let (draws, bits) = (ce_current_draws()!, bits(in: state))
+    let draws = ce_current_draws()!
+    let bits = bits(in: state)
     let end = (limit &- 1) &>> bits &+ 1
     var ordinal = first
     draws.pointee.isOpen = false
+
     while ordinal < limit {
       let instance = action.firstEnabled(in: state, from: ordinal &>> bits, end)
       if instance < 0 { break }
-      let (base, rate) = (instance &<< bits, rate(of: instance, in: state))
+      let base = instance &<< bits
+      let rate = rate(of: instance, in: state)
       ordinal = max(ordinal, base)
       while rate.numerator > 0 && ordinal < limit {
         if buffer.pointee.room == 0 { return ordinal }
@@ -83,20 +88,27 @@ package final class OutcomeTable {
     _ buffer: UnsafeMutablePointer<SuccessorBuffer>
   ) {
     let draws = ce_current_draws()!
-    (draws.pointee.wanted, draws.pointee.bitsLeft) = (Int64(outcome), Int64(bits))
-    (draws.pointee.taken, draws.pointee.next, draws.pointee.isOpen) = (0, 0, true)
+    draws.pointee.wanted = Int64(outcome)
+    draws.pointee.bitsLeft = Int64(bits)
+    draws.pointee.taken = 0
+    draws.pointee.next = 0
+    draws.pointee.isOpen = true
     draws.pointee.weight = ce_weight(
       numerator: Int64(rate.numerator), denominator: Int64(rate.denominator), instance: Int64(instance))
     _ = action.expand(state, buffer, instance, instance &+ 1)
     draws.pointee.isOpen = false
   }
 
-  /// Takes a step only to see its draws. If it fails, these are the draws until then.
+  /// Takes a step only to record its draws. If the step fails, the record has the draws up to the failure.
   package func draws(of ordinal: Int, in state: UnsafeRawPointer) -> (record: Draws.Record, next: Int) {
-    let (draws, bits, record) = (ce_current_draws()!, bits(in: state), Draws.Record())
+    let draws = ce_current_draws()!
+    let bits = bits(in: state)
+    let record = Draws.Record()
     let scratch = UnsafeMutablePointer<UInt64>.allocate(capacity: words + 1)
     defer { scratch.deallocate() }
-    (draws.pointee.record, draws.pointee.next) = (Unmanaged.passUnretained(record).toOpaque(), 0)
+    draws.pointee.record = Unmanaged.passUnretained(record).toOpaque()
+    draws.pointee.next = 0
+
     let instance = ordinal >> bits
     ignoringTraps { [self] in
       var buffer = SuccessorBuffer(
@@ -106,11 +118,12 @@ package final class OutcomeTable {
       record.factors = [rate(of: instance, in: state)]
       take(instance, outcome: ordinal - instance << bits, of: bits, 1, state, &buffer)
     }
-    (draws.pointee.record, draws.pointee.isOpen) = (nil, false)
+    draws.pointee.record = nil
+    draws.pointee.isOpen = false
     return (record, instance << bits + (draws.pointee.next == 0 ? 1 << bits : Int(draws.pointee.next)))
   }
 
-  /// `Toss(p0)`, without what is drawn.
+  /// The title of a step without its drawn values, such as `Toss(p0)`.
   package func title(of ordinal: Int, in state: UnsafeRawPointer) -> String {
     TransitionSystem.title(action.name, arguments(of: ordinal, in: state))
   }
@@ -119,7 +132,7 @@ package final class OutcomeTable {
     action.arguments(state, instance(of: ordinal, in: state))
   }
 
-  /// All outcomes of an instance are the same instance, for fairness and for logs.
+  /// For fairness and for logs, all outcomes of an instance count as the same instance.
   fileprivate var identity: InstanceIdentity {
     switch action.identity {
     case .bytes(let parameters, let limit, let write):
@@ -146,8 +159,10 @@ extension ActionTable {
     func ofInstance<T>(_ body: @escaping (UnsafeRawPointer, Int) -> T) -> (UnsafeRawPointer, Int) -> T {
       { body($0, table.instance(of: $1, in: $0)) }
     }
+
     var action = self
-    (action.outcomes, action.identity) = (table, table.identity)
+    action.outcomes = table
+    action.identity = table.identity
     action.expand = { table.expand($0, $1, $2, $3) }
     action.instanceCount = { instanceCount($0) << table.bits(in: $0) }
     action.arguments = { state, ordinal in
@@ -156,13 +171,17 @@ extension ActionTable {
       }
       return ofInstance(arguments)(state, ordinal) + (drawn.isEmpty ? [] : [.variant(Self.drawn, .record(drawn))])
     }
-    (action.isFair, action.isFaulty) = (isFair.map(ofInstance), isFaulty.map(ofInstance))
-    (action.takesMessage, action.messageOffset) = (takesMessage.map(ofInstance), messageOffset.map(ofInstance))
+
+    action.isFair = isFair.map(ofInstance)
+    action.isFaulty = isFaulty.map(ofInstance)
+    action.takesMessage = takesMessage.map(ofInstance)
+    action.messageOffset = messageOffset.map(ofInstance)
     if let actor { action.actor = { actor($0, table.instance(of: $1, in: $0), $2) } }
     return action
   }
 
-  /// A receipt after which the message stays is a second instance, and so would double the rate. Nothing says how likely it is.
+  /// Fails if a step with a rate is a duplicating receipt. Such a receipt is a second instance, which would double the
+  /// rate, and the specification does not say how likely it is.
   package func refuseRatedDuplication(_ ordinal: Int, in state: UnsafeRawPointer) {
     guard let outcomes, outcomes.isDuplication(ordinal, in: state) else { return }
     specificationFailure(
@@ -175,7 +194,7 @@ extension ActionTable {
     outcomes?.draws(of: ordinal, in: state).next ?? ordinal + 1
   }
 
-  /// The ordinals that can be enabled, for whoever tries each by itself.
+  /// The ordinals that can be enabled, for callers that try them one at a time.
   package func ordinals(below count: Int, in state: [UInt64]) -> some Sequence<Int> {
     sequence(first: 0) { ordinal(after: $0, in: state) }.lazy.prefix { $0 < count }
   }

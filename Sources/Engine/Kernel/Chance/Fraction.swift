@@ -1,17 +1,20 @@
 /// An exact fraction in lowest terms: a probability, a rate or a reward.
 ///
-/// Where a fraction is expected, `1/3` and `0.2` are one. Numerator and denominator have 63 bits each. A result that needs
-/// more is an evaluation error, and is never rounded.
+/// Where a fraction is expected, you can write `1/3` or `0.2`. The numerator and the denominator have 63 bits each. A
+/// result that needs more is an evaluation error, and is never rounded.
 @frozen
 public struct Fraction: BitwiseCopyable, Sendable {
   public let numerator: Int
-  /// At least 1.
+  /// The denominator, which is at least 1.
   public let denominator: Int
 
   @inlinable @inline(__always) @_disfavoredOverload
-  public init(_ integer: Int) { (numerator, denominator) = (integer, 1) }
+  public init(_ integer: Int) {
+    numerator = integer
+    denominator = 1
+  }
 
-  /// Without it, `Fraction(1 / 2)` would divide integers, and be 0.
+  /// Without this initialiser, `Fraction(1 / 2)` would divide integers and give 0.
   @inlinable @inline(__always)
   public init(_ fraction: Fraction) { self = fraction }
 
@@ -19,13 +22,19 @@ public struct Fraction: BitwiseCopyable, Sendable {
   public init(_ numerator: Int, _ denominator: Int) {
     if denominator == 0 { specificationFailure("% is divided by 0", numerator) }
     let divisor = Self.gcd(numerator, denominator) * denominator.signum()
-    (self.numerator, self.denominator) = (numerator / divisor, denominator / divisor)
+    self.numerator = numerator / divisor
+    self.denominator = denominator / divisor
   }
 
   @inlinable @inline(__always)
   static func gcd(_ first: Int, _ second: Int) -> Int {
-    var (a, b) = (first.magnitude, second.magnitude)
-    while b != 0 { (a, b) = (b, a % b) }
+    var a = first.magnitude
+    var b = second.magnitude
+    while b != 0 {
+      let remainder = a % b
+      a = b
+      b = remainder
+    }
     return Int(a)
   }
 
@@ -42,7 +51,8 @@ public struct Fraction: BitwiseCopyable, Sendable {
 
   @inlinable @inline(__always)
   package func product(_ other: Fraction) -> Fraction? {
-    let (first, second) = (Fraction(numerator, other.denominator), Fraction(other.numerator, denominator))
+    let first = Fraction(numerator, other.denominator)
+    let second = Fraction(other.numerator, denominator)
     let top = first.numerator.multipliedReportingOverflow(by: second.numerator)
     let bottom = first.denominator.multipliedReportingOverflow(by: second.denominator)
     return top.overflow || bottom.overflow ? nil : Fraction(top.partialValue, bottom.partialValue)
@@ -57,8 +67,8 @@ public struct Fraction: BitwiseCopyable, Sendable {
   @inlinable package var approximate: Double { Double(numerator) / Double(denominator) }
 }
 
-// Swift tries every operator that it can see on every expression. So these go by other names, and are reached through the
-// operators of the protocols.
+// The type checker tries every visible operator on every expression, which is slow. So these functions have ordinary
+// names, and are reached through the operators of the protocols.
 extension Fraction: SignedNumeric, Comparable, Hashable {
   @inlinable @inline(__always)
   public init(integerLiteral value: Int) { self.init(value) }
@@ -96,7 +106,7 @@ extension Fraction: SignedNumeric, Comparable, Hashable {
 }
 
 extension Fraction: ExpressibleByFloatLiteral {
-  /// The decimal as it is written, if that has at most 15 digits.
+  /// Creates the exact value of a decimal literal with at most 15 digits.
   @inlinable @inline(__always)
   public init(floatLiteral value: Double) {
     var scale = 1
@@ -125,6 +135,7 @@ extension Fraction: CustomStringConvertible {
       self = value
       return
     }
+
     let parts = (text.hasPrefix(".") ? "0" + text : text).split(maxSplits: 1, omittingEmptySubsequences: false) {
       $0 == "/" || $0 == "."
     }
@@ -133,6 +144,7 @@ extension Fraction: CustomStringConvertible {
       self.init(whole)
       return
     }
+
     guard parts[1].allSatisfy(\.isNumber), let rest = Int(parts[1]) else { return nil }
     if text.contains("/") {
       guard rest > 0 else { return nil }

@@ -1,7 +1,7 @@
-/// A quantity without the code of the specification, as the command gets it to solve.
+/// The description of a quantity that the command needs to solve it, without the specification's code.
 package struct Question: Codable, Equatable, Sendable {
   package enum Kind: String, Codable, Sendable {
-    /// Of reaching the goal: ever, within the bound, or given the condition.
+    /// The probability of reaching the goal: ever, within the bound, or given the condition.
     case probability
     case almostSurely = "almost-surely"
     /// The expected sum of the reward: until the goal, within the bound, or else until the system stops.
@@ -15,14 +15,18 @@ package struct Question: Codable, Equatable, Sendable {
     case distribution
   }
 
-  /// Limits that the quantity has to keep under every scheduler. They are texts, since they can have any length.
+  /// Limits that the quantity must respect under every scheduler. They are strings, because they can have any number of
+  /// digits.
   package struct Claim: Codable, Equatable, Sendable {
     package var lower: String?
     package var upper: String?
 
-    package init(lower: String?, upper: String?) { (self.lower, self.upper) = (lower, upper) }
+    package init(lower: String?, upper: String?) {
+      self.lower = lower
+      self.upper = upper
+    }
 
-    /// `is 1/3`, `is at most 1/100`
+    /// For example, `is 1/3` or `is at most 1/100`.
     package var phrase: String {
       guard let lower else { return "is at most \(upper ?? "")" }
       return upper.map { $0 == lower ? "is \($0)" : "is from \(lower) to \($0)" } ?? "is at least \(lower)"
@@ -34,20 +38,23 @@ package struct Question: Codable, Equatable, Sendable {
   package var name: String
   package var line: Int
   package var kind: Kind
-  /// As text.
+  /// The bound, as the text of a fraction.
   package var bound: String?
-  /// Whether it is a share of time, and so at most 1.
+  /// Whether the quantity is a share of time, and so at most 1.
   package var isShare = false
-  /// Whether code of the specification gives its amounts, so that states which were not seen may have negative ones.
+  /// Whether the specification's code computes the amounts, so that unexplored states may have negative ones.
   package var mayBeNegative = false
   package var schedulers = Scheduler.allCases
   package var claims: [Claim] = []
 
   package init(_ name: String, line: Int, _ kind: Kind, bound: Fraction? = nil) {
-    (self.name, self.line, self.kind, self.bound) = (name, line, kind, bound?.description)
+    self.name = name
+    self.line = line
+    self.kind = kind
+    self.bound = bound?.description
   }
 
-  /// Whether the fairness of actions restricts its schedulers.
+  /// Whether the fairness of actions restricts the schedulers for this quantity.
   package func heedsFairness(hasCondition: Bool) -> Bool {
     kind == .almostSurely || bound == nil && (kind == .sum || kind == .value || kind == .probability && !hasCondition)
   }
@@ -60,18 +67,18 @@ package struct Question: Codable, Equatable, Sendable {
 
 /// The rewards that a run earns in states and by steps.
 package struct RewardTable {
-  /// For each unit of time in a state.
+  /// The reward for each unit of time spent in a state.
   package var state: ((UnsafeRawPointer) -> Fraction)?
   package var step: ((_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Fraction)?
-  /// Each step of these earns 1.
+  /// The names of the actions whose steps each earn 1.
   package var actions: [String] = []
-  /// Whether it is 1 for each unit of time, and nothing else.
+  /// Whether the reward is 1 for each unit of time, and nothing else.
   package var isTime = false
   package var mayBeNegative = false
 
   package init() {}
 
-  /// By action, how often it is named.
+  /// For each action, how often `actions` names it.
   package func counts(of all: [ActionTable]) -> [Int] {
     // A reward that names a thread's action and the shared name still counts the step once.
     all.map { action in action.names.map { name in actions.count { $0 == name } }.max() ?? 0 }
@@ -90,17 +97,18 @@ package struct QuantityTable {
   package var per: RewardTable?
 
   package init(_ question: Question, at location: SourceLocation) {
-    (self.question, self.location) = (question, location)
+    self.question = question
+    self.location = location
   }
 }
 
 extension TransitionSystem {
-  /// Whether its effects can draw, or its actions have rates.
+  /// Whether the system's effects can draw random values, or its actions have rates.
   package var hasChance: Bool { actions.contains { $0.outcomes != nil } }
 
   package var isInContinuousTime: Bool { actions.contains { $0.rate != nil } }
 
-  /// By action, whether a scheduler may leave its faults out, although nothing else is enabled.
+  /// For each action, whether a scheduler may avoid its faults even if nothing else is enabled.
   package var avoidableFaults: [Bool] {
     actions.map { $0.rate == nil && $0.fault != nil && $0.fairness.strength == nil }
   }

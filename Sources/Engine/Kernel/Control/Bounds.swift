@@ -4,13 +4,14 @@ import DistCheckSystem
 
 /// Limits at which a search stops, and is then inconclusive.
 public struct Bounds: Equatable, Sendable {
-  /// States on the longest path that is explored, the initial state being 1.
+  /// The maximum number of states on an explored path, counting the initial state.
   public var maxDepth: Int?
-  /// Distinct states.
+  /// The maximum number of distinct states.
   public var maxStates: Int?
-  /// Time from the start of the search.
+  /// The time limit, measured from the start of the search.
   public var timeout: Duration?
-  /// Bytes of memory for states; by default three quarters of what the machine or its control group allows.
+  /// The memory limit for states, in bytes. The default is three quarters of what the machine or its control group
+  /// allows.
   public var memory: Int
 
   public init(maxDepth: Int? = nil, maxStates: Int? = nil, timeout: Duration? = nil, memory: Int? = nil) {
@@ -28,13 +29,14 @@ public enum StopReason: String, Sendable {
   case timeout
   case interrupt
   case memory
-  /// Writing or reading what was spilled, or the log of a lossy search, failed.
+  /// Writing or reading the spill files, or the log of a lossy search, failed.
   case disk
-  /// Nothing: the search came to its end, but states may have been omitted.
+  /// The search ran to its end, but its lossy store may have omitted states.
   case lossy
   /// No initial state is within the state constraint: there was nothing to explore.
   case constraint
 }
 
-/// From now on SIGINT, SIGTERM and SIGHUP end a search, which then reports what it has covered, instead of the process.
+/// Makes SIGINT, SIGTERM and SIGHUP stop the search instead of the process. The search then reports what it has
+/// covered.
 public func catchInterrupts() { ce_catch_interrupts() }

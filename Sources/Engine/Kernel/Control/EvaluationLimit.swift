@@ -1,8 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// Ends evaluations of a specification on this thread that do not come to their end, outside a search: after some time, one is left
-/// as if it had failed, and what comes after it goes on.
+/// A time limit for evaluating a specification on this thread, outside a search. After the limit, an evaluation that
+/// does not terminate is abandoned as if it had failed, and the caller continues.
 package final class EvaluationLimit {
   private let control: UnsafeMutablePointer<SearchControl> = .copying([SearchControl()])
   private let watchdog: Watchdog
@@ -13,10 +13,10 @@ package final class EvaluationLimit {
     workedFor = ce_work_for(watchdog.identity)
   }
 
-  /// Whether the time is over.
+  /// Whether time has run out.
   package var isReached: Bool { control.pointee.isStopped }
 
-  /// To be called by the same thread, once.
+  /// Ends the limit. Call this once, on the thread that created it.
   package func end() {
     _ = ce_work_for(workedFor)
     watchdog.end()
@@ -24,7 +24,7 @@ package final class EvaluationLimit {
   }
 }
 
-/// Runs something that evaluates a specification under such a limit.
+/// Runs a body that evaluates a specification, and abandons evaluations that do not terminate after the time limit.
 public func leavingEndlessEvaluations<Value, Failure>(
   after limit: Duration, _ body: () throws(Failure) -> Value
 ) throws(Failure) -> Value {

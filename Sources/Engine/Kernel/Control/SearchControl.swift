@@ -4,15 +4,15 @@ import DistCheckRuntime
 /// The counters and flags that the workers of a search share.
 @usableFromInline
 package struct SearchControl {
-  /// How many states are counted against the bound, where there is one.
+  /// The number of states that have been counted against `maxStates`, if that bound is set.
   package var takenStates: UInt64 = 0
-  /// The next block of the level that nobody has taken.
+  /// The next block of the level that no worker has taken.
   package var nextBlock: UInt64 = 0
   /// Avoids false sharing: the fields above are written for each block, and those below are read for each state.
   private let gap = CacheLineGap()
   /// The bound on distinct states.
   package var maxStates = UInt64.max
-  /// Not 0 when the workers are to come to a rendezvous once their blocks are done.
+  /// Nonzero if the workers should come to a rendezvous once they have finished their blocks.
   @usableFromInline package var rendezvous: UInt64 = 0
   @usableFromInline var stop: UInt64 = 0
   @usableFromInline var left: UInt64 = 0
@@ -21,7 +21,7 @@ package struct SearchControl {
 
   package init() {}
 
-  /// Ends the search, unless it was ended before for another reason.
+  /// Requests a stop. If a stop has been requested already, the earlier reason is kept.
   package mutating func request(_ reason: StopReason) {
     _ = ce_compare_exchange(&stop, 0, reason.code)
   }
@@ -43,10 +43,10 @@ package struct SearchControl {
 extension StopReason {
   private static let requested: [StopReason] = [.maxDepth, .maxStates, .timeout, .interrupt, .memory, .disk]
 
-  /// A number from 1 on, for a reason that can be requested.
+  /// A positive code for a reason that can be requested.
   package var code: UInt64 { UInt64(Self.requested.firstIndex(of: self)! + 1) }
 
-  /// Nil for 0.
+  /// Returns nil for the code 0.
   package init?(code: UInt64) {
     guard code > 0 else { return nil }
     self = Self.requested[Int(code) - 1]

@@ -4,7 +4,7 @@
 package typealias SearchFunction = (TransitionSystem, Bounds, _ threads: Int?) -> CheckResult
 
 extension TransitionSystem {
-  /// Whether some run violates a property; nil where a search of this size does not tell.
+  /// Whether some execution violates a property, or nil if a search within these bounds is inconclusive.
   package func isViolated(_ name: String, maxStates: Int, timeout: Duration, search: SearchFunction) -> Bool? {
     var system = self
     system.properties.removeAll { $0.name != name }

@@ -1,4 +1,5 @@
-/// The fallacies of distributed computing (Deutsch 1994, the eighth by Gosling): what is taken for granted until it fails.
+/// The fallacies of distributed computing (Deutsch 1994, the eighth by Gosling): assumptions that are taken for granted
+/// until they fail.
 public enum Fallacy: String, CaseIterable, Sendable {
   case reliableNetwork = "the network is reliable"
   case zeroLatency = "latency is zero"
@@ -9,7 +10,7 @@ public enum Fallacy: String, CaseIterable, Sendable {
   case freeTransport = "transport cost is zero"
   case homogeneousNetwork = "the network is homogeneous"
 
-  /// The faults that show what it is worth.
+  /// The kinds of faults that put this assumption to the test.
   public var faults: [FaultKind] {
     switch self {
     case .reliableNetwork: [.loss, .duplication, .partition]

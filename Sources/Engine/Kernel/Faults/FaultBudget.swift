@@ -1,24 +1,24 @@
-/// How often what can go wrong does go wrong, at most: the environment that a specification is checked in.
+/// An upper limit on the number of faults. It describes the environment in which a specification is checked.
 ///
 /// ```swift
 /// Model("one crash", Raft<3>()).faults([.crash: 1])
 /// Model("two faults of any kind", Raft<3>()).faults(.atMost(2))
 /// ```
-/// The budget is the search's affair. A specification does not count faults in its state, and without a budget there are as many
-/// as its actions allow.
+/// The search enforces the budget, so a specification does not count faults in its state. Without a budget, faults
+/// happen as often as their actions allow.
 public struct FaultBudget: Equatable, Sendable {
-  /// By kind; `Int.max` stands for any number.
+  /// The limit for each kind of fault. `Int.max` means any number.
   public var limits: [FaultKind: Int]
-  /// For each kind that is not named.
+  /// The limit for each kind that `limits` does not name.
   public var others: Int
-  /// For all kinds together.
+  /// The limit for all kinds together.
   public var total: Int
 
-  /// As many as there can be.
+  /// A budget that allows any number of faults.
   public static var unlimited: FaultBudget { FaultBudget(limits: [:], others: .max, total: .max) }
   public static var none: FaultBudget { FaultBudget(limits: [:], others: 0, total: .max) }
 
-  /// So many in all, of whatever kind.
+  /// A budget that allows `total` faults, of any kinds.
   public static func atMost(_ total: Int) -> FaultBudget { FaultBudget(limits: [:], others: .max, total: total) }
 
   public init(limits: [FaultKind: Int], others: Int, total: Int) {
@@ -31,11 +31,11 @@ public struct FaultBudget: Equatable, Sendable {
 
   package func allows(_ kind: FaultKind) -> Bool { total > 0 && limit(of: kind) > 0 }
 
-  /// More of a kind than this are not told apart from any number.
+  /// The largest limit that can be enforced. A larger limit is treated as unlimited.
   static let mostOfOneKind = 254
 }
 
-/// Kinds that are not named do not happen.
+/// In a dictionary literal, kinds that are not named get a limit of 0.
 extension FaultBudget: ExpressibleByDictionaryLiteral {
   public init(dictionaryLiteral elements: (FaultKind, Int)...) {
     self.init(limits: Dictionary(elements) { $1 }, others: 0, total: .max)
@@ -43,12 +43,19 @@ extension FaultBudget: ExpressibleByDictionaryLiteral {
 }
 
 extension FaultBudget {
-  /// `none`, `2` (of any kind), or `crash=1,loss=2`, where a kind can be `any`; nil for anything else. In a list of
-  /// kinds, `*=1` stands for each other kind, and a number alone for all kinds together.
+  /// Parses `none`, `2` (faults of any kind) or `crash=1,loss=2`, and returns nil for anything else. A limit can be
+  /// `any`. In a list, `*=1` sets the limit for each other kind, and a bare number sets the total.
   public init?(_ text: String) {
     func count(_ text: Substring) -> Int? { Int(text).flatMap { (0...Self.mostOfOneKind).contains($0) ? $0 : nil } }
-    if text == "none" { self = .none; return }
-    if let total = count(text[...]) { self = .atMost(total); return }
+    if text == "none" {
+      self = .none
+      return
+    }
+    if let total = count(text[...]) {
+      self = .atMost(total)
+      return
+    }
+
     self = .none
     var named: Set<Substring> = []
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
@@ -66,7 +73,7 @@ extension FaultBudget {
 }
 
 extension FaultBudget: CustomStringConvertible {
-  /// As the command line takes it.
+  /// The budget in the syntax of the command line.
   public var description: String {
     if limits.isEmpty && others == .max { return total == .max ? "any" : "\(total)" }
     if limits.isEmpty && others == 0 { return "none" }
@@ -77,14 +84,15 @@ extension FaultBudget: CustomStringConvertible {
 }
 
 extension FaultBudget {
-  /// As a verdict says it: `with at most one crash and two losses`.
+  /// The budget as it appears in a verdict: `with at most one crash and two losses`.
   public var phrase: String {
     func faults(_ count: Int) -> String { "\(FaultCount.number(count)) \(count == 1 ? "fault" : "faults")" }
     if total == 0 { return "without faults" }
     if limits.isEmpty && others == .max {
       return total == .max ? "with any number of faults" : "with at most \(faults(total))"
     }
-    // Bounded kinds come first, so that "at most" stands only before numbers.
+
+    // Bounded kinds come first, so that "at most" is followed only by numbers.
     let named = limits.filter { $0.value > 0 || others > 0 }.sorted {
       ($0.value == .max ? 1 : 0, $0.key.name) < ($1.value == .max ? 1 : 0, $1.key.name)
     }
@@ -93,6 +101,7 @@ extension FaultBudget {
       let kind = named.isEmpty ? "kind" : "other kind"
       parts.append(others == .max ? "any number of other faults" : "\(faults(others)) of each \(kind)")
     }
+
     if parts.isEmpty { return "without faults" }
     let isBounded = (1..<Int.max).contains(named.first?.value ?? others)
     return "with \(isBounded ? "at most " : "")\(FaultCount.list(parts))"
@@ -100,9 +109,9 @@ extension FaultBudget {
   }
 }
 
-/// So many faults of each kind: how many it takes to break something.
+/// A number of faults of each kind, such as the faults needed to violate a property.
 public struct FaultCount: Equatable, Sendable {
-  /// Kinds that occur, in the order of their first action.
+  /// The kinds that occur, in the order of their first action.
   public var counts: [(kind: FaultKind, count: Int)]
 
   public init(_ counts: [(kind: FaultKind, count: Int)]) { self.counts = counts.filter { $0.count > 0 } }
@@ -113,7 +122,7 @@ public struct FaultCount: Equatable, Sendable {
 }
 
 extension FaultCount: CustomStringConvertible {
-  /// `one crash and two losses`; `no faults`.
+  /// For example, `one crash and two losses` or `no faults`.
   public var description: String { counts.isEmpty ? "no faults" : Self.list(counts.map { Self.text($1, of: $0) }) }
 
   fileprivate static func text(_ count: Int, of kind: FaultKind) -> String {
@@ -131,7 +140,7 @@ extension FaultCount: CustomStringConvertible {
 }
 
 extension FaultKind {
-  /// `crash`, `losses`.
+  /// The noun for this kind in messages, such as `crash` or `losses`.
   public func noun(plural: Bool) -> String {
     let noun = self == .byzantine ? "Byzantine step" : name.replacing("-", with: " ")
     guard plural else { return noun }

@@ -1,6 +1,6 @@
 /// The kind of injected failure that an action stands for. All actions of one kind share one budget.
 ///
-/// A kind is known by its name alone. `FaultKind("power cut")` is as good as those that are declared here.
+/// A kind is identified by its name alone. `FaultKind("power cut")` works just like the kinds declared here.
 public struct FaultKind: Hashable, Sendable {
   public let name: String
 
@@ -9,25 +9,25 @@ public struct FaultKind: Hashable, Sendable {
   // Networks.
   /// A message that was sent does not arrive.
   public static let loss = FaultKind("loss")
-  /// A message is received once more.
+  /// A message is received again.
   public static let duplication = FaultKind("duplication")
   /// A message overtakes another.
   public static let reordering = FaultKind("reordering")
-  /// A message comes later than the protocol waits for it.
+  /// A message arrives after the protocol has stopped waiting for it.
   public static let delay = FaultKind("delay")
   /// There is no room for a message.
   public static let overflow = FaultKind("overflow")
   /// Nodes cannot reach each other.
   public static let partition = FaultKind("partition")
-  /// Somebody sends again what he has overheard.
+  /// An attacker resends a message that it has overheard.
   public static let replay = FaultKind("replay")
-  /// Somebody sends in another's name.
+  /// An attacker sends a message in another node's name.
   public static let forgery = FaultKind("forgery")
 
   // Nodes.
   /// A node stops, and loses what was only in its memory.
   public static let crash = FaultKind("crash")
-  /// A node does nothing for a while, and does not know that.
+  /// A node does nothing for a while, without noticing.
   public static let pause = FaultKind("pause")
   /// A node does what the protocol forbids.
   public static let byzantine = FaultKind("byzantine")
@@ -35,7 +35,7 @@ public struct FaultKind: Hashable, Sendable {
   // Disks.
   /// A write that was acknowledged is gone after a crash.
   public static let lostWrite = FaultKind("lost-write")
-  /// Only a part of a write is there after a crash.
+  /// Only part of a write survives a crash.
   public static let tornWrite = FaultKind("torn-write")
 
   // Clocks.
@@ -45,11 +45,11 @@ public struct FaultKind: Hashable, Sendable {
   public static let clockJump = FaultKind("clock-jump")
 
   // Administration.
-  /// Nodes join, leave, or get other addresses.
+  /// Nodes join, leave, or change their addresses.
   public static let reconfiguration = FaultKind("reconfiguration")
-  /// A node runs another version of the protocol.
+  /// A node runs a different version of the protocol.
   public static let version = FaultKind("version")
-  /// A node has another configuration than the others.
+  /// A node's configuration differs from that of the others.
   public static let misconfiguration = FaultKind("misconfiguration")
 }
 

@@ -2,12 +2,13 @@ internal import CDistCheckEngine
 import DistCheckRuntime
 
 extension TransitionSystem {
-  /// The same system, but that faults happen no more often than a budget allows.
+  /// A copy of the system in which faults happen no more often than the budget allows.
   ///
-  /// How many there were is kept behind the state, in words that no action of the specification sees. Two states that differ in
-  /// nothing else are two: what can still go wrong is another matter in each.
+  /// The fault counts are stored after the state, in words that the specification's actions cannot see. Two states that
+  /// differ only in these counts are distinct, because different faults can still happen in each.
   ///
-  /// Complexity: a state more for each number of faults with which it can be reached; a few instructions a successor.
+  /// - Complexity: One extra state for each fault count with which a state can be reached, and a few instructions per
+  ///   successor.
   public func withFaults(_ budget: FaultBudget) -> TransitionSystem {
     let kinds = faultKinds
     if kinds.isEmpty { return self }
@@ -18,6 +19,7 @@ extension TransitionSystem {
         name: "\(index)", offset: index,
         layout: Layout(typeName: "faults", size: 1, stride: 1, kind: .ordinal((0...limit).map { .integer($0) })))
     }
+
     var system = self
     system.addHiddenField(Layout(typeName: "faults", size: fields.count, stride: fields.count, kind: .record(fields)))
     for (index, action) in actions.enumerated() {
@@ -32,26 +34,28 @@ extension TransitionSystem {
       unnumbered.expand = expand
       system.actions[index].unnumbered = limits.limiting(unnumbered, offset: offset)
     }
+
     if let renumber {
-      // A step property takes steps again, and has to keep to the budget then.
+      // A step property takes steps again, and those steps must respect the budget too.
       system.properties = properties.map { property in
         var written = property
         written.predicate = property.writtenPredicate ?? property.predicate
         return written.judgingSteps(of: system.actions.compactMap(\.unnumbered), system.packing, normalizedBy: renumber)
       }
     }
+
     system.relation = nil
     system.faultLimits = limits
     return system
   }
 
-  /// The kinds of faults that there are, in the order of their first action.
+  /// The kinds of faults that the system has, in the order of their first action.
   public var faultKinds: [FaultKind] { actions.compactMap(\.fault).withoutRepetitions }
 }
 
 /// Enforces a fault budget in one system, and records the kinds of faults that it has refused.
 ///
-/// Counters lie side by side behind the state, a byte each: one for each kind that has a limit, and one for all together.
+/// The counters follow the state, one byte each. There is one for each kind that has a limit, and one for the total.
 public final class FaultLimits: @unchecked Sendable {
   public let budget: FaultBudget
   public let kinds: [FaultKind]
@@ -60,7 +64,8 @@ public final class FaultLimits: @unchecked Sendable {
   /// The offset of each kind's counter. A kind has no counter if the budget allows none or any number of its faults.
   private let counterOffsets: [Int?]
   private let totalOffset: Int?
-  /// Bit k is set once a fault of kind k was left out, and the bit `takenBit(k)` once one has happened. Threads only ever set bits.
+  /// Bit k is set once a fault of kind k has been refused, and `takenBit(k)` once one has happened. Threads only ever
+  /// set bits.
   private let refusals: UnsafeMutablePointer<UInt64> = .copying([0])
 
   init(_ kinds: [FaultKind], _ budget: FaultBudget) {
@@ -81,16 +86,16 @@ public final class FaultLimits: @unchecked Sendable {
 
   deinit { refusals.deallocate() }
 
-  /// Kinds of which there would have been more than the budget allows.
+  /// The kinds of faults that the budget has prevented at least once.
   public var refusedKinds: [FaultKind] {
     kinds.indices.filter(isRefused).map { kinds[$0] }
   }
 
-  /// The refused kinds with a bit each, as the ranks of a distributed search exchange them.
+  /// The refused kinds as a bit mask, which the ranks of a distributed search exchange.
   package var refusedBits: UInt64 { ce_load(refusals) }
   package func refuse(bits: UInt64) { _ = ce_or(refusals, bits) }
 
-  /// Whether a search has taken a fault of this kind. Among more than 32 kinds that is assumed.
+  /// Whether a search has taken a fault of this kind. With more than 32 kinds, the answer is assumed to be yes.
   package func hasHappened(_ fault: FaultKind) -> Bool {
     kinds.firstIndex(of: fault).map { takenBit($0) & ~refusedBits == 0 } ?? false
   }
@@ -99,16 +104,17 @@ public final class FaultLimits: @unchecked Sendable {
 
   package var counterCount: Int { counters.count }
 
-  /// Whether no counter counts faults of this kind, and none is refused. That is so for steps that are no faults.
+  /// Whether faults of this kind are neither counted nor refused. That is also true of steps that are not faults.
   package func allowsAnyNumber(of fault: FaultKind?) -> Bool {
     guard let fault, let kind = kinds.firstIndex(of: fault) else { return true }
     return totalOffset == nil && counterOffsets[kind] == nil && budget.limit(of: fault) > 0
   }
 
-  /// An action that takes its faults from the budget.
+  /// The expansion of an action, changed to charge its faults to the budget.
   package func limiting(_ action: ActionTable, offset: Int) -> ActionTable.Expand {
     let expand = action.expand
     let words = (counters.count + 7) / 8
+
     @inline(__always)
     func copyCounts(from state: UnsafeRawPointer, to successor: UnsafeMutableRawPointer) {
       if words == 1 {
@@ -117,9 +123,11 @@ public final class FaultLimits: @unchecked Sendable {
         (successor + offset).copyMemory(from: state + offset, byteCount: 8 * words)
       }
     }
+
     guard let fault = action.fault, let kind = kinds.firstIndex(of: fault) else {
       return { state, buffer, first, limit in
-        let (start, room) = (buffer.pointee.next, buffer.pointee.room)
+        let start = buffer.pointee.next
+        let room = buffer.pointee.room
         let next = expand(state, buffer, first, limit)
         for k in 0..<room &- buffer.pointee.room {
           copyCounts(from: state, to: start + k &* buffer.pointee.stride)
@@ -127,7 +135,8 @@ public final class FaultLimits: @unchecked Sendable {
         return next
       }
     }
-    // The closure reads only what it has captured, so that threads count no references.
+
+    // The closure reads only captured values, which avoids reference counting across threads.
     let isAlwaysFault = action.isFaulty == nil
     let isFaulty = action.isFaulty ?? { _, _ in true }
     let hasOutcomes = action.outcomes != nil
@@ -142,6 +151,7 @@ public final class FaultLimits: @unchecked Sendable {
         own: counterOffsets[other].map { (offset + $0, counters[$0] - (other == kind ? 1 : 0)) },
         total: totalOffset.map { (offset + $0, counters[$0] - 1) })
     }
+
     return { [self] state, buffer, first, limit in
       if second?.isLeft(in: state) == false { return -1 }
       func taking(_ first: Int, _ limit: Int) -> Int {
@@ -162,13 +172,15 @@ public final class FaultLimits: @unchecked Sendable {
         full.room = 0
         return expand(state, &full, first, limit)
       }
+
       if allowance.isLeft(in: state) { return taking(first, limit) }
       // The effect of a fault that cannot happen is not evaluated, since it may fail.
       if isAlwaysFault {
-        // Whether there is one at all is asked until the first was seen.
+        // The guard only needs to be evaluated until the first refusal has been recorded.
         if !isRefused(kind) && firstEnabled(from: first) >= 0 { refuse(kind) }
         return -1
       }
+
       var ordinal = firstEnabled(from: first)
       while ordinal >= 0 {
         if isFaulty(state, ordinal) {

@@ -1,22 +1,22 @@
 public import CDistCheckEngine
 import DistCheckRuntime
 
-/// The bytes of a type that mean nothing in some or all of its values: padding between fields, and what an enum's active
-/// case leaves of the room for its payload.
+/// The bytes of a type that are meaningless in some or all of its values: padding between fields, and the part of an
+/// enum's payload area that the active case does not use.
 ///
-/// Swift leaves anything there. Two equal values could then differ in their bytes, so the bytes are cleared where a value is
-/// stored, and left out where values are compared:
-/// - What an enum's case leaves unused is cleared by ``clear(_:)`` where a value is put into a container, and in every state
-///   before it is packed. Copies keep it cleared, since Swift copies a payload's room as a whole.
-/// - Padding between fields comes and goes with each copy. Packing drops it, and comparisons leave it out.
+/// Swift leaves arbitrary data in these bytes, so two equal values could differ there. The bytes are therefore cleared
+/// when a value is stored, and ignored when values are compared:
+/// - ``clear(_:)`` zeroes unused payload bytes when a value is put into a container, and in every state before it is
+///   packed. They stay zero in copies, because Swift copies the whole payload area.
+/// - Padding between fields can change with each copy. Packing drops it, and comparisons ignore it.
 ///
-/// The containers of the library need neither inside a value: what is in them was cleared when it was put there, and slots
-/// beyond the count are zero.
+/// The library's containers need no clearing as part of a larger value. Their elements were cleared on insertion, and
+/// slots beyond the count are zero.
 ///
-/// Memory of a `Blanks` is never released: there is one for each type of element, and one for each system.
+/// The memory of a `Blanks` is never released. There is one for each element type, and one for each system.
 @frozen
 public struct Blanks: @unchecked Sendable {
-  /// Where a `ce_blank_program` lies, the first part of a form.
+  /// The address of the `ce_blank_program`, which is the first field of the private `Form`.
   public let address: UnsafeRawPointer
   @inlinable var program: UnsafePointer<ce_blank_program> { address.assumingMemoryBound(to: ce_blank_program.self) }
   private var form: UnsafeMutablePointer<Form> {
@@ -26,9 +26,9 @@ public struct Blanks: @unchecked Sendable {
   private struct Form {
     /// First, so that the address of a form is that of its program.
     var program: ce_blank_program
-    /// Bytes of a value.
+    /// The size of a value in bytes.
     var size: Int
-    /// By byte: the bits that can mean something.
+    /// For each byte, the bits that can be significant.
     var mask: UnsafeMutablePointer<UInt8>
     var isPadded: Bool
   }
@@ -36,7 +36,7 @@ public struct Blanks: @unchecked Sendable {
   public init(_ layout: Layout) {
     let compiler = ClearingCompiler(layout)
     let occupied = layout.occupiedBits
-    // Enums whose cases no single byte tells apart are cleared by way of the Swift runtime.
+    // If no single byte distinguishes the cases of an enum, the enum is cleared through the Swift runtime.
     let layouts = UnsafeMutablePointer.copying(compiler.layouts)
     let program = ce_blank_program(
       blanks: UnsafeMutablePointer.copying(compiler.program), count: Int32(compiler.program.count),
@@ -50,26 +50,26 @@ public struct Blanks: @unchecked Sendable {
     address = UnsafeRawPointer(UnsafeMutablePointer.copying([form]))
   }
 
-  /// One that was made before, by its ``address``.
+  /// Refers to an existing `Blanks` by its ``address``.
   @inlinable
   public init(at address: UnsafeRawPointer) { self.address = address }
 
-  /// Whether some byte means nothing in any value, so that comparisons have to leave it out.
+  /// Whether some byte is meaningless in every value, so that comparisons have to ignore it.
   public var isPadded: Bool { form.pointee.isPadded }
 
   /// Whether the type has neither padding nor unused payload bytes.
   public var isEmpty: Bool { clearsNothing && !isPadded }
 
-  /// Whether there is something for ``clear(_:)`` to do.
+  /// Whether ``clear(_:)`` has nothing to do.
   @inlinable var clearsNothing: Bool { program.pointee.count == 0 }
 
-  /// Clears what the active cases of the enums in a value leave unused. Takes time in proportion to the number of enums
-  /// with payloads, and allocates nothing but for enums whose cases no single byte tells apart.
+  /// Zeroes the unused payload bytes of the enums in a value. The time is proportional to the number of enums with
+  /// payloads. Nothing is allocated, except for enums whose cases no single byte distinguishes.
   public func clear(_ value: UnsafeMutableRawPointer) {
     ce_clear_blanks(&form.pointee.program, value.assumingMemoryBound(to: UInt8.self))
   }
 
-  /// Clears values that lie at a distance from each other.
+  /// Clears `count` values that are `distance` bytes apart.
   @inlinable
   func clear(_ values: UnsafeMutableRawPointer, count: Int, distance: Int) {
     ce_clear_all_blanks(program, values.assumingMemoryBound(to: UInt8.self), distance, count)
@@ -77,21 +77,25 @@ public struct Blanks: @unchecked Sendable {
 
   // MARK: Comparison
 
-  /// By byte of a value, the bits that can mean something.
+  /// For each byte of a value, the bits that can be significant.
   public var mask: [UInt8] { Array(UnsafeBufferPointer(start: form.pointee.mask, count: form.pointee.size)) }
 
-  /// Compares two values, both cleared, byte by byte; negative when the left one comes first. Values of at most eight bytes
-  /// are compared as little-endian integers, as the containers do.
+  /// Compares two cleared values byte by byte. The result is negative if the left one comes first. Values of at most
+  /// eight bytes are compared as little-endian integers, as in the containers.
   public func compare(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Int {
-    let (size, mask) = (form.pointee.size, form.pointee.mask)
+    let size = form.pointee.size
+    let mask = form.pointee.mask
     if size <= 8 {
-      var (first, second): (UInt64, UInt64) = (0, 0)
+      var first: UInt64 = 0
+      var second: UInt64 = 0
       for k in 0..<size {
         first |= UInt64(left.load(fromByteOffset: k, as: UInt8.self) & mask[k]) &<< UInt64(8 &* k)
         second |= UInt64(right.load(fromByteOffset: k, as: UInt8.self) & mask[k]) &<< UInt64(8 &* k)
       }
-      return first == second ? 0 : first < second ? -1 : 1
+      if first == second { return 0 }
+      return first < second ? -1 : 1
     }
+
     var start = 0
     @inline(__always)
     func word(_ bytes: UnsafeRawPointer) -> UInt64 { (bytes + start).loadUnaligned(as: UInt64.self).bigEndian }
@@ -101,6 +105,7 @@ public struct Blanks: @unchecked Sendable {
       }
       start &+= 8
     }
+
     for k in start..<size {
       let first = left.load(fromByteOffset: k, as: UInt8.self) & mask[k]
       let second = right.load(fromByteOffset: k, as: UInt8.self) & mask[k]
@@ -109,7 +114,7 @@ public struct Blanks: @unchecked Sendable {
     return 0
   }
 
-  /// Clears a value altogether, padding included: equal values have equal bytes afterwards.
+  /// Clears a value completely, including its padding. Equal values then have equal bytes.
   public func clearAll(_ value: UnsafeMutableRawPointer) {
     clear(value)
     let mask = form.pointee.mask

@@ -1,17 +1,18 @@
 import DistCheckRuntime
 
-/// How the bytes of an enum's value tell its case. Found by asking the Swift runtime which case values are of.
+/// Describes how the bytes of an enum value identify its case. It is found by asking the Swift runtime for the cases of
+/// sample values.
 struct CaseConditions {
-  /// By case and byte: the bits that tell it, those on which it depends whether a value is of the case.
+  /// For each case and byte, the bits that decide whether a value has that case.
   private(set) var tagBits: [[UInt8]] = []
-  /// Bytes that tell cases: under the mask, a byte has a case's value exactly when the enum's value is of that case.
+  /// The bytes that identify cases. Under its mask, such a byte has a case's value exactly when the enum has that case.
   private(set) var bytes: [(byte: Int, mask: UInt8, values: [Int: UInt8])] = []
 
   init(_ enumeration: Layout.Enumeration, size: Int) {
     let samples = CaseSamples(enumeration, size: size)
     tagBits = enumeration.cases.indices.map { samples.tagBits(of: $0) }
     for byte in 0..<size {
-      // No other bits than those that some case sets: an enum around this one may keep its own tag in them.
+      // Use only bits that some case sets, because an enclosing enum may keep its own tag in the others.
       let mask = samples.images.reduce(UInt8(0)) { $0 | $1[byte] }
       if mask == 0 { continue }
       let told = enumeration.cases.indices.filter { samples.tells(byte, mask: mask, $0) }
@@ -20,25 +21,26 @@ struct CaseConditions {
     }
   }
 
-  /// The byte that tells most of some cases.
+  /// The byte that identifies the most of the cases that matter.
   func best(where matters: (Int) -> Bool) -> (byte: Int, mask: UInt8, values: [Int: UInt8])? {
     bytes.max { $0.values.keys.count(where: matters) < $1.values.keys.count(where: matters) }
   }
 }
 
 extension Layout.Enumeration {
-  /// By case and byte: the bits that tell the case. The size is that of the enum's values.
+  /// For each case and byte, the bits that identify the case. `size` is the size of the enum's values.
   public func tagBits(size: Int) -> [[UInt8]] { CaseConditions(self, size: size).tagBits }
 }
 
-/// Values of all cases of an enum, with random bits in their payloads and wherever nothing tells the case.
+/// Sample values of all cases of an enum, with random bits in their payloads and everywhere else outside the tag.
 private struct CaseSamples {
   private let enumeration: Layout.Enumeration
   private let size: Int
   private var samples: [(bytes: [UInt8], tag: Int)] = []
-  /// By case: its value with a payload of zeros.
+  /// For each case, its value with a payload of zeros.
   let images: [[UInt8]]
-  /// How many for each case. A byte that tells a case by mere chance does so with a probability of 2 to the minus this.
+  /// The number of samples per case. The probability that a byte identifies a case by mere chance is 2 to the power of
+  /// minus this number.
   private static let count = 64
 
   init(_ enumeration: Layout.Enumeration, size: Int) {
@@ -50,6 +52,7 @@ private struct CaseSamples {
       bytes.withUnsafeMutableBytes { enumeration.inject($0.baseAddress!, tag) }
       return bytes
     }
+
     var random: UInt64 = 0
     for tag in enumeration.cases.indices {
       let told = tagBits(of: tag)
@@ -68,8 +71,8 @@ private struct CaseSamples {
     }
   }
 
-  /// By byte: the bits of a case's value that are set by the case alone, and those that make it another case when they are
-  /// turned over, each by itself.
+  /// For each byte of a case's value, the bits that the case itself sets, and those that change the case when flipped
+  /// individually.
   func tagBits(of tag: Int) -> [UInt8] {
     var bytes = images[tag]
     return (0..<size).map { byte in
@@ -81,7 +84,7 @@ private struct CaseSamples {
     }
   }
 
-  /// Whether a byte has, under a mask, the value that it has in a case exactly when a value is of that case.
+  /// Whether a masked byte has the value that it has in a given case exactly when the sample has that case.
   func tells(_ byte: Int, mask: UInt8, _ tag: Int) -> Bool {
     samples.allSatisfy { ($0.tag == tag) == ($0.bytes[byte] & mask == images[tag][byte]) }
   }

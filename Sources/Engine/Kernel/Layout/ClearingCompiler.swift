@@ -3,9 +3,9 @@ internal import CDistCheckEngine
 /// Turns a layout into the instructions that clear its unused payload bytes.
 struct ClearingCompiler {
   private(set) var program: [ce_blank] = []
-  /// Where `CE_SWITCH` goes on.
+  /// The jump targets of `CE_SWITCH` instructions.
   private(set) var targets: [Int32] = []
-  /// The masks of `CE_SELECT`, by the byte that tells the case.
+  /// The masks of `CE_SELECT` instructions, indexed by the byte that identifies the case.
   private(set) var cases: [ce_blank_case] = []
   /// The enums that `CE_CALL` clears through the Swift runtime.
   private(set) var layouts: [Layout] = []
@@ -17,9 +17,9 @@ struct ClearingCompiler {
 
   private init() {}
 
-  /// Adds what clears a value at an offset.
+  /// Appends the instructions that clear a value at an offset.
   ///
-  /// - Parameter kept: By byte of the value, bits in which an enum around it keeps its tag.
+  /// - Parameter kept: For each byte of the value, the bits in which an enclosing enum keeps its tag.
   private mutating func emit(_ layout: Layout, at offset: Int, keeping kept: [UInt8]) {
     switch layout.kind {
     case .list(let list) where list.needsClearing:
@@ -45,10 +45,11 @@ struct ClearingCompiler {
   private mutating func emitMap(count: Int, _ value: Layout, at offset: Int, keeping kept: [UInt8]) {
     let parts = (0..<count).map { part(kept, $0 * value.stride, value.size) }
     guard let first = parts.first, parts.allSatisfy({ $0 == first }) else {
-      // An enum around the map keeps its tag in some of the values only.
+      // An enclosing enum keeps its tag in only some of the map's values.
       for k in 0..<count { emit(value, at: offset + k * value.stride, keeping: parts[k]) }
       return
     }
+
     let index = program.count
     program.append(ce_blank(CE_EACH, offset: offset))
     emit(value, at: 0, keeping: first)
@@ -60,13 +61,14 @@ struct ClearingCompiler {
       let repeated = (0..<count).flatMap { k in body.map { $0.moved(by: offset + k * value.stride) } }
       program.replaceSubrange(index..., with: repeated)
     } else {
-      (program[index].count, program[index].stride) = (Int32(count), Int32(value.stride))
+      program[index].count = Int32(count)
+      program[index].stride = Int32(value.stride)
       program[index].end = Int32(program.count)
     }
   }
 
-  /// False, and nothing is added, when a single byte does not tell what is to be done, or when some payload has such an enum
-  /// in it.
+  /// Appends the instructions that clear an enum. Returns false, and appends nothing, if no single byte determines what
+  /// to clear, or if a payload contains such an enum.
   private mutating func emitCases(
     _ enumeration: Layout.Enumeration, _ layout: Layout, at offset: Int, keeping kept: [UInt8]
   ) -> Bool {
@@ -84,32 +86,39 @@ struct ClearingCompiler {
     let bodies = enumeration.cases.indices.map { body(of: $0, keeping: masks[$0]) }
     if bodies.contains(where: { !$0.layouts.isEmpty }) { return false }
     if bodies.allSatisfy({ $0.program.isEmpty }) { return true }
-    // The cases that the byte does not tell apart share a program: they are one case, or have no payload.
+
+    // The cases that the byte does not distinguish share a program. So they must be a single case, or have no payload.
     guard let condition = conditions.best(where: { !bodies[$0].program.isEmpty }) else { return false }
-    let told = condition.values.keys.sorted()
+    let identified = condition.values.keys.sorted()
     let rest = enumeration.cases.indices.filter { condition.values[$0] == nil }
     let restNeedsNothing = rest.allSatisfy { bodies[$0].program.isEmpty }
     guard restNeedsNothing || rest.count == 1 || rest.allSatisfy({ enumeration.cases[$0].payload == nil }) else {
       return false
     }
-    let active = told.filter { !bodies[$0].program.isEmpty }
+
+    let active = identified.filter { !bodies[$0].program.isEmpty }
     if restNeedsNothing, active.count == 1, bodies[active[0]].program.allSatisfy({ $0.code == CE_KEEP }) {
-      let (test, value) = (Int32(offset + condition.byte), condition.values[active[0]]!)
+      let test = Int32(offset + condition.byte)
+      let value = condition.values[active[0]]!
       program += bodies[active[0]].program.map { $0.when(test, condition.mask, value) }
       return true
     }
+
     let mask = (0..<layout.size).map { byte in rest.reduce(0) { $0 | masks[$1][byte] } }
     let otherwise = restNeedsNothing ? ClearingCompiler() : body(of: rest[0], keeping: mask)
-    if let select = select(bodies, otherwise, condition, told, size: layout.size, at: offset) {
+    if let select = select(bodies, otherwise, condition, identified, size: layout.size, at: offset) {
       program.append(select)
       return true
     }
+
     var choice = ce_blank(CE_SWITCH, offset: offset)
-    (choice.test, choice.byteMask) = (Int32(offset + condition.byte), condition.mask)
+    choice.test = Int32(offset + condition.byte)
+    choice.byteMask = condition.mask
     choice.end = Int32(targets.count)
     program.append(choice)
     let first = targets.count
     targets += [Int32](repeating: 0, count: Int(condition.mask) + 1)
+
     var exits: [Int] = []
     func emitBody(_ body: ClearingCompiler) -> Int32 {
       let start = program.count
@@ -120,26 +129,27 @@ struct ClearingCompiler {
       program.append(ce_blank(CE_EXIT, offset: 0))
       return Int32(start)
     }
+
     var starts = active.map { (condition.values[$0]!, emitBody(bodies[$0])) }
     let last = restNeedsNothing ? nil : emitBody(otherwise)
     let end = Int32(program.count)
     for exit in exits { program[exit].end = end }
-    starts += told.filter { bodies[$0].program.isEmpty }.map { (condition.values[$0]!, end) }
+    starts += identified.filter { bodies[$0].program.isEmpty }.map { (condition.values[$0]!, end) }
     for value in 0...Int(condition.mask) {
       targets[first + value] = starts.first { Int($0.0) == value }?.1 ?? last ?? end
     }
     return true
   }
 
-  /// An enum of up to sixteen bytes as a single instruction, if its cases do nothing but keep bits and, up to eight bytes,
-  /// have optionals of one size.
+  /// Encodes the clearing of an enum of up to sixteen bytes as one instruction. That works if its cases only mask bits
+  /// or, in an enum of up to eight bytes, clear optionals of a single size.
   private mutating func select(
     _ bodies: [ClearingCompiler], _ otherwise: ClearingCompiler,
-    _ condition: (byte: Int, mask: UInt8, values: [Int: UInt8]), _ told: [Int], size: Int, at offset: Int
+    _ condition: (byte: Int, mask: UInt8, values: [Int: UInt8]), _ identified: [Int], size: Int, at offset: Int
   ) -> ce_blank? {
     guard size <= 16 else { return nil }
     func selected(_ body: ClearingCompiler) -> ce_blank_case? {
-      // The bytes behind the enum are kept.
+      // The bytes after the enum are kept.
       var result = ce_blank_case(mask: .max, absent: 0, last: .max, width: 1)
       var widths: Set<UInt8> = []
       for instruction in body.program {
@@ -147,7 +157,7 @@ struct ClearingCompiler {
         let shift = UInt64(8 * relativeOffset)
         switch instruction.code {
         case CE_KEEP where size > 8:
-          // A bit goes where it is within the first or the last eight bytes.
+          // Each bit belongs to the mask of either the first or the last eight bytes.
           for bit in 0..<(8 * Int(instruction.width)) where instruction.mask >> UInt64(bit) & 1 == 0 {
             let byte = relativeOffset + bit / 8
             if byte < 8 {
@@ -171,20 +181,24 @@ struct ClearingCompiler {
       result.width = Int32(widths.first ?? 1)
       return result
     }
+
     guard let last = selected(otherwise) else { return nil }
     var found = [ce_blank_case](repeating: last, count: Int(condition.mask) + 1)
-    for tag in told {
+    for tag in identified {
       guard let one = selected(bodies[tag]) else { return nil }
       found[Int(condition.values[tag]!)] = one
     }
+
     var select = ce_blank(CE_SELECT, offset: offset)
-    (select.test, select.byteMask) = (Int32(offset + condition.byte), condition.mask)
-    (select.width, select.end) = (UInt8(size), Int32(cases.count))
+    select.test = Int32(offset + condition.byte)
+    select.byteMask = condition.mask
+    select.width = UInt8(size)
+    select.end = Int32(cases.count)
     cases += found
     return select
   }
 
-  /// Clears what is not kept, in steps of up to eight bytes.
+  /// Appends instructions that clear the bits outside a mask, up to eight bytes at a time.
   private mutating func emitKept(_ mask: [UInt8], at offset: Int) {
     var position = 0
     let width = [8, 4, 2, 1].first { $0 <= mask.count } ?? 1
@@ -202,7 +216,7 @@ struct ClearingCompiler {
     }
   }
 
-  /// Puts optionals of one, two or four bytes together, as many as lie in eight bytes.
+  /// Merges the instructions for optionals of one, two or four bytes, as far as they fit in eight bytes.
   private mutating func gatherOptionals(size: Int) {
     let flat = program.prefix { $0.isFlat }
     let single = flat.flatMap { instruction in
@@ -211,6 +225,7 @@ struct ClearingCompiler {
         : [instruction]
     }
     guard size >= 8, single.count <= 256 else { return }
+
     var spreads: [ce_blank] = []
     var others: [ce_blank] = []
     for instruction in single.sorted(by: { $0.test < $1.test }) {
@@ -224,10 +239,12 @@ struct ClearingCompiler {
         spreads[spreads.count - 1].mask |= bit(last.offset)
       } else {
         var spread = ce_blank(CE_SPREAD, offset: offset)
-        (spread.width, spread.mask) = (instruction.width, bit(spread.offset))
+        spread.width = instruction.width
+        spread.mask = bit(spread.offset)
         spreads.append(spread)
       }
     }
+
     // Keep the loops if too few optionals share a word.
     if spreads.count > flat.count && spreads.count * 2 > single.count { return }
     program.replaceSubrange(0..<flat.count, with: spreads + others)
@@ -247,7 +264,7 @@ extension ce_blank {
     count = 1
   }
 
-  /// The instruction elsewhere in the value.
+  /// The same instruction at a shifted offset in the value.
   fileprivate func moved(by distance: Int) -> ce_blank {
     var moved = self
     moved.offset += Int32(distance)
@@ -255,14 +272,15 @@ extension ce_blank {
     return moved
   }
 
-  /// The instruction for another number of values.
+  /// The same instruction, applied to `count` values that are `stride` bytes apart.
   fileprivate func repeated(_ count: Int, stride: Int) -> ce_blank {
     var repeated = self
-    (repeated.count, repeated.stride) = (Int32(count), Int32(stride))
+    repeated.count = Int32(count)
+    repeated.stride = Int32(stride)
     return repeated
   }
 
-  /// The instruction in a program that begins behind others, with targets that do.
+  /// The instruction, relocated for a program that is appended after other instructions, targets and cases.
   fileprivate func moved(toStart start: Int, targets: Int, cases: Int) -> ce_blank {
     var moved = self
     if code == CE_EXIT || code == CE_EACH { moved.end += Int32(start) }
@@ -275,14 +293,16 @@ extension ce_blank {
   fileprivate func when(_ test: Int32, _ mask: UInt8, _ value: UInt8) -> ce_blank {
     var keep = self
     keep.code = CE_KEEP_WHEN
-    (keep.test, keep.byteMask, keep.byte) = (test, mask, value)
+    keep.test = test
+    keep.byteMask = mask
+    keep.byte = value
     return keep
   }
 
-  /// Whether it needs no other instruction.
+  /// Whether the instruction is self-contained.
   fileprivate var isFlat: Bool { code == CE_KEEP_WHEN || code == CE_SELECT }
 
-  /// Whether a byte of 1, behind the bytes that are cleared, says that they are to be cleared.
+  /// Whether the instruction clears the payload of a nil optional: some bytes that are followed by a tag byte of 1.
   fileprivate var isOptional: Bool {
     code == CE_KEEP_WHEN && byteMask == 1 && byte == 1 && mask == 0 && [1, 2, 4].contains(width)
       && test == offset + Int32(width)
@@ -290,35 +310,39 @@ extension ce_blank {
 }
 
 extension Layout {
-  /// By byte of a value, the bits that can mean something: all of a byte that belongs to a field in some case.
+  /// For each byte of a value, the bits that can be significant. A byte that belongs to a field in some case counts in
+  /// full.
   var occupiedBits: [UInt8] {
     var bits = [UInt8](repeating: 0, count: size)
-    occupy(&bits, at: 0)
+    markOccupiedBits(of: self, in: &bits, at: 0)
     return bits
   }
+}
 
-  private func occupy(_ bits: inout [UInt8], at start: Int) {
-    // The bits of an element are computed once: that can take long, and there can be thousands of messages.
-    func add(_ part: [UInt8], at offsets: [Int]) {
-      for offset in offsets {
-        for (k, byte) in part.enumerated() { bits[start + offset + k] |= byte }
-      }
+/// Sets the bits that a value at an offset occupies.
+private func markOccupiedBits(of layout: Layout, in bits: inout [UInt8], at start: Int) {
+  // Compute the bits of an element only once. That can take long, and a network can hold thousands of messages.
+  func add(_ part: [UInt8], at offsets: [Int]) {
+    for offset in offsets {
+      for (k, byte) in part.enumerated() { bits[start + offset + k] |= byte }
     }
-    switch kind {
-    case .integer, .ordinal, .subset: for k in 0..<size { bits[start + k] = 0xFF }
-    case .record, .packet, .hidden: for field in storedFields { field.layout.occupy(&bits, at: start + field.offset) }
-    case .map(let keys, let value): add(value.occupiedBits, at: keys.indices.map { $0 * value.stride })
-    case .list(let list):
-      add([0xFF, 0xFF], at: [list.countOffset])
-      add(list.element.occupiedBits, at: (0..<list.capacity).map(list.offset(of:)))
-    case .enumeration(let enumeration):
-      for mask in enumeration.keptBits(size: size, and: [UInt8](repeating: 0, count: size)) { add(mask, at: [0]) }
-    }
+  }
+  let size = layout.size
+  switch layout.kind {
+  case .integer, .ordinal, .subset: for k in 0..<size { bits[start + k] = 0xFF }
+  case .record, .packet, .hidden:
+    for field in layout.storedFields { markOccupiedBits(of: field.layout, in: &bits, at: start + field.offset) }
+  case .map(let keys, let value): add(value.occupiedBits, at: keys.indices.map { $0 * value.stride })
+  case .list(let list):
+    add([0xFF, 0xFF], at: [list.countOffset])
+    add(list.element.occupiedBits, at: (0..<list.capacity).map(list.offset(of:)))
+  case .enumeration(let enumeration):
+    for mask in enumeration.keptBits(size: size, and: [UInt8](repeating: 0, count: size)) { add(mask, at: [0]) }
   }
 }
 
 extension Layout.Enumeration {
-  /// By case and byte: the bits that mean something, which are those of the payload's fields, those that tell the case, and
+  /// For each case and byte, the significant bits: those of the payload's fields, those that identify the case, and
   /// `others`.
   func keptBits(size: Int, and others: [UInt8]) -> [[UInt8]] {
     let conditions = CaseConditions(self, size: size)

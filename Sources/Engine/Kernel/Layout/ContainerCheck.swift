@@ -1,5 +1,5 @@
 extension Layout {
-  /// Why a state, as an effect has left it, is not what is stored; nil when it is.
+  /// Checks that a state, as an effect has left it, can be stored faithfully. Returns the flaw if it cannot.
   package func flaw(of state: [UInt64], _ packing: Packing) -> Flaw? {
     var canonical = state
     canonical.withUnsafeMutableBytes { bytes in
@@ -8,7 +8,7 @@ extension Layout {
     }
     let restored = packing.unpack(packing.pack(packing.canonical(state)))
     if canonical != restored {
-      // A value that its type does not have is cut down to the bits that the type needs.
+      // Packing truncates an invalid value to the bits that its type needs.
       let changes = Value.changes(from: value(at: canonical), to: value(at: restored), path: "State")
       return changes.first.map(Flaw.noValue) ?? .notCanonical
     }
@@ -16,8 +16,8 @@ extension Layout {
   }
 }
 
-/// Checks the sets, bags and networks in a canonical value. Their elements have to lie in the order of their bytes, a
-/// set has no element twice, and elements have to be equal by `==` exactly when their bytes are.
+/// Checks the sets, bags and networks in a canonical value. Their elements must be sorted by their bytes, a set must
+/// have no duplicates, and elements must be equal by `==` exactly when their bytes are.
 private struct ContainerCheck {
   let layout: Layout
   let address: UnsafeRawPointer
@@ -54,6 +54,7 @@ private struct ContainerCheck {
     for (index, element) in elements.enumerated() {
       if let flaw = element.flaw({ "\(path())[\(index)]" }) { return flaw }
     }
+
     if list.isOrdered { return nil }
     let keepsOrder = list.links?.keepsOrder(address) ?? false
     for (index, second) in elements.enumerated() {

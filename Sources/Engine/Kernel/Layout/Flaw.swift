@@ -1,10 +1,10 @@
-/// Something that the search relies on and that is not so: the specification is not deterministic, not symmetric though it
-/// says so, or leaves bytes that are not canonical; or distcheck has a bug.
+/// A broken assumption of the search. Either the specification is not deterministic, is not symmetric although it
+/// claims to be, or leaves bytes that are not canonical; or distcheck has a bug.
 package struct Flaw: Equatable {
-  /// `action RMPrepare`, `property "consistent"`, `state`.
+  /// Where the flaw is, such as `action RMPrepare`, `property "consistent"` or `state`.
   package var place: String
   package var message: String
-  /// Whether the message is to end with the state.
+  /// Whether the report should show the state after the message.
   package var namesState = false
 
   package init(place: String, message: String, namesState: Bool = false) {
@@ -16,7 +16,7 @@ package struct Flaw: Equatable {
   static let notCanonical = Flaw(
     place: "distcheck", message: "the bytes of a state are not canonical; this is a fault of distcheck")
 
-  /// The state has a value that its type does not have.
+  /// The state contains a bit pattern that is not a value of its type.
   static func noValue(_ change: Change) -> Flaw {
     let found = if case .replaced(let before, _) = change.kind { before } else { "what it holds" }
     return Flaw(
@@ -45,7 +45,7 @@ package struct Flaw: Equatable {
         + "specification differs from run to run; check without --reduce", namesState: true)
   }
 
-  /// - Parameter subject: The fact that is not so: `the steps of a state`.
+  /// - Parameter subject: The topic of the disagreement, such as `the steps of a state`.
   package static func tablesDisagree(about subject: String) -> Flaw {
     Flaw(
       place: "distcheck",

@@ -1,6 +1,5 @@
 extension Layout {
-  /// Rewrites the value at an address with its canonical bytes: padding and what a case's payload leaves unused are
-  /// zero.
+  /// Rewrites the value at an address with its canonical bytes, in which padding and unused payload bytes are zero.
   ///
   /// This goes part by part through the Swift runtime, which is slow. A search uses `Blanks` instead, and compares a sample
   /// of its states with the result of this function.
@@ -39,7 +38,7 @@ extension Layout {
     }
   }
 
-  /// Copies the value aside, zeroes the original, and lets the body put back what counts.
+  /// Copies the value aside, zeroes the original, and lets the body copy the significant bytes back.
   private func withoutPadding(_ address: UnsafeMutableRawPointer, _ body: (UnsafeMutableRawPointer) -> Void) {
     withUnsafeTemporaryAllocation(byteCount: max(size, 1), alignment: 16) { copy in
       copy.copyMemory(from: UnsafeRawBufferPointer(start: address, count: size))

@@ -1,6 +1,6 @@
-// Values with one element more or less, for trying what depends on these.
+// Variations of values, such as a set with one element more or fewer, for finding out what a predicate depends on.
 extension Layout {
-  /// Whether a value consists of elements that can be left out: that of a set, a bag or a network.
+  /// Whether a value has elements that can be removed, as a set, a bag or a network does.
   var hasElements: Bool {
     switch kind {
     case .subset: true
@@ -10,7 +10,7 @@ extension Layout {
     }
   }
 
-  /// How many elements there are to leave out; their order is that of `Value.elements`.
+  /// The number of removable elements. Their order is that of `Value.elements`.
   func elementCount(of value: [UInt8]) -> Int {
     hasElements ? value.withUnsafeBytes { self.value(at: $0.baseAddress!).elements.count } : 0
   }
@@ -30,7 +30,8 @@ extension Layout {
       bits ^= others & (~others &+ 1)
       address.storeBytes(of: bits, as: UInt64.self)
     case .list(let list):
-      let (count, stride) = (list.count(at: address), list.element.stride)
+      let count = list.count(at: address)
+      let stride = list.element.stride
       let slot = address + list.offset(of: index)
       slot.copyMemory(from: slot + stride, byteCount: (count - index - 1) * stride)
       (address + list.offset(of: count - 1)).initializeMemory(as: UInt8.self, repeating: 0, count: stride)
@@ -40,7 +41,8 @@ extension Layout {
     }
   }
 
-  /// A set or bag with each element in turn that it lacks. None for a network, or if there are too many to try.
+  /// The values that result from adding one missing element to a set or bag. The result is empty for a network, or if
+  /// there are too many elements to try.
   func additions(to value: [UInt8]) -> [[UInt8]] {
     switch kind {
     case .subset(let elements):
@@ -62,7 +64,7 @@ extension Layout {
     }
   }
 
-  /// Values to try: all if they are few, and of an integer some small ones and a large one.
+  /// Values to try: all values if there are few, and for an integer some small values and a large one.
   var samples: [[UInt8]] {
     if case .enumeration(let enumeration) = kind, size > 0 { return values(of: enumeration) { $0.samples } ?? [] }
     guard case .integer = kind else { return allValues ?? fewValues }
@@ -71,7 +73,7 @@ extension Layout {
     }
   }
 
-  /// Nil if there are more than 256.
+  /// All values of the type, or nil if there are more than 256.
   private var allValues: [[UInt8]]? {
     let zero = [UInt8](repeating: 0, count: size)
     var values: [[UInt8]] = []
@@ -105,7 +107,7 @@ extension Layout {
     return values
   }
 
-  /// All values of a type that has few, and the whole set of one that has subsets.
+  /// All values of a type that has few, or the full set for a subset type.
   var fewValues: [[UInt8]] {
     switch kind {
     case .ordinal(let values) where values.count <= 16 && size > 0:

@@ -1,14 +1,14 @@
 extension Layout {
-  /// A kind of things that have identities: what a symmetry permutes.
+  /// A kind of identity, such as servers or keys. A symmetry permutes the identities of one kind.
   ///
   /// Two kinds are the same when their Swift types and their sizes are.
   public struct IdentityKind: Hashable {
     public var name: String
-    /// How many there are.
+    /// The number of identities.
     public var count: Int
-    /// Of the Swift type.
+    /// The identifier of the Swift type.
     public let type: ObjectIdentifier
-    /// The text before the number of an identity, unless another kind has the same. Nil if it is never renamed.
+    /// The text before an identity's number, unless another kind has the same prefix. Nil if it is never renamed.
     package var prefix: String?
 
     public init(name: String, count: Int, type: Any.Type) {
@@ -28,9 +28,9 @@ extension Layout {
   /// A finite type whose values serve as indices: the elements of a subset, the keys of a map.
   public final class Domain {
     public let layout: Layout
-    /// How many values there are.
+    /// The number of values.
     public let count: Int
-    /// Writes the value with an ordinal.
+    /// Writes the value that has the given ordinal.
     public let write: (_ ordinal: Int, UnsafeMutableRawPointer) -> Void
     /// The ordinal of a value.
     public let ordinal: (UnsafeRawPointer) -> Int
@@ -46,8 +46,8 @@ extension Layout {
     }
   }
 
-  /// How the messages of a network lie when it is a first-in, first-out one: by link, and on each link as they were sent.
-  /// Those of other networks lie in the order of their bytes.
+  /// Describes the order of messages in a first-in, first-out network: grouped by link, and on each link in the order
+  /// of sending. Other networks sort their messages by their bytes.
   public final class Links {
     /// Whether the network whose list of messages is at this address keeps their order.
     public let keepsOrder: (UnsafeRawPointer) -> Bool
@@ -60,7 +60,7 @@ extension Layout {
     }
   }
 
-  /// The kinds of identities that can be in a value, or index a part of it.
+  /// The kinds of identities that can occur in a value, or index a part of it.
   package var identityKinds: [IdentityKind] {
     let parts: [Layout] =
       switch kind {
@@ -74,7 +74,7 @@ extension Layout {
     return all.withoutRepetitions
   }
 
-  /// Whether identities of some of the kinds can be in a value, or index a part of it.
+  /// Whether identities of any of these kinds can occur in a value, or index a part of it.
   package func contains(anyOf kinds: [IdentityKind]) -> Bool {
     identityKinds.contains(where: kinds.contains)
   }

@@ -1,19 +1,19 @@
 extension Layout {
-  /// Where a network lies in a state.
+  /// The location of a network in a state.
   package struct NetworkSite {
-    /// The stored property that it belongs to.
+    /// The name of the stored property that contains the network.
     package var name: String
-    /// Those of its messages, and of their count. The offsets of `list` count from the first.
+    /// The bytes of the messages and their count. The offsets in `list` are relative to the first of these bytes.
     package var bytes: Range<Int>
     package var list: List
-    /// The offset of the byte that says how it treats messages.
+    /// The offset of the byte that says how the network treats messages.
     package var transport: Int
 
-    /// A bit of that byte which no state has. With it, whatever looks into the network fails: see `Transport`.
+    /// A transport bit that no real state sets. While it is set, any access to the network fails; see `Transport`.
     package static var seal: UInt8 { 16 }
   }
 
-  /// The networks that lie in no list and in no enum.
+  /// The networks that are not inside a list or an enum.
   package var networks: [NetworkSite] { networks(at: 0, in: nil) }
 
   private func networks(at offset: Int, in name: String?) -> [NetworkSite] {

@@ -1,5 +1,5 @@
 extension Layout {
-  /// The layout with other values for its identities.
+  /// A copy of the layout in which identities are shown as different values.
   ///
   /// - Parameters:
   ///   - compoundKeys: Whether identities inside the keys of maps are renamed, too.
@@ -14,6 +14,7 @@ extension Layout {
         layout: $0.layout.renaming(compoundKeys: compoundKeys, name), count: $0.count, write: $0.write,
         ordinal: $0.ordinal)
     }
+
     switch kind {
     case .integer: break
     case .ordinal(let values):

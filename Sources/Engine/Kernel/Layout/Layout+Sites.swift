@@ -6,12 +6,13 @@ extension Layout {
     case counter(ObjectIdentifier)
     case processes
     case perRequest
-    /// A program counter, with the values that each name in the program stands for, as bits, and the lines that assert.
+    /// A program counter. The dictionary gives a bit mask of the values for each name in the program, and `assertions`
+    /// lists the lines that assert.
     case line([String: UInt64], assertions: [String])
     case service
     /// The body of a method's message, shown with a name.
     case named(String)
-    /// An enum that is shown as its payload alone, where it has one.
+    /// An enum that is shown as just its payload, if it has one.
     case untagged
     /// An identity of something that takes no steps, such as a key.
     case data
@@ -21,7 +22,7 @@ extension Layout {
     package var isCounter: Bool { if case .counter = self { true } else { false } }
   }
 
-  /// Whether the bits of a byte under a mask have a value, or do not have it.
+  /// A test of whether the masked bits of a byte equal a value, or differ from it.
   @frozen @usableFromInline
   package struct ByteTest {
     @usableFromInline package var offset: Int
@@ -30,7 +31,10 @@ extension Layout {
     @usableFromInline package var isEqual: Bool
 
     package init(offset: Int, mask: UInt8, value: UInt8, isEqual: Bool) {
-      (self.offset, self.mask, self.value, self.isEqual) = (offset, mask, value, isEqual)
+      self.offset = offset
+      self.mask = mask
+      self.value = value
+      self.isEqual = isEqual
     }
 
     @inlinable @inline(__always)
@@ -39,19 +43,19 @@ extension Layout {
     }
   }
 
-  /// A place in a state where a value can lie.
+  /// A location in a state that can hold a value.
   package struct Site {
     /// The declared field, without keys and positions: `nodes.log.term`.
     package var field: String
     package var offset: Int
     package var layout: Layout
-    /// Whether it lies in no list and in no enum.
+    /// Whether the site is outside all lists and enums.
     package var isFixed = true
-    /// Tests that the enums around it are of the right cases; nil where no test of single bytes does.
+    /// Tests that the enclosing enums have the right cases, or nil if tests of single bytes cannot establish that.
     package var tests: [ByteTest]? = []
   }
 
-  /// The places of all values with a feature, in the order of their declaration.
+  /// The sites of all values with a wanted feature, in declaration order.
   package func sites(where isWanted: (Feature) -> Bool) -> [Site] {
     var found: [Site] = []
     func visit(_ site: Site) {
@@ -59,9 +63,12 @@ extension Layout {
       if let feature = site.layout.feature, isWanted(feature) { found.append(site) }
       func inner(_ layout: Layout, _ name: String?, at offset: Int) -> Site {
         var inner = site
-        (inner.field, inner.offset, inner.layout) = (Self.field(site.field, name), site.offset + offset, layout)
+        inner.field = Self.field(site.field, name)
+        inner.offset = site.offset + offset
+        inner.layout = layout
         return inner
       }
+
       switch site.layout.kind {
       case .integer, .ordinal, .subset: break
       case .record(let fields): for field in fields { visit(inner(field.layout, field.name, at: field.offset)) }
@@ -84,11 +91,12 @@ extension Layout {
         }
       }
     }
+
     visit(Site(field: "", offset: 0, layout: self))
     return found
   }
 
-  /// Whether it, or a part of it, has such a feature.
+  /// Whether this layout, or a part of it, has a wanted feature.
   package func has(_ isWanted: (Feature) -> Bool) -> Bool {
     if let feature, isWanted(feature) { return true }
     return switch kind {
@@ -103,12 +111,13 @@ extension Layout {
 
   /// The layout after a change to each part that has a feature, inner parts first.
   ///
-  /// - Parameter change: Gets the part, and its field as ``Site`` names it.
+  /// - Parameter change: Receives the part, and its field name as in ``Site``.
   package func changingFeatures(at field: String = "", _ change: (inout Layout, _ field: String) -> Void) -> Layout {
     func changed(_ part: Field, named: Bool = false) -> Field {
       let layout = part.layout.changingFeatures(at: Self.field(field, named ? part.name : nil), change)
       return Field(name: part.name, offset: part.offset, layout: layout)
     }
+
     var layout = self
     switch kind {
     case .integer, .ordinal, .subset: break
@@ -129,7 +138,7 @@ extension Layout {
     return layout
   }
 
-  /// The layout of states that were renumbered: a counter is at most the number of places for its kind.
+  /// The layout of renumbered states, in which a counter is at most the number of sites of its kind.
   package var withRankedCounters: Layout {
     let counters = sites(where: \.isCounter)
     guard !counters.isEmpty else { return self }
@@ -154,7 +163,8 @@ extension Layout {
 }
 
 extension Layout.Enumeration {
-  /// Tests that a value passes exactly when it is of a case with a payload; nil where tests of single bytes cannot tell.
+  /// Tests that a value passes exactly when it has the given case, which must have a payload. Returns nil if tests of
+  /// single bytes are not enough.
   package func tests(for tag: Int, size: Int, at offset: Int = 0) -> [Layout.ByteTest]? {
     let conditions = CaseConditions(self, size: size)
     func test(_ tag: Int, isEqual: Bool) -> Layout.ByteTest? {
@@ -165,11 +175,13 @@ extension Layout.Enumeration {
       }.first
     }
     if let own = test(tag, isEqual: true) { return [own] }
-    // The only case with a payload leaves to the others the patterns that its payload cannot have.
+
+    // If only one case has a payload, the other cases use the bit patterns that the payload cannot have.
     guard cases.count(where: { $0.payload != nil }) > 1 else {
       let others = cases.indices.filter { $0 != tag }.compactMap { test($0, isEqual: false) }
       return others.count == cases.count - 1 ? others : nil
     }
+
     // The number of the case is spread over spare bits of several bytes.
     var image = [UInt8](repeating: 0, count: size + 16)
     image.withUnsafeMutableBytes { inject($0.baseAddress!, tag) }
@@ -179,6 +191,6 @@ extension Layout.Enumeration {
   }
 }
 
-/// A counter from this number on was made in the step that is being taken.
+/// Counters with this value or a higher one were created in the current step.
 @inlinable @inline(__always)
 package var firstFreshCounter: Int { 192 }

@@ -37,7 +37,7 @@ extension Layout {
     }
   }
 
-  /// The element of a list that begins at an offset in a value. The list is a field, or a field of a field.
+  /// The list element that begins at an offset in a value. The list may be a field, or a nested field.
   package func element(at offset: Int, in address: UnsafeRawPointer) -> Value? {
     let fields: [Field]
     switch kind {
@@ -50,7 +50,7 @@ extension Layout {
     return field.flatMap { $0.layout.element(at: offset - $0.offset, in: address + $0.offset) }
   }
 
-  /// How many changes `Value.changes` sees between two values without padding.
+  /// The number of changes that `Value.changes` finds between two values whose padding is cleared.
   package func changeCount(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Int {
     switch kind {
     case .record(let fields):
@@ -90,7 +90,7 @@ extension Layout.Field {
 }
 
 extension Layout.Enumeration {
-  /// Calls the body with a copy of a value's payload. The size is that of the enum's values.
+  /// Calls the body with a copy of a value's payload. `size` is the size of the enum's values.
   package func withPayload<T>(at address: UnsafeRawPointer, size: Int, _ body: (UnsafeRawPointer) -> T) -> T {
     withUnsafeTemporaryAllocation(byteCount: max(size, 1), alignment: 16) { copy in
       copy.copyMemory(from: UnsafeRawBufferPointer(start: address, count: size))
@@ -119,7 +119,7 @@ extension Layout.List {
   func value(at address: UnsafeRawPointer) -> Value {
     let elements = (0..<count(at: address)).map { element.value(at: address + offset(of: $0)) }
     guard let links, links.keepsOrder(address) else { return isOrdered ? .sequence(elements) : .set(elements) }
-    // The messages of each link lie side by side.
+    // The messages of each link are adjacent.
     var result: [[Value]] = []
     var last: Int?
     for (index, message) in elements.enumerated() {

@@ -1,16 +1,16 @@
-/// How the bytes of a finite type are to be read: the one description from which canonical bytes, packing, printing and
-/// JSON are derived.
+/// Describes how to interpret the bytes of a finite type. Canonical bytes, packing, printing and JSON are all derived
+/// from this description.
 public struct Layout {
-  /// As the specification writes it.
+  /// The name of the type as the specification writes it.
   public var typeName: String
-  /// Bytes of a value, without padding at its end.
+  /// The size of a value in bytes, without trailing padding.
   public var size: Int
-  /// Bytes from one value to the next in memory.
+  /// The distance in bytes from one value to the next in memory.
   public var stride: Int
   public var kind: Kind
-  /// Of an identity: of which kind of things it is one. Its value is an `ordinal` of one byte.
+  /// For an identity, its kind. The value of an identity is a one-byte `ordinal`.
   public var identity: IdentityKind?
-  /// Of a subset the type of its elements, of a map that of its keys; nil where the keys are mere positions.
+  /// The element type of a subset, or the key type of a map. Nil if the keys are just positions.
   public var domain: Domain?
   /// Explains an empty value in reports: `nothing explains the answers`.
   public var emptyMeans: String?
@@ -18,7 +18,7 @@ public struct Layout {
 
   public indirect enum Kind {
     case integer(isSigned: Bool)
-    /// An ordinal, stored as an unsigned integer of the layout's size; the values are its meanings.
+    /// An ordinal, stored as an unsigned integer of the layout's size. The array has the value for each ordinal.
     case ordinal([Value])
     /// A choice between cases, some with a payload.
     case enumeration(Enumeration)
@@ -27,10 +27,10 @@ public struct Layout {
     case subset([Value])
     /// One value for each key, in the order of the keys' ordinals.
     case map(keys: [Value], value: Layout)
-    /// A counted run of elements; bytes beyond the count are zero.
+    /// A count and a run of elements. The slots beyond the count are zero.
     case list(List)
     case packet(from: Field, to: Field, body: Field)
-    /// A part that is none of a reader's business, shown as the other one.
+    /// A value with an internal part that readers do not need. Only the second field is shown.
     case hidden(Field, behind: Field)
   }
 
@@ -47,13 +47,13 @@ public struct Layout {
 
   public struct Enumeration {
     public var cases: [Case]
-    /// Which case a value is.
+    /// Returns the case of a value.
     public var tag: (UnsafeRawPointer) -> Int
-    /// Overwrites a value by its payload, at offset 0. Afterwards it is no value until `inject`.
+    /// Overwrites a value with its payload, at offset 0. The memory holds no valid value until `inject` is called.
     public var project: (UnsafeMutableRawPointer) -> Void
-    /// Makes a payload at offset 0 a value of the given case.
+    /// Turns a payload at offset 0 into a value of the given case.
     public var inject: (UnsafeMutableRawPointer, Int) -> Void
-    /// Shown as `nil` and the bare payload.
+    /// Whether values are shown as `nil` or as the bare payload.
     public var isOptional: Bool
 
     public struct Case {
@@ -79,21 +79,22 @@ public struct Layout {
 
   public struct List {
     public var capacity: Int
-    /// Where the count is: two bytes.
+    /// The offset of the two-byte count.
     public var countOffset: Int
     public var elementsOffset: Int
     public var element: Layout
-    /// Whether the order of the elements means something, or is only the canonical one.
+    /// Whether the order of the elements is significant, and not merely canonical.
     public var isOrdered: Bool
-    /// Of a network: which messages keep their order. Other lists without order lie in the order of their bytes.
+    /// For a network, describes which messages keep their order. Other unordered lists are sorted by their bytes.
     public var links: Links?
-    /// Whether the elements at two addresses are equal by `==`; nil where their type has no `==`.
+    /// Whether the elements at two addresses are equal by `==`. Nil if their type has no `==`.
     public var areEqual: ((UnsafeRawPointer, UnsafeRawPointer) -> Bool)?
-    /// Whether a copy can spoil the unused payload bytes of its slots. In other lists, these are cleared once, on insertion.
+    /// Whether copying can put garbage into the unused payload bytes of the slots. Other lists clear those bytes once,
+    /// on insertion.
     package var needsClearing = false
-    /// The index of the first element, as specifications count.
+    /// The index that specifications use for the first element.
     package var firstIndex = 0
-    /// Whether the list at an address has no element twice.
+    /// Whether the list at an address is a set, which has no duplicates.
     package var isSet: (UnsafeRawPointer) -> Bool = { _ in false }
 
     public init(
@@ -123,7 +124,7 @@ public struct Layout {
     self.emptyMeans = emptyMeans
   }
 
-  /// 64-bit words that hold a value.
+  /// The number of 64-bit words that hold a value.
   @inlinable public var words: Int { max(1, (size + 7) / 8) }
 
   /// The fields of a record or a packet, or a hidden part and the shown one. Other kinds have none.

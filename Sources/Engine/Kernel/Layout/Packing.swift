@@ -1,18 +1,18 @@
 public import CDistCheckEngine
 
-/// Between a state as the specification sees it, a Swift struct, and a state as the engine stores it: the bits that can
-/// differ, and no others.
+/// Converts between a state as the specification sees it, which is a Swift struct, and a state as the engine stores it,
+/// which has only the bits that can differ.
 ///
 /// Once their unused payload bytes are cleared, two states are equal exactly when their packed words are. The packed words
 /// leave out padding and impossible bits. Two-phase commit with eight resource managers takes 36 bits of a struct
 /// of 32 bytes.
 @usableFromInline
 package struct Packing {
-  /// Words of an unpacked state.
+  /// The number of words in an unpacked state.
   @usableFromInline package let stateWords: Int
-  /// Words of a packed state, at least 1.
+  /// The number of words in a packed state, which is at least 1.
   @usableFromInline package let width: Int
-  /// Significant bits.
+  /// The number of significant bits.
   package let bits: Int
   @usableFromInline let fields: [ce_field]
   @usableFromInline let mask: [UInt64]
@@ -44,7 +44,7 @@ package struct Packing {
     return mask
   }
 
-  /// Zeroes the unused payload bytes of the enums in `count` states that lie `stateWords` apart. The states are then
+  /// Zeroes the unused payload bytes of the enums in `count` states that are `stateWords` apart. The states are then
   /// canonical except for padding. Call this first on all states that an action has written.
   @inlinable
   package func clearUnusedPayloads(_ states: UnsafeMutablePointer<UInt64>, count: Int = 1) {
@@ -70,7 +70,7 @@ package struct Packing {
     return state
   }
 
-  /// Packs `count` states that lie `stateWords` apart. Their unused payload bytes must be cleared.
+  /// Packs `count` states that are `stateWords` apart. Their unused payload bytes must be cleared.
   ///
   /// - Parameter omitted: Marks the states to skip.
   @inlinable @inline(__always)
@@ -94,7 +94,7 @@ package struct Packing {
     }
   }
 
-  /// Packs successors of a state, which are like it for the most part.
+  /// Packs successors of a state, taking advantage of the words that they share with it.
   ///
   /// - Parameter omitted: Marks the states to skip.
   @inlinable

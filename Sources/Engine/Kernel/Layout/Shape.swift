@@ -1,12 +1,12 @@
-/// The type of a `Value`: what all values of a layout have in common, without where their bytes lie.
+/// The type of a `Value`: the structure that all values of a layout share, without byte offsets.
 package indirect enum Shape {
   case integer
-  /// An integer of which a search keeps only the order among its like.
+  /// An integer of which a search keeps only the order relative to the other counters of its kind.
   case counter
   case boolean
-  /// Known only by how it is printed.
+  /// A value that is known only by its printed form.
   case text
-  /// Not known at all, because only one value of it was seen.
+  /// A type that could not be inferred from the single value that was seen.
   case unknown
   /// Identities, or the cases of an enum without payloads.
   case oneOf([Value])
@@ -19,13 +19,13 @@ package indirect enum Shape {
 
   package enum Kind: Equatable {
     case set, bag
-    /// With the index of its first element, if that is known.
+    /// A sequence, with the index of its first element if that is known.
     case sequence(first: Int?)
 
     package var isOrdered: Bool { self != .set && self != .bag }
   }
 
-  /// - Parameter example: A value of the layout. A network says only there whether it is a set.
+  /// - Parameter example: A value of the layout. Only a value shows whether a network is a set.
   package init(_ layout: Layout, example: UnsafeRawPointer? = nil) {
     func shape(of field: Layout.Field) -> Shape { Shape(field.layout, example: example.map { $0 + field.offset }) }
     func domain(_ values: [Value]) -> Shape { layout.domain.map { Shape($0.layout) } ?? Shape(oneOf: values) }
@@ -43,7 +43,8 @@ package indirect enum Shape {
     case .map(let keys, let value): self = .map(keys: keys, key: domain(keys), value: Shape(value, example: example))
     case .list(let list):
       let isSet = example.map(list.isSet) ?? (list.links == nil && withUnsafePointer(to: 0) { list.isSet($0) })
-      self = .collection(Shape(list.element), list.isOrdered ? .sequence(first: list.firstIndex) : isSet ? .set : .bag)
+      let unordered: Kind = isSet ? .set : .bag
+      self = .collection(Shape(list.element), list.isOrdered ? .sequence(first: list.firstIndex) : unordered)
     case .packet(let from, let to, let body):
       self = .packet(from: shape(of: from), to: shape(of: to), body: shape(of: body))
     case .hidden(_, let shown):
@@ -65,7 +66,7 @@ package indirect enum Shape {
     }
   }
 
-  /// As much as one value tells.
+  /// Infers as much of a shape as a single value reveals.
   package init(of value: Value) {
     switch value {
     case .record(let fields): self = .record(fields.map { ($0.name, Shape(of: $0.value)) })
@@ -78,7 +79,7 @@ package indirect enum Shape {
     }
   }
 
-  /// Without the optionals around it.
+  /// The shape without its enclosing optionals.
   package var unwrapped: Shape { if case .optional(let wrapped) = self { wrapped.unwrapped } else { self } }
 }
 

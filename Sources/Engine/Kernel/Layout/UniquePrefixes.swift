@@ -1,6 +1,6 @@
 /// Longer names for identities that would otherwise look alike: `reader0` and `replica0` instead of `r0` twice.
 package struct UniquePrefixes {
-  /// By the type of a kind.
+  /// The short and the long prefix, keyed by the Swift type of the kind.
   private var prefixes: [ObjectIdentifier: (short: String, long: String)] = [:]
 
   var isEmpty: Bool { prefixes.isEmpty }
@@ -25,7 +25,8 @@ package struct UniquePrefixes {
     return noun.count > 1 && noun.hasSuffix("s") && !noun.hasSuffix("ss") ? String(noun.dropLast()) : noun
   }
 
-  /// A compound key keeps its text, since JSON and drivers know an entry by it.
+  /// Renames the identities in a layout. A compound key keeps its text, because JSON and drivers identify an entry by
+  /// it.
   package func applied(to layout: Layout) -> Layout {
     guard !prefixes.isEmpty else { return layout }
     return layout.renaming(compoundKeys: false) { kind, index in prefixes[kind.type].map { .identity($0.long, index) } }
@@ -50,12 +51,13 @@ package struct UniquePrefixes {
     renamed.arguments = { state, ordinal in
       let values = action.arguments(state, ordinal)
       if shapes.isEmpty && action.fault != nil {
-        // A message that is lost or replayed is no parameter, but it lies in the state.
+        // A lost or replayed message is not a parameter, so look for its renamed form in the state.
         let elements = layout.value(at: state).parts().flatMap(\.value.elements)
         return values.map { value in elements.first { shortening($0) == value } ?? value }
       }
       return zip(values, shapes).map { $0.named(as: $1) } + values.dropFirst(shapes.count)
     }
+
     let kinds = action.actorType.flatMap(layoutOf)?.identityKinds ?? []
     if let actor = action.actor, kinds.count == 1, let names = prefixes[kinds[0].type] {
       renamed.actor = {
@@ -67,7 +69,7 @@ package struct UniquePrefixes {
     return renamed
   }
 
-  /// The value with its short prefixes, by which a scenario may name it too.
+  /// The value with the short prefixes, which a scenario may also use.
   func shortening(_ value: Value) -> Value {
     value.replacingIdentities(.unknown) { prefix, index, _ in
       .identity(prefixes.values.first { $0.long == prefix }?.short ?? prefix, index)
@@ -76,7 +78,7 @@ package struct UniquePrefixes {
 }
 
 extension TransitionSystem {
-  /// The system with names that do not depend on which other kinds it has.
+  /// A copy of the system with the short names, which do not depend on its other kinds of identities.
   package var withShortPrefixes: TransitionSystem {
     guard !prefixes.isEmpty else { return self }
     func shortened(_ layout: Layout) -> Layout {
@@ -97,7 +99,7 @@ extension TransitionSystem {
 }
 
 extension Value {
-  /// The value with the identities that its shape lists.
+  /// The value, with its identities renamed to those that the shape lists.
   fileprivate func named(as shape: Shape) -> Value {
     replacingIdentities(shape) { prefix, index, shape in
       guard case .oneOf(let values) = shape, case .identity(let long, _)? = values.first else {
@@ -117,6 +119,7 @@ extension Value {
       case (.collection(let element, _), _): [element]
       default: []
       }
+
     func part(_ value: Value, _ index: Int = 0) -> Value {
       value.replacingIdentities(index < inner.count ? inner[index] : .unknown, replace)
     }

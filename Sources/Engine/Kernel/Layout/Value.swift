@@ -1,7 +1,7 @@
-/// A value of a finite type as a person sees it: what printing, comparing and JSON work on.
+/// A value of a finite type in readable form. Printing, comparison and JSON work on this form.
 public indirect enum Value: Equatable {
   case integer(Int)
-  /// One of several things of a kind, by the short name of the kind and a number: `rm2`.
+  /// An identity, given by the short name of its kind and a number: `rm2`.
   case identity(String, Int)
   case boolean(Bool)
   /// A case without payload, or an absent optional (`nil`).
@@ -10,13 +10,13 @@ public indirect enum Value: Equatable {
   case variant(String, Value)
   case record([Field])
   case map([Entry])
-  /// Elements without order: subsets, sets and bags (an element as often as it occurs).
+  /// The unordered elements of a subset, a set or a bag. An element is listed as often as it occurs.
   case set([Value])
   /// Elements in order.
   case sequence([Value])
-  /// Messages that keep their order: of each link that has any, those on it, the oldest first.
+  /// The messages of an ordered network: one array for each link that is not empty, with the oldest message first.
   case links([[Value]])
-  /// A message on its way between two nodes.
+  /// A message in flight between two nodes.
   case packet(from: Value, to: Value, body: Value)
 
   /// An optional without a value.
@@ -74,7 +74,7 @@ extension Value: CustomStringConvertible {
     }
   }
 
-  /// The same as values; messages that keep their order one after the other.
+  /// The elements of a set or a sequence, or the messages of all ordered links, one link after another.
   package var elements: [Value] {
     switch self {
     case .set(let elements), .sequence(let elements): elements
@@ -93,7 +93,7 @@ extension Value: CustomStringConvertible {
     fields.map { $0.isLabeled ? "\($0.name): \($0.value)" : "\($0.value)" }.joined(separator: ", ")
   }
 
-  /// The fields of a struct that is all that a case carries, so that it has one pair of parentheses.
+  /// Unwraps a struct that is the only payload of a case, so that it is printed with one pair of parentheses.
   private static func inner(_ fields: [Field]) -> [Field] {
     guard fields.count == 1, !fields[0].isLabeled, case .record(let inner) = fields[0].value else { return fields }
     return inner
@@ -104,10 +104,10 @@ extension Value: CustomStringConvertible {
 public struct Change: Equatable {
   public enum Kind: Equatable {
     case replaced(before: String, after: String)
-    /// Elements that came to and went from a set or bag, were appended to a sequence, or taken from its front.
+    /// Elements that were added to or removed from a set or bag, appended to a sequence, or taken from its front.
     case membership(added: [String], removed: [String])
   }
-  /// Where: `role[2]`, `log[0].entries`.
+  /// The location of the change, such as `role[2]` or `log[0].entries`.
   public var path: String
   public var kind: Kind
 }
@@ -126,7 +126,8 @@ extension Value {
         changes(from: old.value, to: new.value, path: "\(path)[\(old.key)]")
       }
     case (.set(let old), .set(let new)):
-      let (removed, added) = (difference(old, new).map(\.description), difference(new, old).map(\.description))
+      let removed = difference(old, new).map(\.description)
+      let added = difference(new, old).map(\.description)
       // Hidden marks can change the order of a set.
       return added.isEmpty && removed.isEmpty
         ? [] : [Change(path: path, kind: .membership(added: added, removed: removed))]
@@ -143,13 +144,13 @@ extension Value {
     }
   }
 
-  /// The path of a field; one without a name goes by its number.
+  /// The path of a field. A field without a name is identified by its index.
   package static func path(_ path: String, _ name: String, _ index: Int) -> String {
     let name = name.isEmpty ? "\(index)" : name
     return path.isEmpty ? name : "\(path).\(name)"
   }
 
-  /// A path without its indices: `node.role` of `node[n1].role`.
+  /// A path without its indices. For example, `node[n1].role` becomes `node.role`.
   package static func field(of path: String) -> String {
     var depth = 0
     return path.filter { character in
@@ -169,10 +170,10 @@ extension Value {
     }
   }
 
-  /// The value as lines `path`, `text`: records and maps are opened, the rest is one line each.
+  /// The value as lines, each with a path and a text. Records and maps are expanded, and any other value is one line.
   public func lines() -> [(path: String, text: String)] { parts().map { ($0.path, $0.value.description) } }
 
-  /// The values that stand in lines of their own.
+  /// The values that get a line of their own.
   public func parts(path: String = "") -> [(path: String, value: Value)] {
     switch self {
     case .record(let fields):

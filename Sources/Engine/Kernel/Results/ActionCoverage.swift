@@ -1,10 +1,10 @@
-/// How often an action was enabled, taken, and led to something new.
+/// How often an action was enabled, was taken, and led to a new state.
 public struct ActionCoverage: Equatable, Sendable {
-  /// States in which at least one instance was enabled.
+  /// The number of states in which at least one instance was enabled.
   public var enabled = 0
-  /// Instances taken: the states that it generated.
+  /// The number of instances taken, which is the number of states that the action generated.
   public var taken = 0
-  /// Instances taken that led to a state which no shorter path reaches.
+  /// The number of instances that led to a state which no shorter path reaches.
   public var newStates = 0
 
   public init() {}

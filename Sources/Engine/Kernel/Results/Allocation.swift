@@ -1,11 +1,11 @@
-/// A part of a specification that takes memory from Swift's runtime whenever it is evaluated: for an array or a string, an
-/// object, a large value behind a protocol.
+/// A part of a specification that allocates memory whenever it is evaluated, for example for an array, a string, an
+/// object, or a large value of a protocol type.
 ///
-/// That changes no verdict, but can take most of the time.
+/// Allocations do not change any verdict, but can take most of the time.
 public struct Allocation: Equatable, Sendable {
-  /// `action RMPrepare`, `property "consistent"`.
+  /// The name of the part, such as `action RMPrepare` or `property "consistent"`.
   public var place: String
-  /// Code addresses, innermost first, as those of `EvaluationError`.
+  /// Code addresses, innermost first, as in `EvaluationError`.
   public var frames: [UInt64]
 
   package init(place: String, frames: [UInt64]) {

@@ -1,12 +1,12 @@
-/// How much the threads of a search were in each other's way. After a resumption, only what happened since then.
+/// How much the threads of a search held each other up. After resuming from a checkpoint, only the resumed part counts.
 public struct Contention: Equatable, Sendable {
-  /// How often all threads were woken and waited for: for a level, or to change the store.
+  /// How often all threads were woken and awaited, either for a level or to change the store.
   public var meetings: Int
   /// The time in which threads had no work, added up over all of them.
   public var idleSeconds: Double
   /// The time in which one thread worked alone. More threads do not shorten it.
   public var serialSeconds: Double
-  /// How often a thread was about to write to a slot of a table, and found that it was taken.
+  /// How often a thread tried to write to a table slot and found it already taken.
   public var lostExchanges: Int
 
   package init(meetings: Int, idleSeconds: Double, serialSeconds: Double, lostExchanges: Int) {

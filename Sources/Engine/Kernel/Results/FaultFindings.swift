@@ -1,12 +1,12 @@
 /// The fault budget of a search, and the fewest faults that break a property.
 public struct FaultFindings: Equatable, Sendable {
   public var budget: FaultBudget
-  /// Whether there would have been more faults than the budget allows. Where not, the verdict is one for any number of them.
+  /// Whether the budget prevented any fault. If it did not, the verdict holds for any number of faults.
   public var isLimited: Bool
-  /// The smallest numbers of faults that break something, each such that fewer of one kind, and no more of the others, break
-  /// nothing; nil where that was not looked for.
+  /// The minimal combinations of faults that violate a property: with one fault fewer of any kind, nothing is violated.
+  /// Nil if the search did not look for them.
   public var fewest: [FaultCount]?
-  /// Kinds of faults that there could be at all.
+  /// The kinds of faults that can occur at all.
   public var occurring: [FaultKind]
 
   public init(budget: FaultBudget, isLimited: Bool, fewest: [FaultCount]? = nil, occurring: [FaultKind] = []) {

@@ -1,21 +1,21 @@
 /// The smallest change that would have let a rejected line pass.
 public struct Hint: Equatable {
   public enum Kind: Equatable {
-    /// The line left out.
+    /// Leave out the line.
     case withoutLine
-    /// The line exchanged with the next one.
+    /// Swap the line with the next one.
     case swappedWithNext
-    /// The line exchanged with the one before it.
+    /// Swap the line with the previous one.
     case swappedWithPrevious
-    /// A step that left no line.
+    /// Insert a step that was not logged.
     case hiddenStep(String)
-    /// One field as the specification has it.
+    /// Change one field to the value that the specification has.
     case otherField(name: String, logged: String, specified: String)
-    /// The same action with other arguments.
+    /// Take the same action with different arguments.
     case otherArguments(step: String)
   }
   public var kind: Kind
-  /// How many lines could then be followed, the rejected one first.
+  /// The number of lines that would then be accepted, starting with the rejected one.
   public var lines: Int
 
   package init(kind: Kind, lines: Int) {

@@ -8,15 +8,16 @@ public struct Loss: Equatable, Sendable {
   }
 
   public var kind: Kind
-  /// Of a signature; or of the whole array.
+  /// The number of bits in a signature (hash compaction) or in the whole array (bitstate hashing).
   public var bits: Int
-  /// How many states were taken for known though they were new, in expectation.
+  /// The expected number of new states that were mistaken for visited ones.
   ///
-  /// A state that was inserted had a probability s of being recognised as new; for each such state (1 − s) / s others
-  /// are expected that were not. With hash functions that are random, the sum has the expectation of the number of
-  /// omitted states. What can be reached through omitted states only was never looked up, and is not in it.
+  /// Each inserted state had some probability s of being recognised as new, so it stands for (1 − s) / s others that
+  /// were not. With random hash functions, the sum of these terms has the same expectation as the number of omitted
+  /// states. The estimate excludes states that are reachable only through omitted ones, because those were never looked
+  /// up.
   public var expectedOmissions: Double
-  /// How full the table or the array was at the end, 0 to 1.
+  /// How full the table or the array was at the end, from 0 to 1.
   public var fill: Double
 
   public init(kind: Kind, bits: Int, expectedOmissions: Double, fill: Double) {

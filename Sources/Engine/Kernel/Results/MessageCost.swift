@@ -1,8 +1,8 @@
-/// How many messages it takes until something is so.
+/// The number of messages that it takes to reach a goal.
 public struct MessageCost: Equatable, Sendable {
-  /// On the way that takes the fewest.
+  /// The number on the path with the fewest messages.
   public var least: Int
-  /// On the way that takes the most; nil where there is no most.
+  /// The number on the path with the most messages, or nil if there is no maximum.
   public var greatest: Int?
 
   public init(least: Int, greatest: Int?) {

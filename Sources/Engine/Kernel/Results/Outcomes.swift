@@ -1,13 +1,13 @@
 /// Which of several goals can still be reached from each state: what Fischer, Lynch and Paterson (1985) call the valence of a
 /// configuration, for any number of outcomes.
 ///
-/// A choice is *open* in a state from which at least two of them can be reached.
+/// A choice is *open* in a state from which at least two of the goals can be reached.
 public struct Outcomes {
   public struct Goal {
     public var name: String
-    /// States on a shortest path to it; nil where it cannot be reached.
+    /// The number of states on a shortest path to the goal, or nil if it is unreachable.
     public var depth: Int?
-    /// Messages that are sent until then; nil where the state has no network, or the goal cannot be reached.
+    /// The messages that are sent on the way to the goal. Nil if the state has no network, or the goal is unreachable.
     public var cost: MessageCost?
 
     public init(name: String, depth: Int?, cost: MessageCost?) {
@@ -17,7 +17,7 @@ public struct Outcomes {
     }
   }
 
-  /// The states from which just these goals can be reached.
+  /// The states from which exactly these goals can be reached.
   public struct Valence {
     public var goals: [String]
     public var states: Int
@@ -30,7 +30,7 @@ public struct Outcomes {
     }
   }
 
-  /// How many steps of an action leave fewer outcomes open than there were.
+  /// How many of an action's steps reduce the number of reachable outcomes.
   public struct Decision {
     public var action: String
     public var decides: Int
@@ -44,17 +44,19 @@ public struct Outcomes {
   }
 
   public var states: Int
-  /// States outside the state constraint. Nothing is known of what follows them, so everything counts as possible there.
+  /// The number of states outside the state constraint. Their successors are unknown, so every outcome counts as
+  /// possible there.
   public var statesOutsideConstraint: Int
   public var transitions: Int
   public var goals: [Goal]
-  /// The most outcomes first.
+  /// The valences, starting with those that have the most outcomes.
   public var valences: [Valence]
   public var decisions: [Decision]
-  /// Pairs of a state with an open choice and a step that is enabled there, and those of them of which the step can be put off
-  /// until it leaves the choice open (lemma 3 of the paper); nil where there are too many to look at.
+  /// `pairs` counts the pairs of a state with an open choice and a step that is enabled there. `open` counts those in
+  /// which the step can be postponed until it leaves the choice open (lemma 3 of the paper). Nil if there are too many
+  /// pairs to examine.
   public var postponable: (pairs: Int, open: Int)?
-  /// A fair behaviour in which a choice stays open for ever.
+  /// A fair behaviour in which a choice stays open forever.
   public var undecided: Trace?
 
   public init(
@@ -73,7 +75,7 @@ public struct Outcomes {
   }
 }
 
-/// Why outcomes cannot be told.
+/// The reason why the outcomes could not be determined.
 public enum OutcomesFailure: Error {
   case noGoals, tooManyGoals, tooManyStates, stopped
   case noSuchGoal(String, others: [String])

@@ -1,19 +1,23 @@
 /// The counters of one rank of a distributed search. The names are those of the JSON report.
 public struct RankStatistics: Codable, Equatable, Sendable {
-  /// The distinct states that it owns.
+  /// The number of distinct states that the rank owns.
   public var states: Int
   public var bytesSent: Int
-  /// For other ranks: at the ends of levels, and for credits.
+  /// The time spent waiting for other ranks, at the ends of levels and for credits.
   public var secondsWaited: Double
   public var peakMemoryBytes: Int
   public var threads: Int
-  /// The most batches from other ranks that it has held at a time, without storing them.
+  /// The largest number of batches from other ranks that were waiting to be stored at one time.
   public var mostBatchesWaiting: Int
 
   package init(
     states: Int, bytesSent: Int, secondsWaited: Double, peakMemoryBytes: Int, threads: Int, mostBatchesWaiting: Int
   ) {
-    (self.states, self.bytesSent, self.secondsWaited) = (states, bytesSent, secondsWaited)
-    (self.peakMemoryBytes, self.threads, self.mostBatchesWaiting) = (peakMemoryBytes, threads, mostBatchesWaiting)
+    self.states = states
+    self.bytesSent = bytesSent
+    self.secondsWaited = secondsWaited
+    self.peakMemoryBytes = peakMemoryBytes
+    self.threads = threads
+    self.mostBatchesWaiting = mostBatchesWaiting
   }
 }

@@ -1,14 +1,15 @@
-/// Why a line cannot be followed, for a person.
+/// An explanation, for the user, of why a line of a log was rejected.
 public struct Rejection {
-  /// How many states the specification could be in before the line; candidates are of the first few of them.
+  /// The number of states that the specification could be in before the line. The candidates come from the first few.
   public var stateCount: Int
   public var candidates: [Candidate]
   /// Whether there are more candidates than are shown.
   public var isCut: Bool
-  /// The steps that are allowed there instead, `RMPrepare(2)`, the actor's first; and how many more there are.
+  /// The steps that are allowed instead, such as `RMPrepare(2)`, with the actor's steps first. `furtherAllowed` counts
+  /// those not listed.
   public var allowed: [String]
   public var furtherAllowed: Int
-  /// The last steps of a behaviour that fits the log so far, those of the actor where there is one.
+  /// The last steps of a behaviour that fits the log so far. If the line has an actor, these are the actor's steps.
   public var recent: [Step]
 
   package init(
@@ -22,13 +23,13 @@ public struct Rejection {
     self.recent = recent
   }
 
-  /// A step that the line may stand for, and what is against it.
+  /// A step that the line may stand for, and the reason why it does not fit.
   public struct Candidate: Equatable {
-    /// `RMPrepare(2)`; without arguments where none is fixed.
+    /// The step, such as `RMPrepare(2)`. It has no arguments if none is determined.
     public var title: String
     public var reason: Reason
     public var location: SourceLocation?
-    /// In how many of the states that were looked at it is so.
+    /// The number of examined states in which this reason applies.
     public var states = 1
 
     package init(title: String, reason: Reason, location: SourceLocation? = nil) {
@@ -39,9 +40,9 @@ public struct Rejection {
   }
 
   public enum Reason: Equatable {
-    /// Its guard is false.
+    /// The step's guard is false.
     case notEnabled
-    /// There is nothing for its parameter, such as no message.
+    /// The step's parameter has no possible value, for example because there is no message.
     case noInstance
     /// The first field that does not agree.
     case field(name: String, logged: String, specified: String)

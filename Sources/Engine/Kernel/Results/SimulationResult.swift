@@ -1,14 +1,14 @@
-/// The result of random walks through one model. It never says that something holds.
+/// The result of random walks through one model. Walks can find violations, but never prove that there are none.
 public struct SimulationResult {
   public struct Property {
     public var name: String
-    /// Nil for the deadlock, which is declared nowhere.
+    /// Nil for the deadlock check, which has no declaration.
     public var location: SourceLocation?
     public var kind: CheckResult.Property.Kind
-    /// `violated`; `holds` for a `sometimes` that was reached; else `inconclusive`.
+    /// `violated` if a violation was found, `holds` for a `sometimes` that was reached, and otherwise `inconclusive`.
     public var verdict: CheckResult.Property.Verdict
     public var trace: Trace?
-    /// For a `sometimes`: how many walks reached it.
+    /// For a `sometimes`, the number of walks that reached it.
     public var walks: Int
   }
 
@@ -16,24 +16,24 @@ public struct SimulationResult {
     public var name: String
     public var location: SourceLocation
     public var isOptional: Bool
-    /// States on walks in which at least one instance was enabled.
+    /// The number of states on walks in which at least one instance was enabled.
     public var enabled: Int
-    /// Steps that took an instance.
+    /// The number of steps that took an instance.
     public var taken: Int
     package var isImplicit = false
   }
 
-  /// How many walks ended in which way. For a walk that returned to an earlier state, how it first ended.
+  /// The number of walks that ended in each way. A walk that returned to an earlier state counts by how it first ended.
   public struct Endings: Equatable, Sendable {
-    /// At the limit on their depth.
+    /// Walks that reached the depth limit.
     public var depth = 0
-    /// In a state in which nothing is enabled, legitimately.
+    /// Walks that stopped legitimately, in a state in which nothing is enabled.
     public var stopped = 0
-    /// In a state from which every step leads out of the state constraint, or which lies outside itself.
+    /// Walks that ended in a state outside the state constraint, or in one whose steps all leave the constraint.
     public var constraint = 0
-    /// In a state from which every step leads back to a state that the walk has been in, or out of the constraint.
+    /// Walks that ended in a state whose steps all lead back to visited states or leave the constraint.
     public var exhausted = 0
-    /// With what was found.
+    /// Walks that ended with a finding.
     public var found = 0
 
     public init() {}
@@ -43,7 +43,7 @@ public struct SimulationResult {
     public var shortest: Int
     public var mean: Double
     public var longest: Int
-    /// How many walks have a length in each tenth of the limit.
+    /// The number of walks whose length falls into each tenth of the depth limit.
     public var histogram: [Int]
 
     public init(shortest: Int, mean: Double, longest: Int, histogram: [Int]) {
@@ -54,11 +54,11 @@ public struct SimulationResult {
     }
   }
 
-  /// Where something was found.
+  /// The walk that produced a finding.
   public struct Origin: Equatable, Sendable {
-    /// The number of the walk, from 1.
+    /// The number of the walk, counted from 1.
     public var walk: Int
-    /// States on the way there before it was made shorter, a step that fails included.
+    /// The number of states on the path before it was shortened. A failing step counts too.
     public var length: Int
 
     public init(walk: Int, length: Int) {
@@ -69,7 +69,7 @@ public struct SimulationResult {
 
   /// `violated`, `specificationError` or `inconclusive`.
   public var verdict: CheckResult.Verdict = .inconclusive
-  /// `timeout` or `interrupt`; nil when something was found or all walks were made.
+  /// `timeout` or `interrupt`. Nil if something was found or all walks were completed.
   public var stopReason: StopReason?
   public var options: SimulationOptions
   public var walks: Int = 0
@@ -88,7 +88,7 @@ public struct SimulationResult {
   /// Whether the walks were searched for lassos that violate temporal properties.
   public var checksLiveness = false
 
-  /// The trace to what is wrong, if anything is.
+  /// The trace that leads to the violation or evaluation error, if there is one.
   public var counterexample: Trace? {
     fault?.trace ?? properties.first { $0.verdict == .violated }?.trace
   }

@@ -1,26 +1,31 @@
-/// Which fields make a state space large, as seen in the states that a breadth-first search finds first.
+/// An analysis of which fields make a state space large, based on the first states of a breadth-first search.
 package struct SizeAnalysis: Equatable, Sendable {
   package struct Field: Equatable, Sendable {
     package var name: String
-    /// How many different values it has.
+    /// The number of distinct values of the field.
     package var values: Int
-    /// How many states there are for each state that would remain without the field.
+    /// The factor by which the field multiplies the number of states.
     package var factor: Double
-    /// Whether it has taken new values, each larger than all before, up to the last levels.
+    /// Whether the field kept reaching new maximum values until the last levels.
     package var isGrowing: Bool
 
     package init(name: String, values: Int, factor: Double, isGrowing: Bool) {
-      (self.name, self.values, self.factor, self.isGrowing) = (name, values, factor, isGrowing)
+      self.name = name
+      self.values = values
+      self.factor = factor
+      self.isGrowing = isGrowing
     }
   }
 
-  /// How many states were looked at.
+  /// The number of states that were examined.
   package var states: Int
   /// The field with the most values comes first.
   package var fields: [Field]
   package var advice: [String]
 
   package init(states: Int, fields: [Field], advice: [String]) {
-    (self.states, self.fields, self.advice) = (states, fields, advice)
+    self.states = states
+    self.fields = fields
+    self.advice = advice
   }
 }

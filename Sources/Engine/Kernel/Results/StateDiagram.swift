@@ -1,17 +1,17 @@
-/// The reachable states of a small system as a drawing needs them: merged by what somebody wants to tell apart, or by action, with what
-/// each action enables and disables.
+/// The reachable states of a small system, prepared for drawing. A node is either a group of states that agree on
+/// chosen fields, or an action. In the second case, edges show which actions each action enables and disables.
 public struct StateDiagram {
   public struct Node {
-    /// The name of an action; empty for states.
+    /// The name of the action, or an empty string if the node stands for states.
     public var name = ""
-    /// The values that the states have in common: `role[n0]` and `leader`.
+    /// The values that the states have in common, each as a path and a text, such as `role[n0]` and `leader`.
     public var parts: [(path: String, text: String)] = []
-    /// How many states it stands for.
+    /// The number of states that the node stands for.
     public var states: Int
     public var isInitial: Bool
-    /// Whether nothing can happen in one of them, though the system may not stop there.
+    /// Whether one of the node's states is a deadlock: nothing is enabled, but the system may not stop there.
     public var isDeadlock: Bool = false
-    /// The invariants that are false in one of them.
+    /// The invariants that are false in one of the node's states.
     package var violated: [String] = []
 
     package init(name: String = "", parts: [(path: String, text: String)] = [], states: Int, isInitial: Bool) {
@@ -26,10 +26,10 @@ public struct StateDiagram {
     public enum Kind: String { case step, enables, disables }
     public var from: Int
     public var to: Int
-    /// The action, of a step.
+    /// For a step, the name of its action.
     public var text: String
     public var kind: Kind
-    /// The properties of steps that these transitions violate.
+    /// The step properties that these transitions violate.
     package var violated: [String] = []
 
     package init(from: Int, to: Int, text: String, kind: Kind) {
@@ -41,9 +41,9 @@ public struct StateDiagram {
   }
 
   public var nodes: [Node] = []
-  /// With the number of transitions that each stands for.
+  /// The edges, each with the number of transitions that it stands for.
   public var edges: [(edge: Edge, count: Int)] = []
-  /// Of the whole graph.
+  /// The number of states in the whole graph.
   public var states = 0
 
   public enum Obstacle: Error {

@@ -1,17 +1,17 @@
-/// How much the tables of transitions have served a search.
+/// How much a search has used the transition tables.
 package struct TableStatistics: Equatable, Sendable {
-  /// Explored states whose successors came from the tables.
+  /// The number of explored states whose successors came from the tables.
   package var states = 0
-  /// Rows that were looked up, and rows for which the compiled code had to run.
+  /// The number of rows that were looked up. `rows` counts those for which the compiled code had to run.
   package var lookups = 0
   package var rows = 0
-  /// Values of all parts of a state that have got a number.
+  /// The number of values that have been numbered, over all parts of a state.
   package var values = 0
   /// The actions that were left to the compiled code, and the properties that could not be traced.
   package var direct: [String] = []
-  /// Why the search has gone on without the tables; nil if it has used them to its end.
+  /// Why the search continued without the tables, or nil if it used them to the end.
   package var givenUp: Reason?
-  /// For the user, why the tables are `unfit`.
+  /// An explanation for the user of why the tables are `unfit`.
   package var obstacle: String?
 
   package enum Reason: String, Sendable {
@@ -23,7 +23,7 @@ package struct TableStatistics: Equatable, Sendable {
 
   package init() {}
 
-  /// Of tables that could not begin.
+  /// The statistics of tables that could not be used at all.
   package init(obstacle: String) {
     givenUp = .unfit
     self.obstacle = obstacle

@@ -1,7 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// Goes through the steps of single states, and evaluates conditions on each. Counts no references. For one thread.
+/// Enumerates the steps of single states, and evaluates conditions on each step, without reference counting. Each
+/// thread needs its own.
 ///
 /// With counters, a step property takes all steps of its source again (`judgingSteps`). Here the conditions see each
 /// successor before it is renumbered, so every step is taken once.
@@ -26,7 +27,7 @@ package struct JudgedSteps {
   private let successors: UnsafeMutablePointer<UInt64>
   private let ordinals: UnsafeMutablePointer<UInt32>
 
-  /// The conditions are the step properties, and the atoms about steps of the temporal properties.
+  /// Uses the step properties and the step atoms of the temporal properties as the conditions.
   package init(_ system: TransitionSystem) {
     let areUnnumbered = system.renumbersLast
     self.areUnnumbered = areUnnumbered
@@ -46,8 +47,8 @@ package struct JudgedSteps {
     memory.deallocate()
   }
 
-  /// - Parameter body: Gets a successor whose unused payload bytes are not cleared, and a hash of the conditions that are false.
-  ///   The hash is 0 exactly if all are true.
+  /// - Parameter body: Receives a successor whose unused payload bytes are not cleared, and a hash of the conditions
+  ///   that are false. The hash is 0 exactly if all conditions are true.
   package func forEach(
     of state: UnsafePointer<UInt64>, _ body: (_ action: Int, UnsafeMutablePointer<UInt64>, _ failures: UInt64) -> Void
   ) {

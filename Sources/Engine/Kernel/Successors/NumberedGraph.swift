@@ -1,14 +1,14 @@
 /// States, numbered in the order in which they are found, each with the step that first led to it.
 ///
-/// It serves the small explorations that run in one thread. They expand states in the order of their numbers, which is
-/// breadth-first. Each decides what a successor is, and keeps the other edges if it needs them.
+/// The graph serves small, single-threaded explorations. They expand states in the order of their numbers, which is
+/// breadth-first. Each exploration defines its own successors, and stores the other edges itself if it needs them.
 package final class NumberedGraph {
   /// An initial state has the depth 0, and its index among the initial states as its ordinal.
   private typealias Origin = (parent: Int32, action: Int32, ordinal: UInt32, depth: Int32)
 
   package let states: StateSet
   @exclusivity(unchecked) private var origins: [Origin] = []
-  /// How many of the first states were expanded.
+  /// The number of states that have been expanded. They are the ones with the lowest numbers.
   @exclusivity(unchecked) package private(set) var expanded: Int = 0
 
   package init(words: Int, initial: [[UInt64]]) {
@@ -30,7 +30,7 @@ package final class NumberedGraph {
     return added
   }
 
-  /// The next state to expand, which counts as expanded from now on; nil if none is left.
+  /// Returns the next state to expand and marks it as expanded, or returns nil if none is left.
   package func takeNext() -> Int? {
     guard expanded < states.count else { return nil }
     expanded += 1

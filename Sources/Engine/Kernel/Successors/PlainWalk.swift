@@ -1,7 +1,7 @@
 import DistCheckRuntime
 
-/// One random walk that checks nothing, for samples of a system's states and steps. A class, because an evaluation
-/// error leaves it by a jump.
+/// A random walk that checks nothing, for sampling a system's states and steps. It is a class, because an evaluation
+/// error leaves its methods by a long jump.
 package final class PlainWalk {
   private let system: TransitionSystem
   package let scan: SuccessorScan
@@ -27,7 +27,7 @@ package final class PlainWalk {
 
   deinit { scan.deallocate() }
 
-  /// The different states on some walks. An evaluation error ends its walk.
+  /// The distinct states on several walks. An evaluation error ends the walk in which it occurs.
   package static func sample(of system: TransitionSystem, walks: Int, steps: Int, until limit: EvaluationLimit)
     -> [[UInt64]]
   {
@@ -42,7 +42,7 @@ package final class PlainWalk {
     return states.withoutRepetitions
   }
 
-  /// Takes steps, and can evaluate all that a search would evaluate on the way.
+  /// Takes steps, and optionally evaluates everything that a search would evaluate on the way.
   func take(steps: Int, evaluating evaluatesProperties: Bool, checksLiveness: Bool) {
     for _ in 0..<steps {
       let before = state
@@ -53,7 +53,7 @@ package final class PlainWalk {
     }
   }
 
-  /// Takes one of the steps that stay within the state constraint, with even chances; nil if there is none.
+  /// Takes a uniformly random step that stays within the state constraint, or returns nil if there is none.
   package func stepEvenly() throws(EvaluationError) -> Path.Choice? {
     var steps: [(choice: Path.Choice, target: [UInt64])] = []
     try catchingEvaluationErrors { [scan, state] in steps = scan.steps(from: state) }
@@ -70,7 +70,9 @@ package final class PlainWalk {
   /// - Returns: Whether there was a step to take.
   package func step() -> Bool {
     guard evaluating({ system.isWithinConstraint(state) }) else { return false }
-    var (chosen, count): ((Path.Choice, [UInt64])?, _) = (nil, 0)
+
+    var chosen: (Path.Choice, [UInt64])?
+    var count = 0
     for number in system.actions.indices {
       action = number
       // A fault often ends a walk, so it is taken less often.
@@ -84,6 +86,7 @@ package final class PlainWalk {
       }
     }
     action = nil
+
     guard let chosen else {
       _ = evaluating { system.mayStop(state) }
       return false
@@ -99,7 +102,7 @@ package final class PlainWalk {
     }
   }
 
-  /// The failure that has ended the walk in an action, with the steps before it as they are in another system.
+  /// Describes the error that ended the walk in an action. The trace replays the preceding steps in the system `shown`.
   func failure(_ fault: EvaluationError, saying message: String, in shown: TransitionSystem) -> CheckResult.Fault {
     var fault = fault
     fault.message = message

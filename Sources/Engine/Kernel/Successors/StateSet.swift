@@ -1,9 +1,9 @@
 import DistCheckRuntime
 
-/// Distinct states, numbered as they are added. Each has a note, which only the verification of logs uses.
+/// A set of distinct states, numbered in order of insertion. Each has a note, which only trace validation uses.
 ///
-/// States are canonical words. Equal ones are found by a hash table of indices (linear probing). Under symmetry the key
-/// is the representative of the orbit, so one state of each orbit stays.
+/// States are canonical words, indexed by a hash table with linear probing. Under symmetry the key is the
+/// representative of the orbit, so the set keeps one state of each orbit.
 @usableFromInline
 package final class StateSet {
   @usableFromInline package let words: Int
@@ -21,13 +21,13 @@ package final class StateSet {
   @usableFromInline
   package struct Note: BitwiseCopyable {
     var hash: UInt64
-    /// Where the state stands in the history.
+    /// The state's node in the history.
     @usableFromInline package var node: Int32
-    /// The property that the behaviour which led here has broken, -1 for none.
+    /// The property that was violated on the way to this state, or -1 for none.
     package var broken: Int32
   }
 
-  /// - Parameter keyWords: The length of a key; 0 where states are their own keys.
+  /// - Parameter keyWords: The number of words in a key, or 0 if states are their own keys.
   package init(words: Int, keyWords: Int = 0) {
     self.words = words
     self.keyWords = keyWords
@@ -44,7 +44,7 @@ package final class StateSet {
     table.deallocate()
   }
 
-  /// Whether states are compared by something else than themselves.
+  /// Whether states are compared by separate keys.
   @inlinable package var hasKeys: Bool { keyWords > 0 }
 
   @inlinable
@@ -59,12 +59,12 @@ package final class StateSet {
   @inlinable
   package func setNode(_ node: Int32, of index: Int) { notes[index].node = node }
 
-  /// Bytes that it takes.
+  /// The memory in use, in bytes.
   package var memory: Int { capacity * (words + keyWords) * 8 + capacity * MemoryLayout<Note>.stride + tableSize * 4 }
 
   package func removeAll() {
     count = 0
-    // A table that was large once is not cleared for every line after.
+    // Drop a large table, so that it does not have to be cleared for every later line of the log.
     if tableSize > 64 {
       table.deallocate()
       table = .allocate(capacity: 0)
@@ -74,15 +74,16 @@ package final class StateSet {
     }
   }
 
-  /// Adds a state unless it is there.
+  /// Adds a state unless it is already present.
   ///
-  /// Of two behaviours that lead to one state, one that has broken nothing is kept.
+  /// If two behaviours lead to the same state, the set prefers one that has violated nothing.
   ///
   /// - Returns: The index of the state, and whether the state is new.
   package func insert(
     _ state: UnsafePointer<UInt64>, key: UnsafePointer<UInt64>? = nil, broken: Int32
   ) -> (index: Int, isNew: Bool) {
-    let (key, width) = (key ?? state, key == nil ? words : keyWords)
+    let width = key == nil ? words : keyWords
+    let key = key ?? state
     let hash = count == 0 ? 0 : hash(key, width: width)
     if count == 1 && notes[0].hash == 0 { notes[0].hash = DistCheckRuntime.hash(keyAt(0), width: width) }
     if count > 0, let index = find(key, width, hash) {
@@ -90,6 +91,7 @@ package final class StateSet {
       notes[index].broken = broken
       return (index, true)
     }
+
     if count == capacity { grow() }
     states.advanced(by: count * words).update(from: state, count: words)
     if keyWords > 0 { keys.advanced(by: count * keyWords).update(from: key, count: keyWords) }
@@ -99,7 +101,7 @@ package final class StateSet {
     return (count - 1, true)
   }
 
-  /// In a set without keys.
+  /// The index of a state, or nil if it is absent. The set must not have separate keys.
   package func index(of state: UnsafePointer<UInt64>) -> Int? {
     // A single state has no hash yet.
     if count == 1 { return equal(self[0], state, width: words) ? 0 : nil }

@@ -1,6 +1,7 @@
-/// Two states, and room for a few successors of the first, to find out whether an action leads from one to the other.
+/// Scratch memory for finding out whether an action leads from one state to another. It holds both states and a few
+/// successors of the first.
 ///
-/// On the stack, unless a state is larger than a few hundred bytes.
+/// The memory is on the stack, unless a state is larger than a few hundred bytes.
 struct StepMatch {
   private let packing: Packing
   private let states: UnsafeMutablePointer<UInt64>
@@ -23,7 +24,7 @@ struct StepMatch {
   var before: UnsafeMutablePointer<UInt64> { states }
   var after: UnsafeMutablePointer<UInt64> { states + packing.stateWords }
 
-  /// Makes both states canonical, after they were written.
+  /// Makes both states canonical. Call this after writing them.
   func begin() { canonicalize(0, 2) }
 
   private func canonicalize(_ first: Int, _ count: Int) {
@@ -40,9 +41,9 @@ struct StepMatch {
   /// Whether the states differ.
   var isChange: Bool { !isAfter(0) }
 
-  /// Whether one of some instances of an action leads from the one to the other.
+  /// Whether an instance with an ordinal in `first..<limit` leads from `before` to `after`.
   ///
-  /// - Parameter source: The state before, as the action is to see it.
+  /// - Parameter source: The state before the step, in the form that the action should see.
   func isStep(_ expand: ActionTable.Expand, from source: UnsafeRawPointer, _ first: Int, _ limit: Int) -> Bool {
     var next = first
     while next >= 0 {

@@ -1,4 +1,4 @@
-/// Where an action writes the states it leads to.
+/// The buffer into which an action writes its successors.
 ///
 /// The engine owns the memory and fills in the fields; the typed shell, inlined into the compiled specification, writes
 /// one state after another. Nothing is allocated while states are explored.
@@ -6,11 +6,11 @@
 public struct SuccessorBuffer {
   /// Where the next successor goes: `stride` bytes, aligned for any state.
   public var next: UnsafeMutableRawPointer
-  /// How many more fit.
+  /// The number of further successors that fit.
   public var room: Int
-  /// Bytes from one successor to the next.
+  /// The distance in bytes from one successor to the next.
   public let stride: Int
-  /// Where the next successor's ordinal goes: which instance of the action produced it.
+  /// Where to write the ordinal of the instance that produced the next successor.
   public var ordinals: UnsafeMutablePointer<UInt32>
 
   @inlinable
@@ -28,7 +28,8 @@ public struct SuccessorBuffer {
   public mutating func commit(ordinal: Int) {
     next += stride
     room &-= 1
-    // An action with more than 2 to the 32 instances is refused before the search, or fails where it has them.
+    // An action with more than 2³² instances is refused before the search, or fails in the state where it has that
+    // many.
     ordinals.pointee = UInt32(truncatingIfNeeded: ordinal)
     ordinals += 1
   }

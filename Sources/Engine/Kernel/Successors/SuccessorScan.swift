@@ -1,12 +1,12 @@
 public import CDistCheckEngine
 
-/// Goes through the successors of single states: for walks, traces, and whatever else is no search of all states.
+/// Enumerates the successors of single states, for walks, traces and other tasks that are not a full search.
 ///
-/// A search of all states goes block by block instead (`Expander`), and through states that it has stored many successors
-/// at a time (`NumberedExpansion`).
+/// A full search uses `Expander` instead, which works on blocks of states. `NumberedExpansion` expands stored states,
+/// many successors at a time.
 @usableFromInline
 package struct SuccessorScan {
-  /// Successors that are generated before they are looked at.
+  /// The number of successors that are generated in one batch.
   @inlinable static var capacity: Int { 64 }
 
   @usableFromInline let system: TransitionSystem
@@ -53,7 +53,7 @@ package struct SuccessorScan {
 
   /// Calls the body with each successor, in the order of exploration, until it returns false.
   ///
-  /// - Parameter action: The only one to try; all if it is nil.
+  /// - Parameter action: The only action to try, or nil for all actions.
   @inlinable
   package func forEachSuccessor(
     of state: [UInt64], action: Int? = nil, _ body: (Path.Choice, UnsafePointer<UInt64>) -> Bool
@@ -90,7 +90,7 @@ package struct SuccessorScan {
     }
   }
 
-  /// Whether nothing but the crash of a role can happen in a state in which the system may not stop.
+  /// Whether a state is a deadlock: nothing can happen except the crash of a role, and the system may not stop there.
   package func isDeadlock(_ state: [UInt64]) -> Bool {
     unlessFailing { () -> Bool? in
       system.isStuck { action in !forEachSuccessor(of: state, action: action) { _, _ in false } }
@@ -98,7 +98,7 @@ package struct SuccessorScan {
     } ?? false
   }
 
-  /// The successor under one instance of one action, or nil when that is not enabled.
+  /// The successor under one instance of an action, or nil if that instance is not enabled.
   package func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
     var buffer = SuccessorBuffer(next: successors, room: 1, stride: words &* 8, ordinals: ordinals)
     ce_enter()

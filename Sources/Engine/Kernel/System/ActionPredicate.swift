@@ -1,16 +1,18 @@
 // The atoms by which a temporal formula refers to an action, or to some of its instances.
 extension ActionTable {
-  /// Whether it is enabled: some instance's guard is true. Costs no more than the guards.
+  /// An atom that is true if the guard of some instance is true. It costs no more than evaluating the guards.
   ///
-  /// - Parameter arguments: Ordinals of the first parameters, which are of finite types; the other parameters may have any.
+  /// - Parameter arguments: The ordinals of the leading parameters, which must have finite types. The other parameters
+  ///   may have any value.
   public func enabledAtom(_ arguments: [Int] = []) -> TemporalProperty.Atom {
     .state { state in contains(arguments, in: state) { firstEnabled(in: state, from: $0, $1) >= 0 } }
   }
 
-  /// Whether a step takes it: the step changes the state, and some instance leads from the one to the other, whatever else
-  /// does (Lamport's ⟨A⟩ over all variables). Costs the expansion of the action.
+  /// An atom that is true if a step takes the action: the step changes the state, and some instance leads from its
+  /// source to its target, even if other actions do too (Lamport's ⟨A⟩ over all variables). It costs one expansion of
+  /// the action.
   ///
-  /// - Parameter arguments: As above.
+  /// - Parameter arguments: The ordinals of the leading parameters, as for `enabledAtom`.
   public func takenAtom(_ arguments: [Int] = [], in layout: Layout) -> TemporalProperty.Atom {
     let packing = Packing(layout)
     return .step { before, after in
@@ -32,7 +34,8 @@ extension ActionTable {
     switch identity {
     case .ordinals(_, let counts):
       // The first parameter changes fastest.
-      var (first, distance) = (0, 1)
+      var first = 0
+      var distance = 1
       for (argument, count) in zip(arguments, counts()) {
         first += argument * distance
         distance *= count
@@ -41,7 +44,7 @@ extension ActionTable {
     case .bytes(_, let limit, let write):
       return withUnsafeTemporaryAllocation(byteCount: max(8, limit), alignment: 8) { bytes in
         guard let bytes = bytes.baseAddress else { return false }
-        // An instance that is not enabled may be none at all, and has no arguments then.
+        // A disabled ordinal may not be an instance at all, and then has no arguments. So test `holds` first.
         let count = instanceCount(state)
         return sequence(first: 0) { ordinal(after: $0, in: state) }.lazy.prefix { $0 < count }.contains { instance in
           holds(instance, instance + 1)

@@ -1,14 +1,18 @@
 public import CDistCheckEngine
 
-/// How Swift keeps a closure: its code, and what it has captured.
+/// Swift's representation of a closure: a pointer to its code, and a pointer to its captured context.
 @usableFromInline
 package struct Closure {
   @usableFromInline package var code: UInt
   @usableFromInline package var context: UInt
 
-  package init(code: UInt, context: UInt) { (self.code, self.context) = (code, context) }
+  package init(code: UInt, context: UInt) {
+    self.code = code
+    self.context = context
+  }
 
-  /// - Parameter value: A structure with the closure alone. Handed over by itself, it would be wrapped in another one.
+  /// - Parameter value: A struct whose only field is the closure. A closure passed directly would be wrapped in a
+  ///   thunk.
   private init<T>(wrapping value: T) { self = withUnsafeBytes(of: value) { $0.load(as: Closure.self) } }
 
   private struct Expansion { var code: ActionTable.Expand }
@@ -33,7 +37,7 @@ package struct Closure {
 }
 
 extension Closure {
-  /// Calls a closure of up to four words.
+  /// Calls a closure that takes up to four words of arguments.
   @inlinable @inline(__always)
   package func call(_ first: UInt64, _ second: UInt64 = 0, _ third: UInt64 = 0, _ fourth: UInt64 = 0) -> UInt64 {
     withUnsafePointer(to: (first, second, third, fourth)) { arguments in

@@ -2,12 +2,13 @@ package import CDistCheckEngine
 import DistCheckRuntime
 import DistCheckSystem
 
-/// Tells a trap of the engine from one of the specification, so that a specification is not blamed for a bug of ours.
+/// Distinguishes traps in the engine from traps in the specification, so that a specification is not blamed for a bug
+/// in distcheck.
 package enum EngineBug {
-  /// Ends the process by a signal, for which the command exits with 70.
+  /// If the engine caused a trap, ends the process with a signal, which makes the command exit with code 70.
   package static func endProcess(ifItCaused fault: ce_fault) {
     guard [CE_TRAP, CE_MEMORY, CE_ARITHMETIC, CE_ABORT].contains(fault.kind), !fault.isInEvaluation else { return }
-    // Not every call of the specification is marked as an evaluation, so the stack has the last word.
+    // Not every call into the specification is marked as an evaluation, so the stack trace decides.
     let error = EvaluationError(fault)
     guard let functions = functions(at: error.frames),
       !functions.prefix(while: { $0 != "ce_guard" }).contains(where: isOfSpecification)
@@ -15,7 +16,7 @@ package enum EngineBug {
     endProcess(because: error.message)
   }
 
-  /// An assertion that the optimiser keeps, and that no guard takes for an evaluation error.
+  /// An assertion that survives optimisation, and that is never caught as an evaluation error.
   @inline(__always)
   package static func require(_ invariant: Bool, _ violation: StaticString) {
     if !invariant { endProcess(because: violation.description) }
@@ -24,12 +25,13 @@ package enum EngineBug {
   private static func endProcess(because reason: String) -> Never {
     let line = "distcheck: a bug in the engine: \(reason)\n"
     _ = write(2, line, line.utf8.count)
-    // An outer guard would catch it.
+    // Reset the handler, or an enclosing `ce_guard` would catch the abort.
     signal(SIGABRT, SIG_DFL)
     abort()
   }
 
-  /// With their addresses relative to the start of the executable. Nil where the system tells no frames or names.
+  /// The executable's symbols, with addresses relative to its start. Nil if the system provides no backtraces or symbol
+  /// names.
   private static let symbols: [(name: String, address: UInt64)]? = {
     guard loadedSymbol("backtrace") != nil, let file = WholeFile.read(OwnExecutable.path),
       let headers = OwnExecutable.headers,
@@ -43,7 +45,8 @@ package enum EngineBug {
     return frames.compactMap { frame in symbols[..<symbols.indices.bisect { symbols[$0].address > frame }].last?.name }
   }
 
-  /// A mangled name begins with `$s`, the length of its module's name, and that name. Those of Swift's own library have no length.
+  /// Whether a function belongs to the specification. A mangled name begins with `$s`, the length of the module name,
+  /// and that name. Names from the standard library have no length.
   private static func isOfSpecification(_ function: String) -> Bool {
     let digits = function.dropFirst(2).prefix(while: \.isNumber)
     guard function.hasPrefix("$s"), let length = Int(digits) else { return false }

@@ -1,14 +1,15 @@
-/// Which instances of an action may not be passed over for ever.
+/// An assumption about which instances of an action cannot be ignored forever.
 ///
-/// Weak fairness: what is enabled from some point on without a break is taken again and again. Strong fairness: what is
-/// enabled again and again is taken again and again. An instance whose effect would change nothing counts as disabled,
-/// and is no progress. (Lamport, "The Temporal Logic of Actions", 1994, section 5: WF and SF.)
+/// Under weak fairness, an action that stays enabled from some point on is taken infinitely often. Under strong
+/// fairness, an action that is enabled infinitely often is taken infinitely often. An instance whose effect would
+/// change nothing counts as disabled, and taking it is not progress. (Lamport, "The Temporal Logic of Actions", 1994,
+/// section 5: WF and SF.)
 public struct Fairness: Equatable, Sendable {
   public enum Strength: String, Sendable { case weak, strong }
 
   /// Which instances the assumption is about.
   public enum Scope: Equatable, Sendable {
-    /// The action as a whole, by whichever of its instances.
+    /// The action as a whole. Taking any of its instances is enough.
     case action
     /// Each group of instances that have the same values for these parameters. Without parameters, each single
     /// instance.
@@ -27,37 +28,37 @@ public struct Fairness: Equatable, Sendable {
     self.group = group
   }
 
-  /// Nothing is assumed: the action may be put off for ever.
+  /// No fairness: the action may be postponed forever.
   public static var none: Fairness { Fairness(nil) }
-  /// If the action stays enabled, it is taken at some time.
+  /// If the action stays enabled, it is eventually taken.
   public static var weak: Fairness { Fairness(.weak) }
-  /// If the action is enabled again and again, it is taken at some time.
+  /// If the action is enabled infinitely often, it is eventually taken.
   public static var strong: Fairness { Fairness(.strong) }
 
-  /// The same assumption for each instance by itself: for each process, for each message.
+  /// The same assumption for each instance separately, for example for each process or each message.
   public var each: Fairness { Fairness(strength, scope: .each([]), group: group) }
 
   /// The same assumption for each combination of values of some parameters, whatever the values of the others.
   ///
-  /// - Parameter parameters: Their positions, the first being 0.
+  /// - Parameter parameters: The positions of those parameters, counted from 0.
   public func each(_ parameters: Int...) -> Fairness { Fairness(strength, scope: .each(parameters), group: group) }
 
   /// The same assumption for each thread that calls a server, and for each target.
   public var eachCaller: Fairness { each(Self.caller) }
 
-  /// The position that stands for the caller. `Scope` is released, so it cannot get a further case.
+  /// The parameter position that stands for the caller. `Scope` is released API, so it cannot get another case.
   package static let caller: Int = -1
-  /// The most instances of an action that can each have an assumption.
+  /// The maximum number of instances of an action that can each have their own assumption.
   package static let mostInstances: Int = 1 << 20
 
-  /// The same assumption for a group of actions, which count as one action: all that give the group this name.
-  /// `.weak.together("step")` is fairness of the disjunction of these actions. With `.weak.each.together("step")`, it
-  /// is so for each process, if a process is the parameter of these actions.
+  /// The same assumption for a group of actions, which count as one action. The group consists of all actions that use
+  /// this name. `.weak.together("step")` is fairness of the disjunction of these actions. `.weak.each.together("step")`
+  /// applies that to each process, if the process is the parameter of these actions.
   public func together(_ group: String) -> Fairness { Fairness(strength, scope: scope, group: group) }
 }
 
 extension Fairness: CustomStringConvertible {
-  /// As it is written: `.weak.each(0).together("step")`.
+  /// The fairness as it is written in a specification, such as `.weak.each(0).together("step")`.
   public var description: String {
     guard let strength else { return ".none" }
     let each =

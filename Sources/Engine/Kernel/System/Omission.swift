@@ -2,9 +2,9 @@
 package struct Omission {
   package let location: SourceLocation
   package let behaviour: String
-  /// What to write to get it.
+  /// What to write in the specification to add the behaviour.
   package let remedy: String
-  /// Whether a verdict has to name it. It need not if its budget rules the behaviour out anyway.
+  /// Whether a verdict has to mention the omission. It need not if the fault budget rules the behaviour out anyway.
   package let matters: (CheckResult) -> Bool
 
   package init(

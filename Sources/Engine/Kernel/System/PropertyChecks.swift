@@ -1,9 +1,9 @@
 /// The properties that a search evaluates for each state and step, sorted by kind to keep its loops short.
 ///
-/// These are structures and not tuples, because Swift calls a function in an array of tuples through two others.
+/// The checks are structs and not tuples, because Swift calls a function in an array of tuples through two thunks.
 package struct PropertyChecks {
   package struct StateCheck {
-    /// Which of the properties it is.
+    /// The index of the property.
     package let index: Int
     package let holds: (UnsafeRawPointer) -> Bool
   }
@@ -30,7 +30,7 @@ package struct PropertyChecks {
 }
 
 extension PropertyTable.Predicate {
-  /// The conditions on states and on steps that it consists of.
+  /// The state and step conditions that the predicate consists of.
   package var atoms: [TemporalProperty.Atom] {
     switch self {
     case .always(let holds), .sometimes(let holds), .possible(let holds): [.state(holds)]

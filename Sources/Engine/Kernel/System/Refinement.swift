@@ -1,11 +1,11 @@
-/// A more abstract specification, and how its states are seen in those of this one.
+/// A more abstract specification, and a mapping from this specification's states to its states.
 ///
 /// (Refinement mappings: Abadi and Lamport, "The Existence of Refinement Mappings", 1991.)
 public struct Refinement {
-  /// As reports call it: `Consensus<2>`.
+  /// The name of the abstract specification in reports, such as `Consensus<2>`.
   public let name: String
   public let abstract: TransitionSystem
-  /// Writes the abstract state that a state stands for into memory that is zero.
+  /// Writes the abstract state that a state stands for. The memory must be zeroed.
   public let map: (_ state: UnsafeRawPointer, _ image: UnsafeMutableRawPointer) -> Void
 
   public init(
@@ -16,7 +16,7 @@ public struct Refinement {
     self.map = map
   }
 
-  /// Whether a step is one of the abstract specification, or changes nothing that it sees.
+  /// Whether a step maps to a step of the abstract specification, or leaves the abstract state unchanged.
   public func allows(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool {
     StepMatch.with(abstract.packing) { match in
       map(before, match.before)
@@ -28,7 +28,7 @@ public struct Refinement {
     }
   }
 
-  /// Whether a state is seen as one in which the abstract specification begins.
+  /// Whether a state maps to an initial state of the abstract specification.
   public func begins(in state: [UInt64]) -> Bool { abstract.initialStates.contains(image(of: state)) }
 
   /// The abstract state that a state stands for.
@@ -40,11 +40,11 @@ public struct Refinement {
 extension Refinement {
   /// The predicate by which a search checks the refinement.
   ///
-  /// The initial states are known before it. If the abstract specification begins in none of their images, that is what is
-  /// wrong, and a search comes upon it first; else only steps matter.
+  /// The initial states are known in advance. If one of them does not map to an abstract initial state, the predicate
+  /// reports that, because a search would meet it first. Otherwise the predicate checks only steps.
   public func predicate(from initialStates: [[UInt64]], _ layout: Layout) -> PropertyTable.Predicate {
     let packing = Packing(layout)
-    // A mapping that fails does so again in the search, which says where.
+    // A mapping that fails here fails again in the search, which reports where.
     let wrong = initialStates.map { packing.canonical($0) }.filter { state in
       unlessFailing { begins(in: state) } != true
     }
@@ -58,14 +58,14 @@ extension Refinement {
 
   /// A step, or an initial state, as the abstract specification sees it.
   public struct Image {
-    /// Of the abstract specification.
+    /// The name of the abstract specification.
     public var name: String
     public var state: Value
     /// Nil for an initial state.
     public var changes: [Change]?
   }
 
-  /// A step as the abstract specification sees it; nil if the mapping fails.
+  /// A step as the abstract specification sees it, or nil if the mapping fails.
   public func image(of state: [UInt64], after before: [UInt64]?) -> Image? {
     let layout = abstract.layout
     return unlessFailing {

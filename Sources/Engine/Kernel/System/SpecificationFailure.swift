@@ -1,13 +1,13 @@
 public import CDistCheckEngine
 
-/// Ends the evaluation of a guard, effect or property because the specification itself is wrong there: a capacity is
-/// exceeded, a value is out of its range, an index does not exist.
+/// Aborts the evaluation of a guard, effect or property because of a mistake in the specification, such as an exceeded
+/// capacity, a value out of range, or an index that does not exist.
 ///
-/// The checker reports it as an error of the specification (exit code 75), with the action, its arguments and the trace
-/// that leads there. It is never a disabled action and never a silent truncation.
+/// The checker reports an evaluation error (exit code 75), with the action, its arguments and the trace that leads
+/// there. It never treats the action as disabled, and never truncates a value silently.
 ///
 /// - Parameters:
-///   - message: One line; each `%` in it is replaced by the next of the values.
+///   - message: One line of text. Each `%` in it is replaced by the next value.
 ///   - first: The value for the first `%`.
 ///   - second: The value for the second `%`.
 @inline(never)
@@ -24,14 +24,15 @@ public func specificationFailure(_ message: StaticString, _ first: Int = 0, _ se
 
 /// An evaluation error: a trap or a reported failure in a specification's own code.
 public struct EvaluationError: Error, Equatable {
-  /// One line for a person: "Log is full: its capacity is 3", "arithmetic overflow or a failed precondition".
+  /// A one-line description, such as "Log is full: its capacity is 3" or "arithmetic overflow or a failed
+  /// precondition".
   public var message: String
-  /// Code addresses, innermost first, relative to the start of the image that contains them; empty where unknown.
-  /// With the debug information of the compiled specification they give the source line.
+  /// Code addresses, innermost first, relative to the start of the image that contains them. The array is empty if they
+  /// are unknown. Together with the debug information of the compiled specification, they give the source line.
   public var frames: [UInt64]
-  /// Whether the specification reported the error itself, with a message, or the processor stopped it.
+  /// True if the processor stopped the evaluation, and false if the specification reported the error itself.
   public var isTrap: Bool
-  /// Whether it was an evaluation that did not come to its end, and was left because the search was stopped.
+  /// Whether the evaluation did not terminate, and was abandoned because the search was stopped.
   public var isEndless = false
 
   package init(message: String, frames: [UInt64], isTrap: Bool, isEndless: Bool = false) {
@@ -41,17 +42,18 @@ public struct EvaluationError: Error, Equatable {
     self.isEndless = isEndless
   }
 
-  /// How messages end that say that a container has no room: more of it, and the execution would have gone on.
+  /// The suffix of messages that report a full container. With a larger capacity, the execution would have continued.
   public static let fullness = " is full"
   public var isForLackOfRoom: Bool { !isTrap && message.hasSuffix(Self.fullness) }
 }
 
-/// Runs code of the specification, and turns what would have ended the process into a thrown error.
+/// Runs code of the specification, and turns a trap that would end the process into a thrown error.
 ///
-/// The body must not hold locks, or own memory that has to be released: an evaluation error leaves it by a jump.
-/// (The body escapes so that its context lies on the heap, where that does no harm.)
+/// The body must not hold locks or own memory that has to be released, because an evaluation error leaves it by a long
+/// jump. (The body is escaping so that its context is on the heap, where the jump does no harm.)
 ///
-/// Finding the frames of an error takes far longer than a step. Leave them out where errors are many, and none is reported.
+/// Collecting the stack frames of an error takes far longer than a step. Omit them if errors are frequent and not
+/// reported.
 package func catchingTraps(wantsFrames: Bool = true, _ body: @escaping () -> Void) throws(EvaluationError) {
   let fault = guarded(body, wantsFrames: wantsFrames)
   if fault.kind != CE_OK { throw EvaluationError(fault) }
@@ -77,7 +79,7 @@ package func resultCatchingTraps<Success, Failure: Error>(
 /// Runs code of the specification, and drops its evaluation error.
 package func ignoringTraps(_ body: @escaping () -> Void) { _ = guarded(body, wantsFrames: false) }
 
-/// The result of some code of the specification; nil after an evaluation error.
+/// The result of running code of the specification, or nil after an evaluation error.
 package func unlessFailing<Success>(_ body: @escaping () -> Success?) -> Success? {
   var result: Success?
   ignoringTraps { result = body() }
@@ -93,7 +95,7 @@ private func guarded(_ body: @escaping () -> Void, wantsFrames: Bool) -> ce_faul
   return fault
 }
 
-/// Evaluates a part of the specification so that a search that is stopped can leave it, see `Watchdog`.
+/// Evaluates a part of the specification in such a way that a stopped search can abandon it; see `Watchdog`.
 @inlinable @inline(__always)
 package func evaluating<Value>(_ body: () -> Value) -> Value {
   ce_enter()

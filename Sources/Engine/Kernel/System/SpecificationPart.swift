@@ -1,11 +1,11 @@
-/// Something that a specification says, which is evaluated in a state.
+/// A part of a specification that is evaluated in a state.
 package enum SpecificationPart: Hashable, Sendable {
   case action(Int)
   case property(Int)
   case constraint
   case mayStop
 
-  /// `action Up`, `property "calm"`.
+  /// The name of the part in messages, such as `action Up` or `property "calm"`.
   package func name(in system: TransitionSystem) -> String {
     switch self {
     case .action(let action): "action \(system.actions[action].name)"

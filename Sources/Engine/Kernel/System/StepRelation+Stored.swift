@@ -1,8 +1,8 @@
 extension StepRelation {
-  /// A relation as plain data, for the cache. No action of it may be divided into kinds.
+  /// A relation as plain data, for the cache. None of its actions may be divided into kinds.
   package struct Stored: Codable {
     fileprivate struct Condition: Codable {
-      /// Word, first bit and count of each run.
+      /// The word, the first bit and the length of each run of bits.
       var bits: [[Int]]
       var values: [Bool]
       var enablers: [UInt64]
@@ -19,7 +19,9 @@ extension StepRelation {
     fileprivate var accesses: StateAccesses?
 
     package init(_ relation: StepRelation) {
-      (unvalidatedParts, guards, accesses) = (relation.unvalidatedParts, relation.guards, relation.accesses)
+      unvalidatedParts = relation.unvalidatedParts
+      guards = relation.guards
+      accesses = relation.accesses
       firstSteps = relation.actions.map(\.first)
       isDivided = relation.actions.map { action in
         switch action.division {
@@ -28,7 +30,8 @@ extension StepRelation {
         case .kinds: preconditionFailure("a function cannot be stored")
         }
       }
-      (conflicts, enablers) = (relation.conflicts.map(\.words), relation.enablers.map(\.words))
+      conflicts = relation.conflicts.map(\.words)
+      enablers = relation.enablers.map(\.words)
       conditions = relation.conditions.map {
         Condition(bits: $0.bits.map { [$0.word, $0.first, $0.count] }, values: $0.values, enablers: $0.enablers.words)
       }
@@ -39,8 +42,11 @@ extension StepRelation {
   package init(_ stored: Stored) {
     self.init(
       actions: zip(stored.firstSteps, stored.isDivided).map { Action(first: $0, $1 ? .instances : .none) }, count: 0)
-    (unvalidatedParts, guards, accesses) = (stored.unvalidatedParts, stored.guards, stored.accesses)
-    (conflicts, enablers) = (stored.conflicts.map(Steps.init(words:)), stored.enablers.map(Steps.init(words:)))
+    unvalidatedParts = stored.unvalidatedParts
+    guards = stored.guards
+    accesses = stored.accesses
+    conflicts = stored.conflicts.map(Steps.init(words:))
+    enablers = stored.enablers.map(Steps.init(words:))
     conditions = stored.conditions.map {
       Condition(
         bits: $0.bits.map { Condition.Bits(word: $0[0], first: $0[1], count: $0[2]) }, values: $0.values,

@@ -1,14 +1,14 @@
 /// Which steps of a system commute, and which enable others. A reduced search relies on this relation.
 ///
-/// A step is one instance of an action, or several instances together. Steps are numbered across all actions.
-/// The engine does not find out what they have to do with each other; it is told. Whatever is not known has to be in these
-/// sets.
+/// A step is one instance of an action, or several instances together. Steps are numbered across all actions. The
+/// engine does not analyse their dependencies itself, but relies on this relation. So the sets must include every
+/// dependency that cannot be ruled out.
 public struct StepRelation: Sendable {
   /// A set of steps.
   public struct Steps: Equatable, Sendable {
     public private(set) var words: [UInt64]
 
-    /// - Parameter count: How many steps there are, in the set or not.
+    /// - Parameter count: The total number of steps in the system.
     public init(of count: Int, all: Bool = false) {
       words = Array(repeating: 0, count: max(1, (count + 63) / 64))
       if all { for step in 0..<count { insert(step) } }
@@ -27,56 +27,65 @@ public struct StepRelation: Sendable {
     public var first: Int
     public var division: Division
 
-    public init(first: Int, _ division: Division) { (self.first, self.division) = (first, division) }
+    public init(first: Int, _ division: Division) {
+      self.first = first
+      self.division = division
+    }
   }
 
   /// How the instances of an action are divided into steps.
   public enum Division: Sendable {
-    /// One together.
+    /// All instances together form one step.
     case none
-    /// One each, in the order of their ordinals.
+    /// Each instance is one step, in the order of the ordinals.
     case instances
-    /// Several of one kind are a step. Tells the kind, from 0 on, by the state and the ordinal.
+    /// The instances of one kind form a step. The function gives the kind, counted from 0, for a state and an ordinal.
     case kinds(@Sendable (UnsafeRawPointer, Int) -> Int)
   }
 
-  /// Something that has to be true for a step to be enabled, as a table over some bits of the state.
+  /// A necessary condition for a step to be enabled, as a truth table over some bits of the state.
   public struct Condition: Sendable {
-    /// Neighbouring bits of one word of a state.
+    /// Adjacent bits in one word of a state.
     public struct Bits: Equatable, Sendable {
       public var word: Int
       public var first: Int
       public var count: Int
 
-      public init(word: Int, first: Int, count: Int) { (self.word, self.first, self.count) = (word, first, count) }
+      public init(word: Int, first: Int, count: Int) {
+        self.word = word
+        self.first = first
+        self.count = count
+      }
     }
 
     public var bits: [Bits]
-    /// By the number that the bits make, the first ones lowest.
+    /// The truth table, indexed by the number that the bits form. The first bits are the least significant.
     public var values: [Bool]
-    /// The steps that can make it true.
+    /// The steps that can make the condition true.
     public var enablers: Steps
 
     public init(bits: [Bits], values: [Bool], enablers: Steps) {
-      (self.bits, self.values, self.enablers) = (bits, values, enablers)
+      self.bits = bits
+      self.values = values
+      self.enablers = enablers
     }
   }
 
   /// The parts of the specification that have a branch whose formula was not compared with the compiled code.
   public var unvalidatedParts: [String] = []
   public var actions: [Action]
-  /// By step, those that have to be explored with it in a state in which it is enabled.
+  /// For each step, the steps that have to be explored together with it in a state in which it is enabled.
   ///
-  /// These are, first, the steps that do not commute with it: in some state in which both are enabled, one of them disables the
-  /// other, fails, or leads elsewhere if it comes second. Second, where the step can make a violated property hold, those that
-  /// can violate it.
+  /// These include the steps that do not commute with it: in some state in which both are enabled, one of them disables
+  /// the other, fails, or leads to a different state if it comes second. If the step can make a violated property hold
+  /// again, they also include the steps that can violate that property.
   public var conflicts: [Steps]
-  /// By step, those that can enable it.
+  /// For each step, the steps that can enable it.
   public var enablers: [Steps]
   public var conditions: [Condition]
-  /// By step, conditions without which it is neither enabled nor fails; of several instances, none of them.
+  /// For each step, the conditions without which none of its instances is enabled or fails.
   public var guards: [[Int]]
-  /// The steps that are several instances.
+  /// The steps that consist of several instances.
   public var groups: Steps
   /// The bytes that are read, according to the formulas. Without them, a reduced search erases nothing.
   package var accesses: StateAccesses?
@@ -94,9 +103,10 @@ public struct StepRelation: Sendable {
 }
 
 extension StepRelation.Condition {
-  /// The number that its bits make in a state.
+  /// The number that the condition's bits form in a state.
   package func index(in state: UnsafePointer<UInt64>) -> Int {
-    var (index, shift) = (0, 0)
+    var index = 0
+    var shift = 0
     for run in bits {
       index |= Int(state[run.word] >> UInt64(run.first) & (1 << UInt64(run.count) - 1)) << shift
       shift += run.count

@@ -1,26 +1,27 @@
 public import DistCheckTemporal
 
-/// A formula that every fair behaviour satisfies, over predicates of the specification.
+/// A formula over predicates of the specification that every fair behaviour must satisfy.
 public struct TemporalProperty {
   /// A predicate on one position of a behaviour.
   public enum Atom {
-    /// Of its state.
+    /// A predicate on the state at that position.
     case state((UnsafeRawPointer) -> Bool)
-    /// Of the step that is taken there; at the end of a behaviour that stops, of a step that changes nothing.
+    /// A predicate on the step that is taken at that position. After a behaviour has stopped, it sees a step that
+    /// changes nothing.
     case step((_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool)
 
-    /// Its value in a state; nil for an atom of steps.
+    /// The value of the atom in a state, or nil for a step atom.
     @inlinable
     package func value(_ state: UnsafeRawPointer) -> Bool? {
       if case .state(let holds) = self { holds(state) } else { nil }
     }
   }
 
-  /// The atoms are numbered as in `atoms`; 64 at most.
+  /// The formula. Its atoms are indices into `atoms`, of which there can be at most 64.
   public var formula: LTL
   public var atoms: [Atom]
-  /// Formulas without temporal operators that something else hinges on: where none of them is ever true, the property
-  /// holds vacuously.
+  /// Formulas without temporal operators that act as premises of the property. If none of them is ever true, the
+  /// property holds vacuously.
   public var triggers: [LTL]
 
   public init(formula: LTL, atoms: [Atom], triggers: [LTL] = []) {
@@ -49,7 +50,8 @@ public struct TemporalProperty {
     return letter
   }
 
-  /// Whether something that the property hinges on is true in a state; nil where it hinges on nothing, or on steps.
+  /// A function that tests whether any trigger is true in a state. Nil if there are no triggers, or if they involve
+  /// steps.
   package var trigger: ((UnsafeRawPointer) -> Bool)? {
     guard !triggers.isEmpty, triggers.allSatisfy({ $0.atoms & ~stateAtoms == 0 }) else { return nil }
     return { [self] state in
@@ -59,7 +61,7 @@ public struct TemporalProperty {
     }
   }
 
-  /// The atoms that are about states.
+  /// A bit mask of the state atoms.
   package var stateAtoms: UInt64 {
     atoms.indices.reduce(0) { if case .state = atoms[$1] { $0 | 1 << UInt64($1) } else { $0 } }
   }
@@ -68,12 +70,12 @@ public struct TemporalProperty {
 extension TemporalProperty {
   /// The automaton of the behaviours that violate the property.
   ///
-  /// - Throws: When the formula is too large.
+  /// - Throws: `AutomatonError` if the formula is too large.
   package func automatonOfViolations() throws(AutomatonError) -> BuchiAutomaton {
     try BuchiAutomaton(formula.negated, entryAtoms: stateAtoms)
   }
 
-  /// - Throws: When the formula is too large to be checked.
+  /// - Throws: `AutomatonError` if the formula is too large to be checked.
   public func validate() throws(AutomatonError) {
     _ = try automatonOfViolations()
   }

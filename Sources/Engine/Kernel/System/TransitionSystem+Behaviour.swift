@@ -1,9 +1,10 @@
 import DistCheckRuntime
 
 extension TransitionSystem {
-  /// A checksum of its constants, and of what its actions and predicates do on some walks.
+  /// A checksum of the system's constants, and of what its actions and predicates do on a few walks.
   ///
-  /// A specification can take values from elsewhere than its text. So an analysis in the cache is used only if this is the same.
+  /// A specification can get values from outside its source text. So a cached analysis is used only if this checksum
+  /// matches.
   package var behaviour: UInt64 {
     var sum = (constants.map { "\($0.value)" } + actions.map(\.name) + properties.map(\.name)).reduce(0, mix)
     let atoms = [.state(isWithinConstraint), .state(mayStop)] + properties.flatMap(\.predicate.atoms)

@@ -1,8 +1,8 @@
 extension TransitionSystem {
-  /// The same system with functions of its own, for one thread.
+  /// A copy of the system with its own closures, for use by one thread.
   ///
-  /// Swift counts who uses a function. Threads that do so for the same function again and again hold each other up: two of them
-  /// were no faster than one. A search of all states calls a function once for many states, and needs no copy.
+  /// Closures are reference-counted, and threads that keep calling the same closure contend for its count: two threads
+  /// were no faster than one. A full search calls a closure once for many states, and so needs no copy.
   package func copy() -> TransitionSystem {
     var copy = self
     let isWithinConstraint = isWithinConstraint

@@ -1,6 +1,7 @@
-// Deadlocks of programs. The engine knows a thread only by its program counter, and learns the rest by moving that to no line.
+// Explains deadlocks of programs. The engine knows only a thread's program counter. It learns the rest by setting that
+// counter to an invalid line and seeing what changes.
 extension Counterfactuals {
-  /// For each thread that waits, its line and what would let it go on. Daemons and servers come last.
+  /// For each waiting thread, its line and what would let it continue. Daemons and servers come last.
   func waitingThreads() -> [String] {
     let counters = parts.filter(\.isProgramCounter)
     func mayStay(_ thread: Part) -> Bool {
@@ -10,10 +11,12 @@ extension Counterfactuals {
     let daemons = counters.filter { mayStay($0) && !["done", "crashed"].contains(line(of: $0)) }
     let idle = daemons.filter { !awaited.isEmpty && bytes(of: $0, in: own) == bytes(of: $0, in: initial) }.map(\.offset)
     let threads = awaited + daemons
+
     // Pairs of parts can use up the time, so single parts are tried for all threads first.
     let simple = threads.map {
       condition(for: $0, by: idle.contains($0.offset) ? plainParts : parts, triesPairs: false)
     }
+
     let servers = blockedServers()
     return zip(threads, simple).compactMap { thread, simple in
       if simple == nil && idle.contains(thread.offset) { return nil }
@@ -27,7 +30,7 @@ extension Counterfactuals {
   func position(of thread: Part, assertion: String? = nil) -> String {
     let line = line(of: thread)
     if ["done", "crashed"].contains(line) { return "\(thread.threadName) has \(line == "done" ? "finished" : line)" }
-    // The line of an assertion has its name, behind its procedures and before the number of a repetition.
+    // The label of an assertion's line has its name, after the enclosing procedures and before any repetition number.
     let unnumbered = String(line.reversed().drop(while: \.isNumber).drop { $0 == " " }.reversed())
     let isAssertion = assertion.map { name in [line, unnumbered].contains { ".\($0)".hasSuffix(".\(name)") } } ?? false
     return "\(thread.threadName) \(isAssertion ? "has reached the assertion" : "is at \"\(line)\"")"
@@ -38,7 +41,7 @@ extension Counterfactuals {
     system.actions.enumerated().filter { $1.actor != nil && !$1.isAlwaysFault && !$1.isImplicit }.map(\.offset)
   }
 
-  /// The actions without a program counter, such as a `Serve`, that their guards hold back.
+  /// Explains the actions without a program counter, such as a `Serve`, that are blocked by their guards.
   private func blockedServers() -> [String] {
     actions.compactMap { action in
       condition(for: [action], by: plainParts, triesPairs: false) { [self] in
@@ -47,7 +50,8 @@ extension Counterfactuals {
     }
   }
 
-  /// No program counters and no lists of messages. That an idle server could take a request explains nothing.
+  /// The parts other than program counters and message lists. Saying that an idle server could take a request would
+  /// explain nothing.
   private var plainParts: [Part] {
     parts.filter { part in
       switch part.layout.kind {
@@ -68,11 +72,12 @@ extension Counterfactuals {
   private func condition(for thread: Part, by parts: [Part], triesPairs: Bool) -> String? {
     let free = parts.filter { $0.path != thread.path }
     return condition(for: actions, by: free, triesPairs: triesPairs) { [self] choice, state in
-      let (action, ordinal) = (system.actions[choice.action], choice.ordinal)
+      let action = system.actions[choice.action]
+      let ordinal = choice.ordinal
       let actor = action.actor?(state, ordinal, action.arguments(state, ordinal)) ?? ""
       let process = thread.path[..<(thread.path.lastIndex(of: "]") ?? thread.path.startIndex)]
       guard thread.path.hasPrefix("\(actor).") || process.hasSuffix("[\(actor)") else { return false }
-      // The step of another thread of the process stays enabled.
+      // A step that stays enabled without this thread belongs to another thread of the process.
       return !isEnabled(choice, in: state, without: [thread])
     }
   }
@@ -83,6 +88,6 @@ extension Counterfactuals.Part {
 
   var threadName: String { path.hasSuffix(".at") ? String(path.dropLast(3)) : path }
 
-  /// The value of a program counter behind its last line.
+  /// The program counter value just past the last line.
   fileprivate var noLine: UInt8 { if case .ordinal(let lines) = layout.kind { UInt8(lines.count) } else { .max } }
 }

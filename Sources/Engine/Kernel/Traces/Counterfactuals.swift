@@ -8,7 +8,7 @@ final class Counterfactuals {
     var group: Int
   }
 
-  /// Another value for a part.
+  /// An alternative value for a part.
   typealias Replacement = (part: Part, value: [UInt8])
 
   let system: TransitionSystem
@@ -16,20 +16,20 @@ final class Counterfactuals {
   let initial: [UInt64]
   private let state: UnsafeMutablePointer<UInt64>
   private(set) var parts: [Part] = []
-  /// By group, the values that parts had.
+  /// For each group, the values that its parts had during the execution.
   private var values: [[[UInt8]]] = []
   private var budget = 20_000
   /// How many trials may be spent on pairs of parts.
   private var pairs = 5_000
-  /// In a state that no search comes to, an evaluation may have no end.
+  /// A time limit, because an evaluation may not terminate in an unreachable state.
   private let limit = EvaluationLimit(.milliseconds(500))
 
   private static let mostValues = 32
   private static let mostActions = 12
 
   /// - Parameters:
-  ///   - own: The state.
-  ///   - states: Those of the execution, which say what other values there are.
+  ///   - own: The state to explain.
+  ///   - states: The states of the execution, which supply the alternative values.
   init(_ system: TransitionSystem, of own: [UInt64], among states: [[UInt64]]) {
     self.system = system
     self.own = own
@@ -55,10 +55,10 @@ final class Counterfactuals {
     state.deallocate()
   }
 
-  /// Whether there was no time to try everything.
+  /// Whether the time or the budget ran out before everything was tried.
   private(set) var isOver = false
 
-  /// The same parts, by the same names, as `Value.lines` has.
+  /// Collects the same parts, with the same names, as `Value.lines`.
   private func visit(_ layout: Layout, _ path: String, at offset: Int, _ groups: inout Int) {
     switch layout.kind {
     case .record(let fields):
@@ -85,9 +85,9 @@ final class Counterfactuals {
 
   private func value(_ bytes: [UInt8], of part: Part) -> Value { part.layout.value(at: bytes) }
 
-  // MARK: Trying
+  // MARK: Trials
 
-  /// Whether something is true with other values; not where it fails.
+  /// Whether a predicate is true after replacing some values. An evaluation error counts as false.
   func isTrue(_ replacements: [Replacement], _ holds: @escaping (UnsafeRawPointer) -> Bool) -> Bool {
     budget -= 1
     isOver = isOver || budget <= 0 || limit.isReached
@@ -107,16 +107,17 @@ final class Counterfactuals {
 
   // MARK: Properties
 
-  /// The indices of the parts that could each make a predicate true alone.
+  /// The indices of the parts in which a different value alone could make a predicate true.
   func decisiveParts(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> [Int] {
     let decisive = parts.indices.filter { index in
       let part = parts[index]
-      // No state of the trace may have had what a set lacks.
+      // The element that a set is missing may not occur in any state of the trace.
       let larger = part.layout.additions(to: bytes(of: part, in: own))
       let whole = larger.count > 1 ? part.layout.fewValues : []
       return (others(than: part) + larger + whole).contains { isTrue([(part, $0)], holds) }
     }
-    // An assertion can fail because a local has kept its initial value, so that the trace offers no other.
+
+    // An assertion can fail because a local has kept its initial value, in which case the trace offers no other value.
     let processes = decisive.filter { parts[$0].isProgramCounter }.map {
       parts[$0].path.split(separator: ".").dropLast()
     }
@@ -128,14 +129,16 @@ final class Counterfactuals {
     }
   }
 
-  /// `phase[rm0] = aborted`; of messages and the like only those without which it would be true: `msgs contains vote(a0), vote(a1)`.
-  /// Of a set that is too small, the few elements with any of which it would be true: `votes lacks n1`.
+  /// Describes a decisive part, such as `phase[rm0] = aborted`. For a collection, names only the elements whose removal
+  /// would make the property true: `msgs contains vote(a0), vote(a1)`. For a set that is too small, names the few
+  /// elements whose addition would make it true: `votes lacks n1`.
   func text(of index: Int, against property: String, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> String {
     let part = parts[index]
     if part.isProgramCounter { return position(of: part, assertion: property) }
     let own = bytes(of: part, in: own)
     let value = value(own, of: part)
     if value.elements.isEmpty, let meaning = part.layout.emptyMeans { return "\(part.path) = \(value), as \(meaning)" }
+
     let count = part.layout.elementCount(of: own)
     let needed = (0..<count).filter { isTrue([(part, part.layout.removing($0, from: own))], holds) }
     let lacking = (needed.isEmpty ? part.layout.additions(to: own) : []).filter { isTrue([(part, $0)], holds) }
@@ -148,7 +151,8 @@ final class Counterfactuals {
   /// Describes the change of a part since another state: `bit changed from one to zero`.
   func text(of index: Int, since before: [UInt64]) -> String {
     let part = parts[index]
-    let (old, new) = (value(bytes(of: part, in: before), of: part), value(bytes(of: part, in: own), of: part))
+    let old = value(bytes(of: part, in: before), of: part)
+    let new = value(bytes(of: part, in: own), of: part)
     if part.isProgramCounter {
       return old == new ? position(of: part) : "\(part.threadName) went from \"\(old)\" to \"\(new)\""
     }
@@ -183,17 +187,17 @@ final class Counterfactuals {
     return reasons + ["--why-not NAME says what keeps \(others.joined(separator: ", ")) from happening"]
   }
 
-  /// With which values an action would happen, `phase[rm0] were working`: those of as few parts as possible, and nil if it takes
-  /// more than two.
+  /// Describes values that would enable an action, such as `phase[rm0] were working`. Changes as few parts as possible,
+  /// and returns nil if more than two would have to change.
   ///
   /// - Parameters:
-  ///   - action: One that is not enabled, by its number.
-  ///   - counts: Which of its instances are meant.
+  ///   - action: The index of an action that is not enabled.
+  ///   - counts: Selects the instances of interest.
   func condition(
     for action: Int, where counts: @escaping (Path.Choice, UnsafePointer<UInt64>) -> Bool = { _, _ in true }
   ) -> String? { condition(for: [action], by: parts, triesPairs: true, where: counts) }
 
-  /// The same for any of several actions, with changes only to the parts `free`.
+  /// Describes values that would enable any of several actions, changing only the parts in `free`.
   func condition(
     for actions: [Int], by free: [Part], triesPairs: Bool,
     where counts: @escaping (Path.Choice, UnsafePointer<UInt64>) -> Bool
@@ -223,6 +227,7 @@ final class Counterfactuals {
         (part, $0)
       }
     }
+
     let all: [Replacement] = smaller + known + possible
     if let one = all.first(where: { isTrue([$0], isEnabled) }) { return [one] }
     for (index, first) in all.enumerated() where triesPairs {
@@ -235,7 +240,7 @@ final class Counterfactuals {
     return nil
   }
 
-  /// Without the new elements that are not needed.
+  /// Removes the added elements that are not needed from the replacement at `position`.
   private func smallest(
     _ position: Int, of found: [Replacement], _ isEnabled: @escaping (UnsafeRawPointer) -> Bool
   ) -> [Replacement] {
@@ -253,10 +258,11 @@ final class Counterfactuals {
     return found
   }
 
-  /// `phase[rm0] were working`, `network contained n0→n1 vote`.
+  /// Phrases a replacement as a condition, such as `phase[rm0] were working` or `network contained n0→n1 vote`.
   private func conditional(_ replacement: Replacement) -> String {
     let part = replacement.part
-    let (old, new) = (value(bytes(of: part, in: own), of: part), value(replacement.value, of: part))
+    let old = value(bytes(of: part, in: own), of: part)
+    let new = value(replacement.value, of: part)
     let added = Value.difference(new.elements, old.elements)
     let removed = Value.difference(old.elements, new.elements)
     if part.layout.hasElements && removed.isEmpty { return "\(part.path) contained \(Self.list(added))" }

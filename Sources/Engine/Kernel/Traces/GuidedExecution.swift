@@ -1,10 +1,11 @@
-/// An execution that somebody makes by hand: where it has come to, what can happen next, and how it gets to a certain state.
+/// An execution that the user builds step by step. It knows its current state, the possible next steps, and how to
+/// reach a given state.
 ///
-/// It is known by its token, so that nothing has to be kept between two questions.
+/// The execution is identified by its token, so nothing has to be stored between two requests.
 public struct GuidedExecution {
   package let system: TransitionSystem
   package let path: Path
-  /// The words of the state that it has come to.
+  /// The words of the current state.
   package let state: [UInt64]
 
   /// A step that can be taken.
@@ -13,18 +14,18 @@ public struct GuidedExecution {
     public var arguments: [Value]
     public var fault: FaultKind?
     public var changes: [Change]
-    /// How the specification itself fails in this step.
+    /// The message of the evaluation error in this step, if there is one.
     public var failure: String?
-    /// Whether the search would go on from there.
+    /// Whether the step's target is within the state constraint, so that a search would continue from there.
     public var isWithinConstraint: Bool
     /// The execution with this step at its end.
     public var token: ReplayToken
 
-    /// `RMPrepare(2)`.
+    /// The step as a trace names it, such as `RMPrepare(2)`.
     public var title: String { TransitionSystem.title(action, arguments) }
   }
 
-  /// One that has only begun.
+  /// Creates an execution that is still in an initial state.
   public init(of system: TransitionSystem, initial: Int = 0) throws(ReplayFailure) {
     guard system.initialStates.indices.contains(initial) else { throw .noSuchInitialState(initial) }
     self.system = system
@@ -32,7 +33,7 @@ public struct GuidedExecution {
     state = system.initialStates[initial]
   }
 
-  /// - Parameter trace: An execution of this system; its last step, if the specification fails in that, is left out.
+  /// - Parameter trace: An execution of this system. If its last step has an evaluation error, that step is omitted.
   public init(of system: TransitionSystem, _ trace: Trace) {
     self.system = system
     path = trace.path
@@ -41,14 +42,14 @@ public struct GuidedExecution {
 
   public var token: ReplayToken { token(of: path) }
 
-  /// For each state on the way, the execution that ends there; this one is the last.
+  /// The tokens of all prefixes of this execution, ending with the execution itself.
   public var beginnings: [ReplayToken] {
     (0...path.choices.count).map { token(of: Path(initial: path.initial, choices: Array(path.choices.prefix($0)))) }
   }
 
   package func token(of path: Path) -> ReplayToken { ReplayToken(path, failing: nil, fingerprint: system.fingerprint) }
 
-  /// Whether the search would go on from here.
+  /// Whether the current state is within the state constraint, so that a search would continue from here.
   public var isWithinConstraint: Bool { isWithinConstraint(state) }
 
   private func isWithinConstraint(_ state: [UInt64]) -> Bool {
@@ -59,7 +60,7 @@ public struct GuidedExecution {
 
   /// The steps that are possible, in the order in which the search takes them.
   ///
-  /// - Parameter limit: No more than these.
+  /// - Parameter limit: The maximum number of steps.
   public func steps(atMost limit: Int) -> [Step] {
     let shown = shownState
     let value = system.shownValue(of: shown)
@@ -75,7 +76,8 @@ public struct GuidedExecution {
     }
   }
 
-  /// Of actions none of whose instances is enabled, what would let them happen, by their names; only where that is simple.
+  /// For the named actions, which must be disabled, describes what would enable them. Actions without a simple
+  /// explanation are omitted.
   public func conditions(of names: [String]) -> [String: String] {
     guard let states = try? path.states(in: system) else { return [:] }
     let trial = Counterfactuals(system, of: state, among: states)
@@ -145,6 +147,7 @@ public struct GuidedExecution {
     guard !actions.isEmpty else {
       return ["there is no such action; there are \(system.actionNames.joined(separator: ", "))"]
     }
+
     var reasons: [String] = []
     if let states = try? path.states(in: system) {
       let trial = Counterfactuals(system, of: state, among: states)
@@ -156,6 +159,7 @@ public struct GuidedExecution {
         break
       }
     }
+
     if let budget = system.faultLimits?.budget, actions.contains(where: { system.actions[$0].fault != nil }) {
       reasons.append("it can be a fault, and the model is checked \(budget.phrase)")
     }
@@ -168,10 +172,10 @@ public struct GuidedExecution {
     ]
   }
 
-  // MARK: Further
+  // MARK: Extending the execution
 
-  /// The execution after some more steps, each chosen by even chances; fewer where nothing more can happen. It stays within the
-  /// state constraint as long as it can.
+  /// The execution after `count` more steps, each chosen uniformly at random, or after fewer if no step is possible. It
+  /// stays within the state constraint for as long as it can.
   public func walked(_ count: Int, using generator: inout some RandomNumberGenerator) -> GuidedExecution {
     var execution = self
     for _ in 0..<count {
@@ -183,7 +187,8 @@ public struct GuidedExecution {
     return execution
   }
 
-  /// Takes the steps with these titles, as far as they are possible: how an execution outlives a change of the specification.
+  /// Takes the steps with these titles, as far as they are possible. This lets an execution survive a change to the
+  /// specification.
   public func following(_ titles: some Sequence<String>) -> GuidedExecution {
     var execution = self
     for title in titles {
@@ -200,10 +205,10 @@ public struct GuidedExecution {
   }
 
   public enum Search {
-    /// The execution with the fewest more steps that lead there.
+    /// The shortest extension of the execution that reaches the goal.
     case found(ReplayToken)
     case impossible
-    /// The bounds came first, or the specification fails on the way.
+    /// A bound was reached first, or the specification has an evaluation error on the way.
     case undecided
   }
 }

@@ -1,11 +1,12 @@
-/// Who takes a step, and which messages come and go with it: what a sequence diagram shows.
+/// The process that takes a step, and the messages that the step sends and receives. A sequence diagram shows this
+/// information.
 ///
-/// Programs, services and `by` say who takes a step. For other actions it follows from the types of the specification: a step
-/// is taken by the process among its arguments, or by the one whose entry in a map alone it changes. Messages are what lies in
-/// a `Network`.
+/// Programs, services and `by` name the process explicitly. For other actions it is inferred from the specification's
+/// types: it is the process among the step's arguments, or the only process whose map entry the step changes. Messages
+/// are the contents of a `Network`.
 public struct Interaction: Equatable, Sendable {
   public struct Message: Equatable, Sendable {
-    /// Nil where neither the message nor the trace says.
+    /// The sender, or nil if neither the message nor the trace reveals it.
     public var sender: String?
     public var receiver: String?
     public var text: String
@@ -17,24 +18,25 @@ public struct Interaction: Equatable, Sendable {
     }
   }
 
-  /// `s2`; nil where the types do not tell.
+  /// The process, such as `s2`, or nil if the types do not reveal it.
   public var process: String?
   public var sent: [Message] = []
-  /// Those that the step takes off a network, or reads there.
+  /// The messages that the step takes from a network, or reads there.
   public var received: [Message] = []
   /// Messages that nobody will read, because the step has ended their call, withdraws them, or is a crash or a partition.
   package var dropped: [Message] = []
 
   public init() {}
 
-  /// The name of the one who answers messages where the specification gives it no identity.
+  /// The name for the process that answers messages, if the specification gives it no identity.
   static let server = "server"
   /// The address of a service that any process of a role can answer.
   package static let anyServer = "any"
 }
 
 extension Trace {
-  /// One for each step. Linear in the length of the trace, the size of a state, and the number of messages on their way.
+  /// The interaction of each step. The time is linear in the length of the trace, the size of a state, and the number
+  /// of messages in flight.
   public var interactions: [Interaction] { diagram.interactions }
 
   package var diagram: (interactions: [Interaction], presentation: TracePresentation) {
@@ -48,21 +50,21 @@ extension Trace {
   }
 }
 
-/// Follows messages through a trace, and gives those without addresses the processes that send and receive them.
+/// Follows messages through a trace, and infers the senders and receivers of messages that have no addresses.
 private struct Conversation {
   private struct Flight {
     var letter: InteractionFinder.Letter
-    /// Where it stands among the interactions.
+    /// The position of the message among the interactions.
     var sentAt: (step: Int, position: Int)
     var removedAt: (step: Int, position: Int, isDropped: Bool)?
   }
 
   private let finder: InteractionFinder
   private var interactions: [Interaction] = []
-  private var underWay: [Flight] = []
-  /// Those whose receiver is unknown, because they were lost.
+  private var inFlight: [Flight] = []
+  /// The messages whose receiver is unknown because they were lost.
   private var lost: [Flight] = []
-  /// By case of a message, who has received such messages.
+  /// For each message case, the processes that have received such messages.
   private var receivers: [String: Set<String>] = [:]
 
   private(set) var origins: [[Int?]] = []
@@ -73,10 +75,12 @@ private struct Conversation {
   mutating func add(_ step: Trace.Step, from before: Value?) {
     origins.append([])
     guard let before else { return interactions.append(Interaction()) }
+
     let exchange = finder.exchange(of: step, from: before)
     var interaction = Interaction()
     let isLoss = step.fault == .loss || step.fault == .overflow
     interaction.process = isLoss && !exchange.isNamed ? nil : process(of: exchange, isFault: step.fault != nil)
+
     let number = interactions.count
     for (position, letter) in exchange.received.enumerated() {
       let receiver = isLoss ? nil : interaction.process
@@ -89,28 +93,29 @@ private struct Conversation {
       interaction.sent.append(letter.message)
       interaction.sent[position].sender = letter.message.sender ?? interaction.process
       sentValues.append(letter.value)
-      underWay.append(Flight(letter: letter, sentAt: (number, position)))
+      inFlight.append(Flight(letter: letter, sentAt: (number, position)))
     }
     interactions.append(interaction)
   }
 
-  /// Who takes a step. One that changes only the entry of the client whose request it takes is the server's.
+  /// The process that takes a step. A step that changes only the entry of the client whose request it takes belongs to
+  /// the server.
   private func process(of exchange: InteractionFinder.Exchange, isFault: Bool) -> String? {
     if exchange.isNamed { return exchange.process }
     guard let letter = exchange.received.first, letter.isUnaddressed else {
       return exchange.process ?? (!isFault && exchange.sent.contains(where: \.isUnaddressed) ? Interaction.server : nil)
     }
-    let sender = flight(of: letter).flatMap { message(underWay[$0]).sender }
+    let sender = flight(of: letter).flatMap { message(inFlight[$0]).sender }
     guard let process = exchange.process else {
       return sender == Interaction.server ? finder.processes(in: letter.value).first : Interaction.server
     }
     return process == sender ? Interaction.server : process
   }
 
-  /// The oldest copy on its way that the letter can be; nil if that is one of the initial state.
+  /// The oldest copy in flight that matches the letter, or nil if the letter comes from the initial state.
   private func flight(of letter: InteractionFinder.Letter) -> Int? {
-    let copies = underWay.indices.lazy.filter { index in
-      let other = underWay[index].letter
+    let copies = inFlight.indices.lazy.filter { index in
+      let other = inFlight[index].letter
       return letter.isCopy(of: other) && (letter.connection == nil || other.connection == letter.connection)
     }
     if letter.connection == nil && letter.copies > copies.count { return nil }
@@ -127,14 +132,17 @@ private struct Conversation {
     var found = letter.message
     found.receiver = found.receiver ?? receiver
     if let receiver { receivers[letter.kind, default: []].insert(receiver) }
+
     let index = flight(of: letter)
-    origins[place.step].append(index.map { underWay[$0].sentAt.step } ?? (letter.copies > 0 ? 0 : nil))
+    origins[place.step].append(index.map { inFlight[$0].sentAt.step } ?? (letter.copies > 0 ? 0 : nil))
     guard let index else { return found }
-    var flight = letter.stays ? underWay[index] : underWay.remove(at: index)
-    if letter.isPutBack { underWay.append(underWay.remove(at: index)) }
+    var flight = letter.stays ? inFlight[index] : inFlight.remove(at: index)
+    if letter.isPutBack { inFlight.append(inFlight.remove(at: index)) }
+
     // The message of a service has its label only where it is sent.
     if let receiver { receivers[flight.letter.kind, default: []].insert(receiver) }
-    (found.sender, found.text) = (message(flight).sender, message(flight).text)
+    found.sender = message(flight).sender
+    found.text = message(flight).text
     if message(flight).receiver == nil {
       interactions[flight.sentAt.step].sent[flight.sentAt.position].receiver = found.receiver
     }
@@ -143,13 +151,14 @@ private struct Conversation {
     return found
   }
 
-  /// The interactions, in which messages that nobody has received go where they evidently would have gone.
+  /// The final interactions. Messages that nobody has received get the receiver that they were evidently meant for.
   mutating func finished() -> [Interaction] {
-    for flight in lost + underWay where flight.letter.canBeReceived && message(flight).receiver == nil {
+    for flight in lost + inFlight where flight.letter.canBeReceived && message(flight).receiver == nil {
       guard let sender = message(flight).sender else { continue }
       let mentioned = finder.processes(in: flight.letter.value).filter { $0 != sender }
       let known = receivers[flight.letter.kind] ?? [Interaction.server]
-      let receiver = Set(mentioned).count == 1 ? mentioned[0] : known.count == 1 ? known.first : nil
+      let usualReceiver = known.count == 1 ? known.first : nil
+      let receiver = Set(mentioned).count == 1 ? mentioned[0] : usualReceiver
       guard receiver != sender else { continue }
       interactions[flight.sentAt.step].sent[flight.sentAt.position].receiver = receiver
       guard let (step, position, isDropped) = flight.removedAt else { continue }

@@ -1,24 +1,24 @@
-/// Finds out from the types of a specification who takes a step, and which messages come and go with it.
+/// Infers from the types of a specification which process takes a step, and which messages the step sends and receives.
 ///
-/// Processes are identities that have entries in maps, or that packets go to. Identities are data instead if their kind
-/// says so, or if actions have them as parameters, and always behind another identity.
+/// Processes are identities that have entries in maps, or that packets are addressed to. Identities count as data
+/// instead if their kind says so, or if they occur as action parameters but always after another identity.
 package struct InteractionFinder {
-  /// A message as it lies on a network.
+  /// A message on a network.
   struct Letter {
     var value: Value
     var message: Interaction.Message
-    /// Whether some action takes messages off its network.
+    /// Whether some action receives messages from this network.
     var canBeReceived = true
-    /// Whether it is still there after the step that receives it.
+    /// Whether the message is still on the network after the step that receives it.
     var stays = false
-    /// Whether the step has sent it again, so that it stands behind all other messages.
+    /// Whether the step has sent the message again, which puts it after all other messages.
     var isPutBack: Bool = false
     var connection: [Int]?
-    /// The offset of its network in the state, if that is known.
+    /// The offset of the message's network in the state, if that is known.
     var network: Int?
-    /// How many copies that network has until this one is removed.
+    /// The number of copies on that network just before this one is removed.
     var copies: Int = 0
-    /// How many messages that look the same were sent earlier on its connection, and are passed over.
+    /// The number of identical messages that were sent earlier on the same connection, and are skipped.
     var olderCopies: Int = 0
 
     var isUnaddressed: Bool { canBeReceived && message.sender == nil && message.receiver == nil }
@@ -27,7 +27,7 @@ package struct InteractionFinder {
       value == other.value && (network == nil || other.network == nil || network == other.network)
     }
 
-    /// Says what a message of a service is, unless it has a case that does.
+    /// Labels a message of a service, unless its enum case already describes it.
     mutating func label(_ name: String) {
       guard case .packet(_, _, let body) = value else { return }
       switch body {
@@ -38,7 +38,7 @@ package struct InteractionFinder {
       }
     }
 
-    /// The name of its case.
+    /// The name of the message's enum case.
     var kind: String { String(message.text.prefix { $0 != "(" }) }
   }
 
@@ -59,7 +59,7 @@ package struct InteractionFinder {
   private var identities: [String: Layout] = [:]
   private var processes: Set<String> = []
   private var addresses: Set<String> = []
-  /// By name of its type, how a message lies on its network.
+  /// The layout of each message type on its network, keyed by the name of the type.
   private var messages: [String: Layout] = [:]
   private let receivedTypes: Set<String>
 
@@ -111,10 +111,12 @@ package struct InteractionFinder {
   func exchange(of step: Trace.Step, from before: Value) -> Exchange {
     var exchange = Exchange()
     guard let action = system.actions.first(where: { $0.name == step.action }) else { return exchange }
+
     var owners: [String] = []
     if let after = step.state { compare((system.layout, 0, before, after), &exchange, &owners) }
     var own = step.receivedMessage.map { letter($0, nil) } ?? message(action, step.arguments)
     own?.network = action.networkOffset
+
     var others = exchange.received
     // The network can look unchanged, because the step has sent the message again.
     let isTaken = step.takesMessage && step.state != nil && action.messageOffset == nil
@@ -129,8 +131,10 @@ package struct InteractionFinder {
       own?.stays = true
       own?.isPutBack = isTaken
     }
+
     let named = step.actor ?? process(action, step.arguments)
-    (exchange.process, exchange.isNamed) = (named ?? (owners.count == 1 ? owners[0] : nil), named != nil)
+    exchange.process = named ?? (owners.count == 1 ? owners[0] : nil)
+    exchange.isNamed = named != nil
     let involved = owners + step.arguments.flatMap { processes(in: $0) }
     func isDropped(_ letter: Letter) -> Bool {
       if step.fault == .crash || step.fault == .partition { return true }
@@ -138,19 +142,20 @@ package struct InteractionFinder {
       if action.messageOffset != nil && step.envelopesBefore.contains(where: { $0.value == letter.value }) {
         return true
       }
-      // Its sender withdraws it. A loss counts as a receipt by nobody.
+      // The sender withdraws the message. A loss is not a withdrawal, but counts as a receipt without a receiver.
       guard let named, let receiver = letter.message.receiver, ![.loss, .overflow].contains(step.fault) else {
         return false
       }
       return letter.message.sender == named && receiver != named && !involved.contains(receiver)
     }
+
     exchange.received = [own].compactMap { $0 } + others.filter { !isDropped($0) }
     exchange.dropped = others.filter(isDropped)
     exchange.addConnections(of: step)
     return exchange
   }
 
-  /// Who takes a step from one state to another.
+  /// The process that takes a step from one state to another.
   package func process(of choice: Path.Choice, from before: [UInt64], to after: [UInt64]) -> String? {
     let action = system.actions[choice.action]
     var step = Trace.Step(choice, in: before, of: system)
@@ -159,10 +164,10 @@ package struct InteractionFinder {
     return exchange(of: step, from: system.layout.value(at: before)).process
   }
 
-  /// Who takes it, as far as its arguments tell.
+  /// The process that takes a step, as far as the arguments reveal it.
   private func process(_ action: ActionTable, _ arguments: [Value]) -> String? {
     if let receiver = message(action, arguments)?.message.receiver { return receiver }
-    // A message that is only read; to lose one is nobody's step.
+    // The action only reads the message. Losing a message is not a step of any process.
     if action.fault == nil, case .packet(_, let receiver, _)? = arguments.first { return "\(receiver)" }
     return zip(action.parameterTypes, arguments).first { processes.contains("\($0.0)") }.map { "\($0.1)" }
   }
@@ -174,7 +179,7 @@ package struct InteractionFinder {
     return arguments.first.map { letter($0, layout) }
   }
 
-  /// Notes messages that came and went, and the processes whose entries have changed.
+  /// Records the messages that were added and removed, and the processes whose entries have changed.
   private func compare(_ part: Part, _ exchange: inout Exchange, _ owners: inout [String]) {
     guard part.before != part.after else { return }
     switch (part.layout.kind, part.before, part.after) {
@@ -194,11 +199,12 @@ package struct InteractionFinder {
       var inner: [String] = []
       for (index, (old, new)) in zip(old, new).enumerated() where old != new {
         compare((layout, part.offset + index * layout.stride, old.value, new.value), &exchange, &inner)
-        if isOwned { inner = ["\(old.key)"] }  // what one process notes of others is its own
+        if isOwned { inner = ["\(old.key)"] }  // a process owns its records about other processes
         owners += inner.filter { !owners.contains($0) }
       }
     case (.list(let list), _, _) where list.links != nil:
-      let (old, new) = (part.before.elements, part.after.elements)
+      let old = part.before.elements
+      let new = part.after.elements
       func letters(_ values: [Value]) -> [Letter] {
         values.enumerated().map { index, value in
           var letter = letter(value, list.element)
@@ -213,13 +219,13 @@ package struct InteractionFinder {
     }
   }
 
-  /// - Parameter layout: Nil for a message that an action says it receives.
+  /// - Parameter layout: The layout of the message, or nil if the action itself declares that it receives this message.
   private func letter(_ value: Value, _ layout: Layout?) -> Letter {
     if case .packet(let from, let to, let body) = value {
       let ends = [from, to].map { $0 == .name(Interaction.anyServer) ? nil : "\($0)" }
       return Letter(value: value, message: Interaction.Message(sender: ends[0], receiver: ends[1], text: "\(body)"))
     }
-    // Messages with addresses of their own.
+    // A message may have its own `from` and `to` fields.
     func end(_ name: String) -> String? {
       guard case .record(let fields)? = layout?.kind, case .record(let values) = value,
         let index = fields.firstIndex(where: { $0.name == name }), fields[index].layout.identity != nil

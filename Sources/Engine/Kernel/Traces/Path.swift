@@ -1,4 +1,4 @@
-/// An execution by its choices alone: where it begins, and which instance of which action it takes at each step.
+/// An execution, given only by its choices: the initial state, and the action and instance of each step.
 @usableFromInline
 package struct Path: Equatable, Sendable {
   @usableFromInline
@@ -20,9 +20,9 @@ package struct Path: Equatable, Sendable {
     self.choices = choices
   }
 
-  /// The states that it leads through, the initial one first.
+  /// The states along the path, starting with the initial state.
   ///
-  /// - Throws: `ReplayFailure` when a step is not enabled where the path takes it.
+  /// - Throws: `ReplayFailure` if a step is not enabled where the path takes it.
   package func states(
     in system: TransitionSystem, control: UnsafeMutablePointer<SearchControl>? = nil
   ) throws(ReplayFailure) -> [[UInt64]] {
@@ -41,7 +41,7 @@ package struct Path: Equatable, Sendable {
     return states
   }
 
-  /// The path with one more step, if there is one.
+  /// The path extended by a step, or unchanged if the step is nil.
   package func appending(_ choice: Choice?) -> Path {
     choice.map { Path(initial: initial, choices: choices + [$0]) } ?? self
   }

@@ -8,7 +8,7 @@ package struct Script {
 
   package var items: [(item: Item, location: SourceLocation)]
 
-  /// Whether it had checks that were compiled for other sizes.
+  /// Whether checks were removed from the script because they were compiled for other sizes.
   package private(set) var lacksChecks = false
 
   package init(_ items: [(item: Item, location: SourceLocation)]) { self.items = items }
@@ -38,7 +38,7 @@ struct TitlePattern {
     pieces = self.text.split(separator: "*", omittingEmptySubsequences: false)
   }
 
-  /// Whether it can be about an action of this name.
+  /// Whether the pattern can match a step of the action with this name.
   func concerns(_ action: String) -> Bool {
     let name = action.filter { !$0.isWhitespace }
     return text == name || text.hasPrefix(name + "(") || pieces.count > 1 && name.hasPrefix(pieces[0])

@@ -1,4 +1,4 @@
-/// A request or a reply in a state, with the hidden parts that tell it from others that look alike.
+/// A request or a reply in a state, with the hidden parts that distinguish it from messages that look the same.
 struct ServiceMessage {
   var offset: Int
   var value: Value
@@ -19,6 +19,7 @@ struct ServiceMessage {
         guard case .list(let list) = network.kind, case .packet(let from, let to, _) = list.element.kind else {
           continue
         }
+
         let isRequest = index == 0
         let caller = isRequest ? from : to
         for slot in 0..<list.count(at: state + start) {
@@ -26,7 +27,7 @@ struct ServiceMessage {
           var bytes = UnsafeRawBufferPointer(start: state + offset + caller.offset, count: caller.layout.size).map {
             Int($0)
           }
-          // The caller of a request ends with the marks of its envelope.
+          // The last byte of a request's caller holds the marks of its envelope.
           let marks = isRequest ? bytes.removeLast() : 0
           messages.append(
             ServiceMessage(
@@ -42,7 +43,7 @@ struct ServiceMessage {
 }
 
 extension InteractionFinder.Exchange {
-  /// Says on which connections the messages of services travel.
+  /// Records the connection on which each message of a service travels.
   mutating func addConnections(of step: Trace.Step) {
     var gone = step.envelopesBefore
     let new = step.envelopesAfter.filter { gone.firstIndex(where: $0.isCopy).map { gone.remove(at: $0) } == nil }
@@ -51,6 +52,7 @@ extension InteractionFinder.Exchange {
       // On one connection, every late request is older than every current one.
       received[0].olderCopies = own.isLate ? 0 : step.envelopesBefore.count { $0.isLate && $0.isCopy(of: own) }
     }
+
     func connect(_ letters: inout [InteractionFinder.Letter], to messages: [ServiceMessage]) {
       var rest = messages
       for index in letters.indices {

@@ -1,14 +1,14 @@
-/// How easy an execution is to read, for a choice among several of the same length.
+/// Measures how easy an execution is to read, for choosing among executions of the same length.
 public struct Simplicity: Equatable, Sendable {
-  /// Processes that take a step.
+  /// The number of processes that take a step.
   public var processes: Int
-  /// Steps that another process takes than the step before.
+  /// The number of steps that are taken by a different process than the previous step.
   public var switches: Int
-  /// Faults that happen: one that is not needed would mislead.
+  /// The number of faults. An unnecessary fault would mislead the reader.
   public var faults: Int
-  /// Fields of the state that steps change, each as often as it is changed.
+  /// The number of changes to fields of the state, summed over all steps.
   public var changes: Int
-  /// Whether no execution of this length is simpler; if not, there were too many to compare all.
+  /// Whether no execution of this length is simpler. False means that there were too many to compare them all.
   public var isExact = true
 
   public init(processes: Int, switches: Int, faults: Int = 0, changes: Int, isExact: Bool = true) {

@@ -1,16 +1,17 @@
-// Why a property is false at the end of an execution, or why nothing can happen there.
+// Explains why a property is false at the end of an execution, or why nothing can happen there.
 //
-// Found by trying: each part of the last state gets in turn the values that it had on the way, or its neighbours in a map had. Those
-// decide with which, alone, it would be otherwise (counterfactuals, as Beer, Ben-David, Chockler, Orni and Trefler, "Explaining
-// Counterexamples Using Causality", 2009, look for them).
+// The reasons are found by experiment. Each part of the last state is set in turn to the values that it had earlier, or
+// that its neighbours in a map had. A part is decisive if changing it alone changes the result. (These are
+// counterfactuals, as in Beer, Ben-David, Chockler, Orni and Trefler, "Explaining Counterexamples Using Causality",
+// 2009.)
 extension Trace {
-  /// Adds lines that say so: `because phase[rm0] = aborted and phase[rm1] = committed`, where each of these parts alone would make
-  /// the property true by another value; of a deadlock, what would let each action happen. What is to be said of several properties
-  /// is said once.
+  /// Adds explanations such as `because phase[rm0] = aborted and phase[rm1] = committed`, where a different value in
+  /// any one of these parts would make the property true. For a deadlock, says what would enable each action. An
+  /// explanation that applies to several properties is given once.
   ///
-  /// Complexity: as many evaluations of each property as there are parts and different values, 10,000 at most.
+  /// - Complexity: Each property is evaluated once for each part and alternative value, up to a fixed budget.
   ///
-  /// - Parameter names: What the execution violates: properties, or `deadlock`.
+  /// - Parameter names: The names of the properties that the execution violates, or `deadlock`.
   package mutating func addReasons(against names: [String], of system: TransitionSystem) {
     guard !names.isEmpty, steps.last?.state != nil else { return }
     var states: [[UInt64]] = []
@@ -32,7 +33,7 @@ extension Trace {
         trial.decisiveParts { holds($0) }.map { trial.text(of: $0, against: name) { holds($0) } }, isOver: trial.isOver)
     case .step(let holds): return states.count > 1 ? reasons(against: holds, states, system) : []
     case .sometimes, .possible, .temporal: return []
-    // The deadlock is declared nowhere.
+    // A deadlock has no declared property.
     case nil:
       let trial = Counterfactuals(system, of: last, among: states)
       defer { trial.end() }
@@ -45,7 +46,8 @@ extension Trace {
     against holds: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Bool, _ states: [[UInt64]],
     _ system: TransitionSystem
   ) -> [String] {
-    let (before, after) = (states[states.count - 2], states[states.count - 1])
+    let before = states[states.count - 2]
+    let after = states[states.count - 1]
     if before == after { return [] }
     let earlier = Counterfactuals(system, of: before, among: states)
     let first = earlier.decisiveParts { holds($0, after) }

@@ -3,8 +3,9 @@ import DistCheckRuntime
 extension Trace {
   /// The library's bookkeeping, and the fields that neither change nor decide a violated property.
   ///
-  /// Compiled code does not say what it reads. So a field counts as read if another value changes the result of a predicate
-  /// in the first or in the last step, or in any step of a lasso. A field that differs among the initial states is a choice of this trace, and stays.
+  /// Compiled code does not reveal what it reads. So a field counts as read if a different value changes the result of
+  /// a predicate in the first or last step, or in any step of a lasso. A field that differs among the initial states is
+  /// a choice of this trace, and is always relevant.
   func fields(irrelevantTo names: [String], of system: TransitionSystem, _ states: [[UInt64]]) -> [String] {
     guard system.start == nil else { return [] }
     let bookkeeping = TracePresentation(self).bookkeeping
@@ -14,9 +15,11 @@ extension Trace {
     else {
       return bookkeeping
     }
+
     let changed = Set(steps.lazy.flatMap(\.changes).map { Value.field(of: $0.path) })
     let isTemporal = properties.contains { $0.kind == .temporal }
     if isTemporal && states.count > Self.longestTriedLasso { return bookkeeping }
+
     var unread: Set<String>?
     for index in isTemporal ? Array(states.indices) : [states.count - 1, 0] where unread?.isEmpty != true {
       let trial = Counterfactuals(system, of: states[index], among: states)
@@ -25,6 +28,7 @@ extension Trace {
         unread?.contains(field) ?? true && !bookkeeping.covers(field) && !changed.contains(where: [field].covers)
           && !parts.contains(where: trial.differsInitially)
       }
+
       let tests = properties.flatMap { Self.tests(of: $0, states[max(0, index - 1)], states[index]) }
       var rest = fields.filter { _, parts in !tests.contains { trial.isAffected($0, by: parts) } }
       for test in tests {
@@ -67,7 +71,7 @@ extension Counterfactuals {
     return system.initialStates.count > 1000 || system.initialStates.contains { bytes(of: part, in: $0) != first }
   }
 
-  /// The parts that change a predicate only together, as far as random values show them.
+  /// The parts that affect a predicate only in combination, as far as random values reveal them.
   fileprivate func affectingTogether(_ holds: @escaping (UnsafeRawPointer) -> Bool, _ parts: [Part]) -> [Part] {
     let isTrueNow = isTrue([], holds)
     let samples = parts.map { ($0, $0.layout.samples) }.filter { $1.count > 1 }
@@ -84,7 +88,8 @@ extension Counterfactuals {
     }
   }
 
-  /// The values of the integers of a part's size. A large number is most often compared with one of these.
+  /// The current values of all integer parts with the same size as this part. A large number is usually compared with
+  /// one of them.
   private func integers(like part: Part) -> [[UInt8]] {
     func isInteger(_ other: Part) -> Bool {
       if case .integer = other.layout.kind { other.layout.size == part.layout.size } else { false }
@@ -92,7 +97,8 @@ extension Counterfactuals {
     return isInteger(part) ? parts.filter(isInteger).map { bytes(of: $0, in: own) } : []
   }
 
-  /// Whether another value in one of the parts, or in all of them, changes a predicate. A part without values to try may do so.
+  /// Whether a different value in one of the parts, or in all of them, changes a predicate. A part without values to
+  /// try is assumed to change it.
   fileprivate func isAffected(_ holds: @escaping (UnsafeRawPointer) -> Bool, by parts: [Part]) -> Bool {
     let isTrueNow = isTrue([], holds)
     return parts.contains { part in

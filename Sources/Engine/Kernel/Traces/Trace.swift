@@ -6,13 +6,13 @@ public struct Trace {
     public var arguments: [Value]
     /// The kind of fault, if the step is one.
     public var fault: FaultKind?
-    /// The state that it led to; nil when the specification failed while computing it.
+    /// The state after the step, or nil if the step has an evaluation error.
     public var state: Value?
-    /// The differences from the state before.
+    /// The differences from the previous state.
     public var changes: [Change]
-    /// On the loop of a lasso: the fairness assumptions that are satisfied here, where they had not been before.
+    /// On the loop of a lasso, the fairness assumptions that are first satisfied at this step.
     public var fairness: [String] = []
-    /// These three come from the ``ActionTable`` of the step.
+    /// `actor`, `receivedMessage` and `isTick` come from the step's ``ActionTable``.
     package var actor: String?
     package var receivedMessage: Value?
     package var isTick = false
@@ -30,26 +30,26 @@ public struct Trace {
     }
   }
 
-  /// The initial state first.
+  /// The steps, starting with the initial state.
   public var steps: [Step]
-  /// For a lasso: the index of the step to whose state the last step leads back. If that is the last step itself, the
-  /// behaviour stops there for ever.
+  /// For a lasso, the index of the step whose state the last step leads back to. If that is the last step itself, the
+  /// behaviour stays there forever.
   public var loop: Int?
-  /// Lines that say which parts of the last state make it a counterexample, if single parts decide.
+  /// Lines that explain which parts of the last state make it a counterexample, if individual parts are decisive.
   public var reasons: [String] = []
   /// The fields that a reader of a counterexample does not need to see in its initial state.
   var irrelevantFields: [String] = []
-  /// How much there is to read, where the execution was chosen for that among all of its length.
+  /// How easy the execution is to read, if it was chosen as the simplest of its length.
   public var simplicity: Simplicity?
-  /// Replays this execution: `distcheck SPEC --replay TOKEN`.
+  /// The token that replays this execution: `distcheck SPEC --replay TOKEN`.
   public var token: ReplayToken
   /// The words of the last state.
   public internal(set) var lastState: [UInt64]
   package let path: Path
-  /// Of a whole execution, what it is one of.
+  /// The system that the execution belongs to, if it was replayed from an initial state.
   package var system: TransitionSystem?
 
-  /// Steps that were not replayed from the initial state on.
+  /// Creates a trace from steps that were not replayed from an initial state.
   package init(steps: [Step], loop: Int?, token: ReplayToken, lastState: [UInt64], path: Path) {
     self.steps = steps
     self.loop = loop
@@ -60,7 +60,7 @@ public struct Trace {
 }
 
 extension Trace.Step {
-  /// `RMPrepare(2)`, or `Initial state`.
+  /// The name of the step in a report, such as `RMPrepare(2)` or `Initial state`.
   public var title: String {
     guard let action else { return "Initial state" }
     return TransitionSystem.title(action, arguments)
@@ -71,9 +71,9 @@ extension Trace {
   /// Replays a path through the typed specification.
   ///
   /// - Parameters:
-  ///   - failing: An instance that is known to fail after the path; shown as a last step without a state.
-  ///   - control: Of a search that can be stopped; nil where nothing stops it.
-  /// - Throws: `ReplayFailure` when a step of the path is not enabled where the path takes it.
+  ///   - failing: An instance that is known to fail after the path. It is shown as a last step without a state.
+  ///   - control: The control of a search that can be stopped, or nil if the replay cannot be interrupted.
+  /// - Throws: `ReplayFailure` if a step of the path is not enabled where the path takes it.
   package init(
     _ path: Path, of system: TransitionSystem, failing: Path.Choice? = nil,
     control: UnsafeMutablePointer<SearchControl>? = nil
@@ -85,18 +85,21 @@ extension Trace {
     self.path = path
     self.system = system
     token = ReplayToken(path, failing: failing, fingerprint: system.fingerprint)
+
     let services = system.layout.sites { $0 == .service }
     steps[0].envelopesAfter = ServiceMessage.all(of: services, in: shown[0])
     for (number, choice) in path.choices.enumerated() {
       if control?.pointee.isLeft ?? false { throw .stopped }
       let after = system.shownValue(of: shown[number + 1]).sharing(with: value)
       var step = Step(choice, in: shown[number], of: system)
-      (step.state, step.changes) = (after, Value.changes(from: value, to: after))
+      step.state = after
+      step.changes = Value.changes(from: value, to: after)
       step.envelopesBefore = steps[number].envelopesAfter
       step.envelopesAfter = ServiceMessage.all(of: services, in: shown[number + 1])
       steps.append(step)
       value = after
     }
+
     if let failing {
       var step = Step(failing, in: shown.last!, of: system)
       step.envelopesBefore = steps[path.choices.count].envelopesAfter
@@ -105,15 +108,16 @@ extension Trace {
     lastState = states.last!
   }
 
-  /// The same execution with the states of another system, which has more in them.
+  /// The same execution in another system, whose states contain more information.
   ///
-  /// - Parameter other: The path there.
-  /// - Returns: nil where the other system cannot take the path.
+  /// - Parameter other: The corresponding path in that system.
+  /// - Returns: Nil if the other system cannot take the path.
   package func shown(in system: TransitionSystem, as other: Path) -> Trace? {
     let failing = steps.last?.state == nil ? token.path.choices.last : nil
     guard var trace = unlessFailing({ try? Trace(other, of: system, failing: failing) }) else { return nil }
     for index in steps.indices { trace.steps[index].fairness = steps[index].fairness }
-    (trace.loop, trace.simplicity) = (loop, simplicity)
+    trace.loop = loop
+    trace.simplicity = simplicity
     // A loop closes only among the states that were searched.
     if token.loop != nil { trace.token = token.forSystem(system) }
     return trace
@@ -121,13 +125,15 @@ extension Trace {
 }
 
 extension Trace.Step {
-  /// An instance of an action, without the state that it leads to.
+  /// Creates the step for an instance of an action, without its target state.
   init(_ choice: Path.Choice, in state: [UInt64], of system: TransitionSystem) {
-    let (action, ordinal) = (system.actions[choice.action], choice.ordinal)
+    let action = system.actions[choice.action]
+    let ordinal = choice.ordinal
     self.init(
       action: action.name, arguments: action.arguments(state, ordinal), fault: action.fault(of: ordinal, in: state),
       changes: [])
-    (actor, isTick) = (action.actor?(state, ordinal, arguments), action.isTick)
+    actor = action.actor?(state, ordinal, arguments)
+    isTick = action.isTick
     takesMessage = action.takesMessage?(state, ordinal) ?? false
     receivedOffset = action.messageOffset?(state, ordinal)
     receivedMessage = receivedOffset.flatMap { system.layout.element(at: $0, in: state) }
@@ -140,14 +146,14 @@ public enum ReplayFailure: Error, Equatable {
   case otherSystem
   case noSuchInitialState(Int)
   case notEnabled(step: Int)
-  /// The search was stopped, and this with it.
+  /// The search was stopped, which also stopped the replay.
   case stopped
-  /// It ends in another state than the one it is to go back to.
+  /// The lasso does not end in the state that it should return to.
   case noLoop
 }
 
 extension TransitionSystem {
-  /// `RMPrepare(2)`
+  /// The name of a step in a report, such as `RMPrepare(2)`.
   package func title(of choice: Path.Choice, in state: UnsafePointer<UInt64>) -> String {
     Self.title(actions[choice.action].name, actions[choice.action].arguments(state, choice.ordinal))
   }
@@ -168,7 +174,7 @@ extension TransitionSystem {
     }
   }
 
-  /// One step from any state, be it reachable or not; nil if it is not enabled there.
+  /// The trace of one step from any state, reachable or not. Returns nil if the step is not enabled there.
   public func trace(from state: [UInt64], action: Int, ordinal: Int) -> Trace? {
     var system = self
     system.initialStates = [state]

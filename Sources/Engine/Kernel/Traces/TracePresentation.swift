@@ -4,19 +4,20 @@ package struct TracePresentation: Equatable, Sendable {
   package var irrelevant: [String] = []
   /// The fields that the library keeps for itself, such as program counters.
   package var bookkeeping: [String] = []
-  /// Pairs of a program counter and a line of it that is an `Assert`.
+  /// Pairs of a program counter and one of its lines that is an `Assert`.
   package var assertions: [[String]] = []
   package var networks: [String] = []
-  /// Pairs of a process and a role that it has.
+  /// Pairs of a process and one of its roles.
   package var roles: [[String]] = []
-  /// By step, the steps that have sent the messages that it receives, and then those that it drops.
+  /// For each step, the steps that sent the messages that it receives, followed by those that sent the messages that it
+  /// drops.
   package var origins: [[Int?]] = []
-  /// The parts of messages that tell nothing: `leased: false`.
+  /// The message fields that carry no information, such as `leased: false`.
   package var defaults: [String] = []
 
   package init() {}
 
-  /// Without the parts about messages.
+  /// Collects the facts about fields, but not those about messages.
   package init(_ trace: Trace) {
     irrelevant = trace.irrelevantFields
     if let system = trace.system { visit(system.layout, "") }
@@ -30,7 +31,7 @@ package struct TracePresentation: Equatable, Sendable {
       assertions += lines.map { [path, $0] }
     case (.service?, _): bookkeeping.append(path)
     case (_, .record(let fields)):
-      // A specification may have a `Cursor` of its own, but hardly one with the same fields.
+      // A specification may declare its own `Cursor`, but is unlikely to give it the same fields.
       let own = Self.libraryFields[String(layout.typeName.prefix { $0 != "<" })] ?? []
       let isOfLibrary = own.isSubset(of: fields.map(\.name))
       for (index, field) in fields.enumerated() {
@@ -51,11 +52,12 @@ package struct TracePresentation: Equatable, Sendable {
     "WatchedStore": ["changes", "compacted", "staleReads"], "StoreCache": ["phase", "incoming", "incomingRevision"],
   ]
 
-  /// The default arguments of a store's requests, and the fields of long messages that are empty, zero or false in each
-  /// of several. In a short message such a field often decides, as `granted: false` does.
+  /// Finds the default arguments of a store's requests, and the fields of long messages that are always empty, zero or
+  /// false across several messages. In a short message such a field is often the point, as with `granted: false`.
   static func defaults(of messages: [Value]) -> [String] {
     var values: [String: [String]] = [:]
     var inShortMessages: Set<String> = []
+
     func visit(_ value: Value) {
       switch value {
       case .variant(_, let inner), .packet(_, _, let inner): visit(inner)
@@ -69,6 +71,7 @@ package struct TracePresentation: Equatable, Sendable {
       }
     }
     messages.forEach(visit)
+
     return values.compactMap { name, texts -> String? in
       if let own = ["if": "always", "leased": "false"][name], texts.contains(own) { return "\(name): \(own)" }
       let isConstant = texts.count > 1 && Set(texts).count == 1 && !inShortMessages.contains(name)
@@ -78,7 +81,7 @@ package struct TracePresentation: Equatable, Sendable {
 }
 
 extension [String] {
-  /// Whether a path lies in one of these fields.
+  /// Whether a path is within one of these fields.
   package func covers(_ path: String) -> Bool {
     let field = Value.field(of: path)
     return contains { field == $0 || field.hasPrefix($0 + ".") }
