@@ -12,7 +12,8 @@ struct AutomatonComponents {
 
   init(_ graph: [[BuchiAutomaton.Transition]]) {
     let components = CompressedRows<Int32, Int32>(graph) { Int32($0.target) }.stronglyConnectedComponents()
-    (of, count) = (components.ofNode, components.count)
+    of = components.ofNode
+    count = components.count
     isCyclic = [Bool](repeating: false, count: count)
     marks = [UInt64](repeating: 0, count: count)
     for (node, edges) in graph.enumerated() {

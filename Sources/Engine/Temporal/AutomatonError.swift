@@ -1,4 +1,4 @@
-/// Why there is no automaton for a formula.
+/// The reason why a formula could not be translated into an automaton.
 public enum AutomatonError: Error, Hashable, CustomStringConvertible {
   case atom(Int)
   case marks

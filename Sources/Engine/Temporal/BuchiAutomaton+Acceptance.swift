@@ -1,5 +1,5 @@
 extension BuchiAutomaton {
-  /// Whether the automaton accepts the word that begins with `stem` and repeats `loop` for ever.
+  /// Whether the automaton accepts the word that begins with `stem` and repeats `loop` forever.
   public func accepts(stem: [UInt64], loop: [UInt64]) -> Bool {
     precondition(!loop.isEmpty, "a lasso has a loop")
     let word = stem + loop
@@ -15,7 +15,8 @@ extension BuchiAutomaton {
     accepts([letter], restart: 0, from: [state])
   }
 
-  /// Searches the product with a lasso for a cycle with all marks; its nodes are `position * states.count + state`.
+  /// Searches the product with a lasso for a cycle with all marks. Product nodes are numbered `position * states.count
+  /// + state`.
   private func accepts(_ word: [UInt64], restart: Int, from starts: [Int]) -> Bool {
     var product = [[Transition]](repeating: [], count: word.count * states.count)
     var isFound = [Bool](repeating: false, count: product.count)
@@ -25,6 +26,7 @@ extension BuchiAutomaton {
       isFound[node] = true
       open.append(node)
     }
+
     for start in starts { find(start) }
     while let node = open.popLast() {
       let (position, state) = node.quotientAndRemainder(dividingBy: states.count)
@@ -35,6 +37,7 @@ extension BuchiAutomaton {
         find(target)
       }
     }
+
     let components = AutomatonComponents(product)
     return (0..<components.count).contains { components.isAccepting($0, allMarks) }
   }

@@ -1,9 +1,10 @@
 extension BuchiAutomaton {
-  /// Removes the initial state when runs only begin or wait there.
+  /// Removes the initial state if runs only begin or wait there.
   ///
-  /// It waits when it can stay with any letter, though not for ever; then a run may as well begin later, and what leads
-  /// back can be left out, since the run could have stayed until then. Where the words that its other transitions
-  /// accept are those of other states behind a cube, these are entered at once: marks on a finite prefix do not matter.
+  /// A run *waits* in a state if it can stay there on any letter, but staying forever is not accepting. Such a run may
+  /// as well begin later. Transitions back to that state can then be dropped, because the run could have stayed until
+  /// then. If the state's other transitions accept the same words as some other states guarded by cubes, those states
+  /// become the entries. Marks on a finite prefix do not matter.
   mutating func simplifyEntry(atoms: UInt64) {
     guard entries.count == 1, entries[0].cube == .all else { return }
     let initial = entries[0].state
@@ -16,11 +17,12 @@ extension BuchiAutomaton {
       entersAnywhere = true
       for state in states.indices { states[state].removeAll { $0.target == initial } }
     }
+
     markBridges(0)
     if let cover = cover(of: initial, SimulationRelation(self), atoms: atoms) {
       entries = cover
     } else {
-      // The literals that all its transitions share move to the entry.
+      // Move the literals that all of the state's transitions share to the entry.
       guard let first = states[initial].first else { return }
       var shared = states[initial].reduce(first.cube) { $0.shared($1.cube) }
       shared = Cube(positive: shared.positive & atoms, negative: shared.negative & atoms)
@@ -31,10 +33,10 @@ extension BuchiAutomaton {
     }
   }
 
-  /// Other states and cubes that together stand for a state outside cycles.
+  /// Finds other states and cubes that together accept the same words as a state that is on no cycle.
   private func cover(of initial: Int, _ simulation: SimulationRelation, atoms: UInt64) -> [Entry]? {
     let edges = states[initial]
-    /// The transitions of a candidate, behind its cube.
+    /// The transitions of a candidate, restricted to its cube.
     func guarded(_ entry: Entry) -> [Transition] {
       states[entry.state].filter { $0.cube.meets(entry.cube) }.map {
         Transition(target: $0.target, cube: $0.cube.and(entry.cube), marks: $0.marks)
@@ -44,6 +46,7 @@ extension BuchiAutomaton {
       let all = candidates.flatMap(guarded)
       return edges.allSatisfy { simulation.isMatched($0, by: all, ignoringMarks: true) }
     }
+
     var candidates: [Entry] = []
     for state in states.indices where state != initial {
       for edge in edges {
@@ -58,8 +61,9 @@ extension BuchiAutomaton {
         }
       }
     }
+
     guard isComplete(candidates) else { return nil }
-    // The ones that are entered less often go first.
+    // Try to drop the most restrictive candidates first.
     for candidate in candidates.sorted(by: { $0.cube.literalCount > $1.cube.literalCount }) {
       let fewer = candidates.filter { $0 != candidate }
       if isComplete(fewer) { candidates = fewer }

@@ -1,7 +1,8 @@
 extension BuchiAutomaton {
   /// Gives every transition that leaves its component the same marks.
   ///
-  /// A run takes them finitely often, so that any marks are right; which ones are best depends on what comes next.
+  /// A run takes such transitions only finitely often, so any marks are correct. The best choice depends on the next
+  /// simplification.
   mutating func markBridges(_ marks: UInt64) {
     let components = AutomatonComponents(states)
     for state in states.indices {
@@ -13,8 +14,8 @@ extension BuchiAutomaton {
 
   /// Uses as few marks as the most demanding component needs, and none in components that are not accepting.
   ///
-  /// In a component, a mark is superfluous when all transitions have it, or when another is on no transition without
-  /// it. Components share the numbers of marks, since a run ends in one of them.
+  /// Within a component, a mark is redundant if all transitions have it, or if every transition with some other mark
+  /// has it too. Components can reuse the same mark numbers, because a run ends up in only one of them.
   mutating func reduceMarks() {
     let components = AutomatonComponents(states)
     let all = allMarks
@@ -22,6 +23,7 @@ extension BuchiAutomaton {
     let needed: [[UInt64]] = numbers.map { components.isAccepting($0, all) ? neededMarks($0, components) : [] }
     let isRejecting = numbers.contains { components.isCyclic[$0] && !components.isAccepting($0, all) }
     markCount = max(needed.map(\.count).max() ?? 0, isRejecting ? 1 : 0)
+
     for state in states.indices {
       let component = components.of[state]
       let bits = needed[component]
@@ -45,6 +47,7 @@ extension BuchiAutomaton {
         kinds.insert(transition.marks)
       }
     }
+
     var needed = (0..<markCount).map { 1 << UInt64($0) as UInt64 }
     needed.removeAll { bit in kinds.allSatisfy { $0 & bit != 0 } }
     for bit in needed {

@@ -1,7 +1,8 @@
 extension BuchiAutomaton {
-  /// Merges states with the same transitions, where transitions to merged states are the same.
+  /// Merges states whose transitions are the same, treating merged targets as equal.
   ///
-  /// By refinement of the partition in which all states are one class; cheap, for automata too large for simulation.
+  /// This is partition refinement, starting from a single class. It is cheap enough for automata that are too large for
+  /// simulation.
   mutating func mergeEqual() {
     var classes = [Int](repeating: 0, count: states.count)
     var count = min(states.count, 1)
@@ -25,7 +26,7 @@ extension BuchiAutomaton {
     var edges: Set<Transition>
   }
 
-  /// Merges states each of which simulates the other, and drops entries that others make superfluous.
+  /// Merges states that simulate each other, and drops entries that other entries make redundant.
   mutating func mergeSimilar(_ simulation: SimulationRelation) {
     redirect(
       states.indices.map { state in
@@ -42,13 +43,14 @@ extension BuchiAutomaton {
     }
   }
 
-  /// Replaces each state outside cycles by another one that accepts the same words, whatever its own marks are: a run
-  /// sees them once.
+  /// Replaces each state that is on no cycle with another state that accepts the same words. Its marks are ignored,
+  /// because a run sees them at most once.
   mutating func mergeTransient(_ simulation: SimulationRelation) {
     let components = AutomatonComponents(states)
     var representatives = Array(states.indices)
     for state in states.indices where !components.isCyclic[components.of[state]] {
-      // A higher number is not reachable, nor is the state from a lower one. Each state is replaced by a lower one, so replacements form no cycle.
+      // Each state is replaced by one in a component with a lower number, which cannot reach it. So replacements form
+      // no cycle.
       let representative = states.indices.first { other in
         components.of[other] < components.of[state]
           && states[state].allSatisfy { simulation.isMatched($0, by: states[other], ignoringMarks: true) }
@@ -64,10 +66,10 @@ extension BuchiAutomaton {
       })
   }
 
-  /// Drops transitions that others make superfluous, and literals that make no difference.
+  /// Drops transitions that other transitions make redundant, and literals that make no difference.
   ///
-  /// Sound with one relation for all changes: whatever is removed or added, the automaton before and the one after
-  /// simulate each other state by state.
+  /// It is sound to use one relation for all changes, because after each change the old and the new automaton still
+  /// simulate each other, state by state.
   mutating func simplifyTransitions(_ simulation: SimulationRelation) {
     for state in states.indices {
       var edges = states[state]
@@ -94,9 +96,9 @@ extension BuchiAutomaton {
     }
   }
 
-  /// Narrows transitions where a better one can be taken, so that fewer letters admit both.
+  /// Narrows each transition to exclude letters for which a better one can be taken, so that fewer letters admit both.
   ///
-  /// Better is an order, ties being broken by index, so that for each letter the best transitions stay.
+  /// "Better" is a strict order, with ties broken by index, so the best transitions for each letter remain.
   mutating func separateTransitions(_ simulation: SimulationRelation) {
     for state in states.indices {
       let edges = states[state]

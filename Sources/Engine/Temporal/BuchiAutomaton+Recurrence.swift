@@ -1,15 +1,16 @@
 extension BuchiAutomaton {
-  /// The recurring part: the components in which a run can stay and accept, entered at any position. Whatever a
-  /// run does before that is left out, so this automaton accepts each word that the whole one accepts, and maybe more.
+  /// The recurring part of the automaton: the components in which a run can stay and accept, entered at any position.
+  /// The part of a run before that is ignored, so the result accepts every word that this automaton accepts, and
+  /// possibly more.
   ///
-  /// In a search for a run, the states that are left out are paired with every state of the system that they lead
-  /// through. Where this smaller automaton accepts nothing, the search need not visit them.
+  /// A full search pairs the omitted states with every system state that they pass through. If the smaller automaton
+  /// accepts nothing, the search can skip those pairs.
   ///
-  /// An accepting run sees each mark again and again. So it is enough to enter where a transition with the rarest mark
-  /// can be taken; every accepting cycle of a product has such a node.
+  /// An accepting run sees each mark infinitely often. So it is enough to enter where a transition with the rarest mark
+  /// can be taken, because every accepting cycle of a product has such a node.
   ///
-  /// - Parameter entryAtoms: The atoms that entries may ask for.
-  /// - Returns: nil where a run may end in any way.
+  /// - Parameter entryAtoms: The atoms that entries may test.
+  /// - Returns: Nil if the recurring part would accept every word.
   public func recurring(entryAtoms: UInt64 = .max) -> BuchiAutomaton? {
     let components = AutomatonComponents(states)
     let kept = states.indices.filter { components.isAccepting(components.of[$0], allMarks) }
@@ -17,6 +18,7 @@ extension BuchiAutomaton {
       states[state].contains { $0.target == state && $0.cube == .all && $0.marks == allMarks }
     }
     if acceptsAll { return nil }
+
     var numbers = [Int](repeating: -1, count: states.count)
     for (number, state) in kept.enumerated() { numbers[state] = number }
     var result = self
@@ -25,6 +27,7 @@ extension BuchiAutomaton {
         $0.leading(to: numbers[$0.target])
       }
     }
+
     let transitions = result.states.joined()
     func frequency(_ mark: UInt64) -> Int { transitions.count { $0.marks & mark != 0 } }
     let rarest = (0..<markCount).map { 1 << UInt64($0) }.min { frequency($0) < frequency($1) } ?? 0
@@ -43,6 +46,7 @@ extension BuchiAutomaton {
   /// Whether there is one state, and every word has a run from its first letter on.
   public var readsEveryWord: Bool { isTotal && entries.contains { $0.cube == .all } }
 
-  /// Whether there is one state, with a transition to itself for every letter: only the marks tell words apart.
+  /// Whether there is a single state, with a transition to itself for every letter. Only the marks then distinguish
+  /// words.
   public var isTotal: Bool { states.count == 1 && Cube.all.isCovered(by: states[0].map(\.cube)) }
 }

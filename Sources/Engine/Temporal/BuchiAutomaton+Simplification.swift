@@ -1,5 +1,5 @@
 extension BuchiAutomaton {
-  /// Makes the automaton smaller; the words that it accepts stay the same.
+  /// Makes the automaton smaller without changing its language.
   mutating func simplify(entryAtoms: UInt64) {
     reduce()
     simplifyEntry(atoms: entryAtoms)
@@ -9,7 +9,7 @@ extension BuchiAutomaton {
     reduceMarks()
   }
 
-  /// Repeats, until nothing changes, what makes the automaton smaller.
+  /// Repeats the reductions until the automaton stops changing in size.
   private mutating func reduce() {
     trim()
     mergeEqual()

@@ -12,7 +12,7 @@ extension BuchiAutomaton {
     renumber()
   }
 
-  /// Numbers states in the order in which they are found breadth-first from the entries; drops the others.
+  /// Renumbers the states in breadth-first order from the entries, and drops the unreachable ones.
   mutating func renumber() {
     var order: [Int] = []
     var numbers = [Int](repeating: -1, count: states.count)
@@ -32,7 +32,7 @@ extension BuchiAutomaton {
     states = renumbered
   }
 
-  /// Directs everything that leads to a state to its representative.
+  /// Redirects all transitions and entries to the representatives of their targets.
   mutating func redirect(_ representatives: [Int]) {
     states = states.map { edges in edges.map { $0.leading(to: representatives[$0.target]) } }
     for index in entries.indices { entries[index].state = representatives[entries[index].state] }

@@ -1,28 +1,30 @@
 /// A transition-based generalised Büchi automaton, made from a formula of linear temporal logic.
 ///
-/// Construction, in five steps:
+/// The construction has five steps:
 ///
-/// 1. The formula is brought into negation normal form and rewritten to a smaller one (`FormulaTable`): constants,
-///    absorption, implication seen by form, and what eventual and universal formulas allow, such as F G F p = G F p.
+/// 1. The formula is brought into negation normal form and simplified (`FormulaTable`). The rules cover constants,
+///    absorption, syntactic implication, and eventual and universal formulas, as in F G F p = G F p.
 ///    Etessami and Holzmann, "Optimizing Büchi automata", CONCUR 2000; Somenzi and Bloem, "Efficient Büchi automata from
 ///    LTL formulae", CAV 2000.
-/// 2. States are sets of formulas that the rest of the word must satisfy (`FormulaExpansion`). Expansion laws make them a
-///    disjunction of what the next letter must be and what must hold after it: f U g = g ∨ (f ∧ X (f U g)), where the
-///    second case promises g, and f R g = g ∧ (f ∨ X (f R g)). There is a mark for each g that can be promised; it is on
-///    the transitions that do not promise it. A run that sees each mark infinitely often puts nothing off for ever.
+/// 2. Each state is a set of formulas that the rest of the word must satisfy (`FormulaExpansion`). Expansion laws turn
+///    it into a disjunction of terms, each with a condition on the next letter and formulas that must hold afterwards:
+///    f U g = g ∨ (f ∧ X (f U g)), where the second case *promises* g, and f R g = g ∧ (f ∨ X (f R g)). Each g that can
+///    be promised has a mark, which is on the transitions that do not promise g. So a run that sees each mark infinitely
+///    often postpones nothing forever.
 ///    Couvreur, "On-the-fly verification of linear temporal logic", FM 1999; Duret-Lutz and Poitrenaud, "SPOT: an
 ///    extensible model checking library using transition-based generalized Büchi automata", MASCOTS 2004. With marks on
-///    transitions G F p has one state; with marks on states it would have two.
-/// 3. States from which nothing is accepted are removed, states with the same transitions merged, states and transitions
-///    that others simulate merged and removed (`SimulationRelation`), marks dropped that make no difference (`reduceMarks`).
-///    What a run does finitely often, to leave a component, needs no marks: they are chosen such that most is merged.
-/// 4. An initial state in which runs only begin or wait is removed (`simplifyEntry`): F (p ∧ G ¬q) has one state, with a
-///    transition ¬q to itself, which can be entered at any position where p holds. In a search the initial state would
-///    be paired with every state of the system to no end.
-/// 5. Transitions are narrowed to letters for which there is no better one (`separateTransitions`), so that G F p goes on
-///    with p and a mark, or with ¬p and none.
+///    transitions, G F p has one state; with marks on states it would have two.
+/// 3. States that accept nothing are removed, and states with the same transitions are merged. States and transitions
+///    that others simulate are merged or removed (`SimulationRelation`), and redundant marks are dropped
+///    (`reduceMarks`). A run leaves components only finitely often, so the marks on those transitions are chosen to
+///    allow the most merging.
+/// 4. An initial state in which runs only begin or wait is removed (`simplifyEntry`). So F (p ∧ G ¬q) has one state,
+///    with a ¬q transition to itself, which can be entered at any position where p holds. A search would otherwise pair
+///    the initial state with every state of the system for no benefit.
+/// 5. Transitions are narrowed to the letters for which there is no better transition (`separateTransitions`). So
+///    G F p has one transition for p, with a mark, and one for ¬p, without.
 ///
-/// The result need not be deterministic, nor smallest. Its size is exponential in the formula at worst.
+/// The result is not necessarily deterministic or minimal. In the worst case, its size is exponential in the formula.
 ///
 /// ```
 /// G F p                one state, one mark
@@ -52,7 +54,7 @@ public struct BuchiAutomaton: Hashable, Sendable {
     }
   }
 
-  /// Where runs begin: in `state`, if the first letter satisfies the cube.
+  /// A starting point for runs. A run can begin in `state` if the first letter satisfies the cube.
   ///
   /// The state's own transition has to admit the first letter as well.
   public struct Entry: Hashable, Sendable {
@@ -73,25 +75,26 @@ public struct BuchiAutomaton: Hashable, Sendable {
 
   /// The outgoing transitions of each state.
   public var states: [[Transition]]
-  /// A run is accepting when it sees each of the marks 0..<markCount infinitely often; bit k of a transition's marks.
+  /// The number of marks. A run is accepting if it sees each mark infinitely often. Mark k is bit k of a transition's
+  /// `marks`.
   public var markCount: Int
   public var entries: [Entry]
-  /// Whether a run can begin at any position of the word: the automaton says `eventually` of what it says from there.
+  /// Whether a run can begin at any position of the word, which puts an `eventually` around the automaton's formula.
   public var entersAnywhere = false
 
   /// The automaton that accepts exactly the words that satisfy the formula.
   ///
-  /// Takes a second or two at most.
+  /// The construction takes a second or two at most.
   ///
-  /// - Parameter entryAtoms: The atoms, as bits, that the cubes of entries may speak of.
-  /// - Throws: `AutomatonError` for atoms beyond 63, for more than 64 eventualities, 4,096 states, 1,024 transitions of a
-  ///   state or 20,000 of all states before simplification.
+  /// - Parameter entryAtoms: A bit mask of the atoms that the cubes of entries may test.
+  /// - Throws: `AutomatonError` if an atom's number exceeds 63, or if before simplification there are more than 64
+  ///   eventualities, 4,096 states, 1,024 transitions from one state, or 20,000 transitions in total.
   public init(_ formula: LTL, entryAtoms: UInt64 = .max) throws(AutomatonError) {
     try self.init(formula, entryAtoms: entryAtoms, mostSimplified: 4096)
   }
 
-  /// - Parameter mostSimplified: An automaton of more transitions is left as it is: what makes it smaller compares states and
-  ///   transitions with each other, and takes the square of their number.
+  /// - Parameter mostSimplified: An automaton with more transitions than this is not simplified, because simplification
+  ///   compares states and transitions pairwise, which takes quadratic time.
   init(_ formula: LTL, entryAtoms: UInt64 = .max, mostSimplified: Int) throws(AutomatonError) {
     var table = FormulaTable()
     let simplified = try table.simplified(formula)
@@ -116,7 +119,10 @@ extension BuchiAutomaton.Transition {
 
   var cube: Cube {
     get { Cube(positive: positive, negative: negative) }
-    set { (positive, negative) = (newValue.positive, newValue.negative) }
+    set {
+      positive = newValue.positive
+      negative = newValue.negative
+    }
   }
 }
 
@@ -127,6 +133,9 @@ extension BuchiAutomaton.Entry {
 
   var cube: Cube {
     get { Cube(positive: positive, negative: negative) }
-    set { (positive, negative) = (newValue.positive, newValue.negative) }
+    set {
+      positive = newValue.positive
+      negative = newValue.negative
+    }
   }
 }

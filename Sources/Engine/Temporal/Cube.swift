@@ -14,7 +14,7 @@ struct Cube: Hashable {
 
   func meets(_ other: Cube) -> Bool { !and(other).isContradictory }
 
-  /// Whether every letter that satisfies this cube satisfies the other; neither is contradictory.
+  /// Whether every letter that satisfies this cube also satisfies the other. Neither cube may be contradictory.
   func implies(_ other: Cube) -> Bool {
     other.positive & ~positive == 0 && other.negative & ~negative == 0
   }
@@ -29,7 +29,7 @@ struct Cube: Hashable {
     Cube(positive: positive & other.positive, negative: negative & other.negative)
   }
 
-  /// Each literal for itself.
+  /// Each literal as a cube of its own.
   var literals: [Cube] {
     (0..<64).flatMap { (atom: UInt64) -> [Cube] in
       let bit = 1 << atom as UInt64
@@ -41,15 +41,15 @@ struct Cube: Hashable {
   /// This literal negated.
   var flipped: Cube { Cube(positive: negative, negative: positive) }
 
-  /// A literal that makes one of the others a part of this cube.
+  /// Finds a cube in the list that overlaps this one and has exactly one further literal, and returns that literal.
   func extraLiteral(in cubes: [Cube]) -> Cube? {
     cubes.lazy.filter(meets).map { $0.without(self) }.first { $0.literalCount == 1 }
   }
 
   /// Whether every letter that satisfies this cube satisfies one of the others.
   ///
-  /// By cases, but not for atoms that the others have with one sign only: there the other sign is the harder case.
-  /// Brayton et al., "Logic minimization algorithms for VLSI synthesis", 1984.
+  /// The test splits into cases. An atom that the others use with only one sign needs no split, because the opposite
+  /// sign is the harder case. Brayton et al., "Logic minimization algorithms for VLSI synthesis", 1984.
   ///
   /// - Complexity: Exponential in the atoms that the others have with both signs, at worst.
   func isCovered(by cubes: [Cube]) -> Bool {

@@ -1,4 +1,5 @@
-/// From a formula to an automaton by expansion laws, a state being the formulas that the rest of the word must satisfy.
+/// Translates a formula into an automaton by expansion laws. Each state is the set of formulas that the rest of the
+/// word must satisfy.
 ///
 /// Couvreur, "On-the-fly verification of linear temporal logic", FM 1999; the promises are those of Duret-Lutz and
 /// Poitrenaud, "SPOT: an extensible model checking library using transition-based generalized Büchi automata", 2004.
@@ -7,14 +8,14 @@ struct FormulaExpansion {
   static let mostTransitions = 1024
   static let mostTransitionsInAll = 20_000
 
-  /// One way to satisfy a formula: what the first letter must be, what must hold from the second on, and which
-  /// eventualities are put off.
+  /// One way to satisfy a formula: a condition on the first letter, the formulas that must hold from the second letter
+  /// on, and the eventualities that are postponed.
   private struct Term: Hashable {
     var cube = Cube.all
     var next: [FormulaTable.ID] = []
     var promises: UInt64 = 0
 
-    /// Whether whatever this term allows, the other does as well.
+    /// Whether the other term allows everything that this term allows.
     func isSubsumed(by other: Term) -> Bool {
       other.promises & ~promises == 0 && cube.implies(other.cube) && other.next.isSubset(ofSorted: next)
     }
@@ -22,7 +23,7 @@ struct FormulaExpansion {
 
   private var table: FormulaTable
   private var expansions: [FormulaTable.ID: [Term]] = [:]
-  /// The mark of each formula that is the goal of an `until`: two with the same goal share it.
+  /// The mark of each formula that is the goal of an `until`. Two `until` formulas with the same goal share a mark.
   private var goals: [FormulaTable.ID: Int] = [:]
 
   private(set) var states: [[BuchiAutomaton.Transition]] = []
@@ -34,6 +35,7 @@ struct FormulaExpansion {
     var numbers: [[FormulaTable.ID]: Int] = [:]
     var formulas = [table.parts(formula, conjunctive: true)]
     numbers[formulas[0]] = 0
+
     var terms: [[(cube: Cube, target: Int, promises: UInt64)]] = []
     var count = 0
     while terms.count < formulas.count {
@@ -54,15 +56,17 @@ struct FormulaExpansion {
       count += edges.count
       guard count <= Self.mostTransitionsInAll else { throw .size }
     }
+
     let all = BuchiAutomaton.mask(goals.count)
     states = terms.map { edges in
       edges.map { BuchiAutomaton.Transition(target: $0.target, cube: $0.cube, marks: all & ~$0.promises) }
     }
   }
 
-  /// Drops g where G (g ∧ …) is there too: its expansion contains that of g, so that nothing is lost, promises included.
+  /// Drops g if G (g ∧ …) is also present. The expansion of the latter contains that of g, including its promises, so
+  /// nothing is lost.
   ///
-  /// Not whatever follows from another formula: F p follows from G X F p, whose expansion does not promise p.
+  /// Not every implied formula can be dropped: F p follows from G X F p, whose expansion does not promise p.
   private func dropRepeated(_ formulas: inout [FormulaTable.ID]) {
     let repeated = formulas.flatMap { formula -> [FormulaTable.ID] in
       guard case .fixpoint(false, table.never, let body) = table.nodes[formula] else { return [] }

@@ -1,8 +1,8 @@
 extension FormulaTable {
-  /// Whether the first formula is seen, by its form, to imply the second.
+  /// Whether the first formula syntactically implies the second.
   ///
-  /// Sound, and not complete. The rules are those of Somenzi and Bloem, "Efficient Büchi automata from LTL formulae",
-  /// CAV 2000, and what follows from formulas being eventual or universal.
+  /// The test is sound but not complete. The rules are those of Somenzi and Bloem, "Efficient Büchi automata from LTL
+  /// formulae", CAV 2000, and the consequences of formulas being eventual or universal.
   mutating func implies(_ stronger: ID, _ weaker: ID) -> Bool {
     if stronger == weaker || stronger == never || weaker == truth { return true }
     if stronger == truth || weaker == never { return false }

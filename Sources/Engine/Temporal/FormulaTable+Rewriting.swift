@@ -1,9 +1,9 @@
-/// Constructors that simplify. Each rule stands for its dual too: `conjunctive` and `least` say which of the two it is.
+/// Constructors that simplify. Each rule also covers its dual, and `conjunctive` or `least` selects between the two.
 ///
 /// Etessami and Holzmann, CONCUR 2000; Somenzi and Bloem, CAV 2000; Babiak, Křetínský, Řehák and Strejček, "LTL to
 /// Büchi automata translation: fast and more deterministic", TACAS 2012.
 extension FormulaTable {
-  /// A formula in negation normal form or not, simplified from its leaves up.
+  /// Converts any formula to negation normal form, and simplifies it bottom-up.
   mutating func simplified(_ formula: LTL, negating: Bool = false) throws(AutomatonError) -> ID {
     switch formula {
     case .constant(let value): return constant(value != negating)
@@ -19,10 +19,12 @@ extension FormulaTable {
       let parts = [try simplified(left, negating: negating), try simplified(right, negating: negating)]
       return join(parts, conjunctive: negating)
     case .until(let left, let right):
-      let (left, right) = (try simplified(left, negating: negating), try simplified(right, negating: negating))
+      let left = try simplified(left, negating: negating)
+      let right = try simplified(right, negating: negating)
       return fixpoint(left, right, least: !negating)
     case .release(let left, let right):
-      let (left, right) = (try simplified(left, negating: negating), try simplified(right, negating: negating))
+      let left = try simplified(left, negating: negating)
+      let right = try simplified(right, negating: negating)
       return fixpoint(left, right, least: negating)
     }
   }
@@ -32,6 +34,7 @@ extension FormulaTable {
   mutating func join(_ formulas: [ID], conjunctive: Bool) -> ID {
     var parts = Set(formulas.flatMap { self.parts($0, conjunctive: conjunctive) }).sorted()
     if parts.contains(constant(!conjunctive)) { return constant(!conjunctive) }
+
     var index = 0
     while index < parts.count {
       let part = parts[index]
@@ -49,6 +52,7 @@ extension FormulaTable {
       }
       index += 1
     }
+
     for second in parts.indices {
       for first in parts[..<second].indices {
         guard let merged = merged(parts[first], parts[second], conjunctive) else { continue }
@@ -56,6 +60,7 @@ extension FormulaTable {
         return join(others + [merged], conjunctive: conjunctive)
       }
     }
+
     switch parts.count {
     case 0: return constant(conjunctive)
     case 1: return parts[0]
@@ -67,16 +72,20 @@ extension FormulaTable {
   mutating func fixpoint(_ left: ID, _ right: ID, least: Bool) -> ID {
     let top = constant(least)
     if right == never || right == truth || left == constant(!least) { return right }
+
     // f U g = g if f ⇒ g, or if g is eventual
     if subsumes(right, left, !least) || (least ? isEventual[right] : isUniversal[right]) { return right }
+
     // (f ∨ h) U g = f U g if h ⇒ g
     let weak = parts(left, conjunctive: !least)
     let needed = weak.filter { !subsumes(right, $0, !least) }
     if needed.count < weak.count { return fixpoint(join(needed, conjunctive: !least), right, least: least) }
+
     // (f ∧ h) U g = f U g if ¬h ⇒ g
     let strong = parts(left, conjunctive: least)
     let telling = strong.filter { !excludes(right, $0, !least) }
     if telling.count < strong.count { return fixpoint(join(telling, conjunctive: least), right, least: least) }
+
     // (f U g) U g = f U g
     if case .fixpoint(least, _, right) = nodes[left] { return left }
     if case .fixpoint(least, let inner, let goal) = nodes[right] {
@@ -84,11 +93,13 @@ extension FormulaTable {
       if left == top { return fixpoint(top, goal, least: least) }
       if subsumes(left, inner, least) { return right }
     }
+
     // X f U X g = X (f U g)
     if case .next(let inner) = nodes[right] {
       if left == top { return next(fixpoint(top, inner, least: least)) }
       if case .next(let waiting) = nodes[left] { return next(fixpoint(waiting, inner, least: least)) }
     }
+
     // f U (g ∧ h) = h ∧ (f U g) if h is steady, and likewise for ∨
     for conjunctive in [true, false] {
       let parts = parts(right, conjunctive: conjunctive)
@@ -100,7 +111,7 @@ extension FormulaTable {
     return id(.fixpoint(least: least, left, right))
   }
 
-  /// Whether the first part of a junction makes the second superfluous.
+  /// Whether the first operand of a conjunction or disjunction makes the second redundant.
   private mutating func subsumes(_ part: ID, _ other: ID, _ conjunctive: Bool) -> Bool {
     conjunctive ? implies(part, other) : implies(other, part)
   }
@@ -127,7 +138,8 @@ extension FormulaTable {
         return fixpoint(join([firstLeft, secondLeft], conjunctive: conjunctive), firstRight, least: least)
       }
       // F G g ∧ F G h = F G (g ∧ h)
-      let (top, bottom) = (constant(least), constant(!least))
+      let top = constant(least)
+      let bottom = constant(!least)
       guard firstLeft == top, secondLeft == top,
         case .fixpoint(!least, bottom, let firstGoal) = nodes[firstRight],
         case .fixpoint(!least, bottom, let secondGoal) = nodes[secondRight]

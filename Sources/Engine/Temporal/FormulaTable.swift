@@ -1,4 +1,4 @@
-/// Formulas in negation normal form, each stored once: equal numbers are equal formulas.
+/// A table of interned formulas in negation normal form. Equal formulas have the same number.
 struct FormulaTable {
   typealias ID = Int
 
@@ -16,9 +16,9 @@ struct FormulaTable {
 
   private(set) var nodes: [Node] = []
   private var ids: [Node: ID] = [:]
-  /// Whether a word that ends in one that satisfies the formula does so itself: formula = F formula.
+  /// For each formula, whether it holds of a word whenever it holds of some suffix: formula = F formula.
   private(set) var isEventual: [Bool] = []
-  /// Whether the words that a satisfying word ends in satisfy it as well: formula = G formula.
+  /// For each formula, whether it holds of all suffixes of every word that satisfies it: formula = G formula.
   private(set) var isUniversal: [Bool] = []
   private var negations: [ID: ID] = [:]
   var implications: [Pair: Bool] = [:]
@@ -33,31 +33,40 @@ struct FormulaTable {
 
   func constant(_ value: Bool) -> ID { value ? truth : never }
 
-  /// Whether all positions of a word agree about the formula.
+  /// Whether the formula has the same value at all positions of a word.
   func isSteady(_ formula: ID) -> Bool { isEventual[formula] && isUniversal[formula] }
 
-  /// The formula as it is, without simplification.
+  /// Interns a formula without simplifying it.
   ///
-  /// Which formulas are eventual and universal: Etessami and Holzmann, "Optimizing Büchi automata", CONCUR 2000.
+  /// The rules for eventual and universal formulas are from Etessami and Holzmann, "Optimizing Büchi automata", CONCUR
+  /// 2000.
   mutating func id(_ node: Node) -> ID {
     if let id = ids[node] { return id }
+
     let eventual: Bool
     let universal: Bool
     switch node {
-    case .constant: (eventual, universal) = (true, true)
-    case .literal: (eventual, universal) = (false, false)
+    case .constant:
+      eventual = true
+      universal = true
+    case .literal:
+      eventual = false
+      universal = false
     case .joined(_, let parts):
       eventual = parts.allSatisfy { isEventual[$0] }
       universal = parts.allSatisfy { isUniversal[$0] }
-    case .next(let formula): (eventual, universal) = (isEventual[formula], isUniversal[formula])
+    case .next(let formula):
+      eventual = isEventual[formula]
+      universal = isUniversal[formula]
     case .fixpoint(true, let left, let right):
-      // Further than in the paper: f U g is universal if g is, whatever f.
+      // This goes beyond the paper: f U g is universal if g is, for any f.
       eventual = left == truth || isEventual[right]
       universal = isUniversal[right]
     case .fixpoint(false, let left, let right):
       eventual = isEventual[right]
       universal = left == never || isUniversal[right]
     }
+
     let id = nodes.count
     nodes.append(node)
     ids[node] = id
@@ -84,7 +93,7 @@ struct FormulaTable {
     return negation
   }
 
-  /// The conjuncts of a formula, or its disjuncts; the formula itself when it is neither.
+  /// The conjuncts or disjuncts of a formula, or the formula itself if it is not of that form.
   func parts(_ formula: ID, conjunctive: Bool) -> [ID] {
     if case .joined(conjunctive, let parts) = nodes[formula] { return parts }
     return formula == constant(conjunctive) ? [] : [formula]

@@ -1,8 +1,8 @@
 extension LTL: CustomStringConvertible {
-  /// In the notation of Spot and Spin's `-f`, with atoms `p0`, `p1`, ….
+  /// The formula in the notation of Spot and of Spin's `-f`, with atoms `p0`, `p1`, ….
   public var description: String { text(nested: false) { "p\($0)" } }
 
-  /// In the same notation, with the names of the atoms.
+  /// The formula in the notation of `description`, with the given names for its atoms.
   public func description(atoms: [String]) -> String {
     text(nested: false) { atoms.indices.contains($0) ? atoms[$0] : "p\($0)" }
   }

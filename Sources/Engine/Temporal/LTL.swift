@@ -9,9 +9,10 @@ public indirect enum LTL: Hashable, Sendable {
   case or(LTL, LTL)
   /// The formula holds of the word without its first letter.
   case next(LTL)
-  /// The second holds now or later, and until then the first.
+  /// The second formula holds now or later, and the first holds until then.
   case until(LTL, LTL)
-  /// The second holds up to and including the first time that the first holds; always, if it never does.
+  /// The second formula holds up to and including the first position where the first holds, or forever if there is
+  /// none.
   case release(LTL, LTL)
 }
 
@@ -31,10 +32,10 @@ extension LTL {
     .always(.implies(premise, .eventually(conclusion)))
   }
 
-  /// `until`, or the first holds for ever.
+  /// Like `until`, but also true if the first formula holds forever.
   public static func weakUntil(_ left: LTL, _ right: LTL) -> LTL { .release(right, .or(left, right)) }
 
-  /// Negation normal form of the negation: `not` stands before atoms only.
+  /// The negation in negation normal form, in which `not` is applied only to atoms.
   public var negated: LTL { normalForm(negating: true) }
 
   /// Whether no temporal operator occurs, so that the first letter decides.
@@ -47,7 +48,7 @@ extension LTL {
     }
   }
 
-  /// The atoms in it, as bits; there are at most 64.
+  /// A bit mask of the atoms in the formula. There are at most 64.
   public var atoms: UInt64 {
     switch self {
     case .constant: 0

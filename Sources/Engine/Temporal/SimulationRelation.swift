@@ -1,17 +1,19 @@
-/// Which states do all that others do, letter by letter and with at least the same marks.
+/// Records which states simulate which. A state is *above* another if it can match every step of that state, letter by
+/// letter and with at least the same marks.
 ///
 /// Direct simulation: Etessami, Wilke and Schuller, "Fair simulation relations, parity games, and state space reduction
 /// for Büchi automata", 2005; with marks on transitions as in Babiak, Badie, Duret-Lutz, Křetínský and Strejček,
 /// "Compositional approach to suspension and other improvements to LTL translation", SPIN 2013.
 struct SimulationRelation {
-  /// The most transitions for which the relation is computed; above, a state is above itself only.
+  /// The maximum number of transitions for which the relation is computed. In a larger automaton, each state is above
+  /// only itself.
   static let mostTransitions = 1000
 
   private let count: Int
-  /// Row by row, the lower state first; empty when a state is above itself only.
+  /// The relation as a matrix with one row for each lower state. Empty if each state is above only itself.
   private var isAbove: [Bool]
 
-  /// The greatest such relation.
+  /// Computes the greatest simulation relation.
   init(_ automaton: BuchiAutomaton) {
     let states = automaton.states
     count = states.count
@@ -35,7 +37,7 @@ struct SimulationRelation {
     isAbove.isEmpty ? lower == upper : isAbove[lower * count + upper]
   }
 
-  /// Whether for each letter one of the others can be taken instead.
+  /// Whether, for each letter that a transition admits, one of the other transitions can be taken instead.
   func isMatched(
     _ transition: BuchiAutomaton.Transition, by others: some Sequence<BuchiAutomaton.Transition>,
     ignoringMarks: Bool = false
