@@ -1,22 +1,24 @@
 import DistCheckRuntime
 
-/// The automorphisms of a state that the search for its canonical form has met: permutations of identities that leave
-/// it as it is. Without them, a state of k parts that are alike takes the time of all arrangements of these parts.
+/// The automorphisms that the search for a state's canonical form has found: permutations of identities that leave the
+/// state unchanged. Without them, a state with k identical parts would need time for all arrangements of those parts.
 ///
-/// The search sets apart one identity at each level. Two paths that end in the same image of the state differ by an
-/// automorphism. Where that maps the best path so far to the one at hand, up to the level at which they part, everything below
-/// that level has the images that are known already (McKay, "Practical graph isomorphism", 1981, section 2.23 ff.).
+/// The search singles out one identity at each level. Two paths that end in the same image of the state differ by an
+/// automorphism. If that automorphism maps the best path so far to the current one, up to the level at which they
+/// diverge, then the subtree below that level yields only known images (McKay, "Practical graph isomorphism", 1981,
+/// section 2.23 ff.).
 struct Automorphisms {
   private let identityCount: Int
-  /// By identity: where its kind begins.
+  /// For each identity, the first identity of its kind.
   private let base: UnsafeMutablePointer<UInt8>
-  /// The identities set apart on the current path, and on the best one, by level.
+  /// The identity that is singled out at each level, on the current path and on the best path.
   private let path: UnsafeMutablePointer<UInt8>
   private let bestPath: UnsafeMutablePointer<UInt8>
-  /// By identity, the image on the best path; and by image, the identity on the current path.
+  /// The image of each identity on the best path. `inverse` gives the identity for each image on the current path.
   private let bestImages: UnsafeMutablePointer<UInt8>
   private let inverse: UnsafeMutablePointer<UInt8>
-  /// By level and identity: one that it can be exchanged for while what was set apart on earlier levels stays; a forest.
+  /// For each level, a union-find forest of the identities that can be swapped while those singled out earlier stay
+  /// fixed.
   private let parents: UnsafeMutablePointer<UInt8>
 
   init(_ symmetry: Symmetry, in memory: ScratchMemory) {
@@ -29,13 +31,13 @@ struct Automorphisms {
     parents = memory.zeros((identityCount + 1) * identityCount)
   }
 
-  /// Nothing is known of what can be exchanged at a level.
+  /// Starts a level, with no identities known to be interchangeable.
   func begin(level: Int) {
     let parents = parents + level &* identityCount
     for identity in 0..<identityCount { parents[identity] = UInt8(truncatingIfNeeded: identity) }
   }
 
-  /// An identity is set apart.
+  /// Records the identity that is singled out at a level.
   func choose(_ identity: Int, level: Int) { path[level] = UInt8(truncatingIfNeeded: identity) }
 
   func areAlike(_ first: Int, _ second: Int, level: Int) -> Bool {
@@ -49,25 +51,27 @@ struct Automorphisms {
     return identity
   }
 
-  /// The current path is the best one.
+  /// Records the current path as the best one.
   func keep(_ images: UnsafePointer<UInt8>) {
     for identity in 0..<identityCount { bestImages[identity] = images[identity] }
     for level in 0..<identityCount { bestPath[level] = path[level] }
   }
 
-  /// The current path, down to a level, ends in the same image as the best one.
+  /// Records that the current path, down to a level, ends in the same image as the best path.
   ///
-  /// - Returns: The level to go on at.
+  /// - Returns: The level at which the search should continue.
   func note(_ images: UnsafePointer<UInt8>, level: Int) -> Int {
     for identity in 0..<identityCount {
       inverse[Int(base[identity]) &+ Int(images[identity])] = UInt8(truncatingIfNeeded: identity)
     }
     func image(_ identity: Int) -> Int { Int(inverse[Int(base[identity]) &+ Int(bestImages[identity])]) }
+
     var ancestor = 0
     while ancestor < level {
       let parents = parents + ancestor &* identityCount
       for identity in 0..<identityCount {
-        let (left, right) = (root(identity, parents), root(image(identity), parents))
+        let left = root(identity, parents)
+        let right = root(image(identity), parents)
         if left != right { parents[max(left, right)] = UInt8(truncatingIfNeeded: min(left, right)) }
       }
       if image(Int(bestPath[ancestor])) != Int(path[ancestor]) { return level }

@@ -1,48 +1,50 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Brings states into canonical form: one of each orbit. Holds scratch memory; one for each worker thread.
+/// Maps each state to the canonical member of its orbit. It holds scratch memory, so each worker thread needs its own.
 ///
-/// Where `Fingerprints` leave few orders of the identities, the least state that these give is taken.
+/// If `Fingerprints` leave only a few orders of the identities, the canonical form is the least state that these orders
+/// give.
 ///
-/// Otherwise identities are told apart by how they occur in the state, and sorted by that (`Signatures`). Those that
-/// remain alike and whose exchange leaves the state as it is are left in any order. Of what is left, one after another
-/// is set apart from the others and the rest told apart again, and the least state that comes out is taken. Everything
-/// that decides is the same in all states of an orbit, so the result is, too; it is the state's image under a
-/// permutation, so states of different orbits never meet. Two paths of the search that end in the same image show an
-/// automorphism of the state, and what it makes of a part of the search is not gone through again (`Automorphisms`).
+/// Otherwise `Signatures` distinguish identities by how they occur in the state, and sort them accordingly. Identities
+/// that remain tied can stay in any order if swapping them leaves the state unchanged. For the remaining ties, a search
+/// singles out each identity in turn, refines the signatures again, and takes the least resulting state. Every decision
+/// is the same in all states of an orbit, so the result is too. The result is an image of the state under a
+/// permutation, so different orbits never get the same form. Two search paths that end in the same image reveal an
+/// automorphism of the state, which lets the search skip equivalent subtrees (`Automorphisms`).
 ///
-/// McKay, "Practical graph isomorphism", 1981, for the refinement and the automorphisms; Ip, Dill, "Better verification through symmetry", 1996,
-/// and Clarke, Enders, Filkorn, Jha, "Exploiting symmetry in temporal logic model checking", 1996, for what it is good for.
+/// For the refinement and the automorphisms, see McKay, "Practical graph isomorphism", 1981. For the application, see
+/// Ip, Dill, "Better verification through symmetry", 1996, and Clarke, Enders, Filkorn, Jha, "Exploiting symmetry in
+/// temporal logic model checking", 1996.
 @usableFromInline
 package struct Canonicalizer {
-  /// Copied from the symmetry: what threads share would be retained and released by all of them.
+  /// A copy of the symmetry's kinds, because all threads would retain and release a shared array.
   private let kinds: UnsafeMutableBufferPointer<Kind>
   private let memory: ScratchMemory
   private let permuter: Permuter
   private let signatures: Signatures
   private let fingerprints: Fingerprints
-  /// By ranking of fingerprints, the permutations that sort them: none if these are too many, nil before the first use. The
-  /// buffer is empty if the group has no tables.
+  /// For each ranking of fingerprints, the permutations that sort them. An entry is empty if there are too many, and
+  /// nil before its first use. The whole buffer is empty if the group has no tables.
   private let orders: UnsafeMutableBufferPointer<Orders?>
   private let samples: UnsafeMutablePointer<(count: Int, next: Int)>
-  /// How many orders are tried, where fingerprints leave several.
+  /// The maximum number of orders to try if fingerprints leave several.
   private let mostOrders: Int
-  /// Whether there is a kind that a sort key does not order, hence signatures.
+  /// Whether some kind has no sort key, and so needs signatures.
   private let isGeneral: Bool
   private let mask: UnsafeMutablePointer<UInt64>
-  /// For sorting by keys.
+  /// Scratch memory for sorting by keys.
   private let keys: UnsafeMutablePointer<UInt64>
   private let original: UnsafeMutablePointer<UInt64>
   private let candidate: UnsafeMutablePointer<UInt64>
   private let best: UnsafeMutablePointer<UInt64>
   private let bestImages: UnsafeMutablePointer<UInt8>
-  /// By successor of a block, whether it need not be packed again.
+  /// For each successor of a block, whether its packed form is still valid.
   private let isKept: UnsafeMutablePointer<Bool>
-  /// By identity: the least one that it can be exchanged for without a change to the state.
+  /// For each identity, the least identity that it can be swapped with without changing the state.
   private let group: UnsafeMutablePointer<UInt8>
   private let automorphisms: Automorphisms
-  /// Lets a stopped search end early. The result is then no canonical form, and the search ignores it.
+  /// Lets a stopped search end early. The result is then not canonical, and the search ignores it.
   private let control: UnsafeMutablePointer<SearchControl>?
 
   private typealias Orders = UnsafeMutableBufferPointer<UnsafePointer<PermutationTable>>
@@ -50,7 +52,7 @@ package struct Canonicalizer {
   private struct Kind {
     var count: Int
     var base: Int
-    /// The fields of the sort key; empty where signatures order the identities.
+    /// The fields of the sort key. Empty if signatures order the identities.
     var parts: UnsafeMutableBufferPointer<SymmetryKeyPart>
     var hasKey: Bool
   }
@@ -66,6 +68,7 @@ package struct Canonicalizer {
           count: symmetry.kinds[k].count, base: symmetry.bases[k], parts: memory.copy(of: key ?? []), hasKey: key != nil
         )
       })
+
     permuter = Permuter(symmetry)
     signatures = Signatures(symmetry, in: memory)
     isGeneral = !symmetry.signature.isEmpty
@@ -73,6 +76,7 @@ package struct Canonicalizer {
     let hasOrders = isGeneral && !symmetry.isRefinedOnly && permuter.compiled != nil
     orders = memory.copy(of: Array(repeating: nil, count: hasOrders ? fingerprints.rankingCount : 0))
     samples = memory.copy(of: [(count: 0, next: 0)]).baseAddress!
+
     original = memory.allocate(symmetry.words)
     mostOrders = symmetry.isRefinedOnly ? 0 : 12
     bestImages = memory.allocate(symmetry.identityCount)
@@ -89,7 +93,7 @@ package struct Canonicalizer {
     memory.deallocate()
   }
 
-  /// The permutation that has made the last canonical form, as in `Permuter`.
+  /// The permutation that produced the last canonical form, encoded as in `Permuter`.
   var images: UnsafePointer<UInt8> { UnsafePointer(permuter.images) }
 
   /// Replaces an unpacked state by the canonical member of its orbit. Allocates only on the first use of a permutation.
@@ -102,11 +106,11 @@ package struct Canonicalizer {
     canonicalize(state, number: 0)
   }
 
-  /// The same for the successors of a block, which it also packs.
+  /// Canonicalises and packs the successors of a block.
   ///
   /// - Parameters:
-  ///   - omitted: Marks those that nobody wants.
-  ///   - arePacked: Whether `packed` has the states already.
+  ///   - omitted: Marks the states to skip.
+  ///   - arePacked: Whether `packed` already holds the packed form of the states.
   package func pack(
     _ states: UnsafeMutablePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>, count: Int,
     omitted: UnsafePointer<Bool>?, _ packing: Packing, arePacked: Bool = false
@@ -125,8 +129,8 @@ package struct Canonicalizer {
     packing.pack(states, into: packed, count: count, omitted: isKept)
   }
 
-  /// - Parameter number: Of the state among those whose fingerprints were taken.
-  /// - Returns: False where the state is known to be as it was.
+  /// - Parameter number: The index of the state among those whose fingerprints were taken.
+  /// - Returns: False if the state is known to be unchanged.
   @discardableResult
   private func canonicalize(_ state: UnsafeMutablePointer<UInt64>, number: Int) -> Bool {
     // Elements of lists are sorted by their bytes.
@@ -138,6 +142,7 @@ package struct Canonicalizer {
     } else if isGeneral && mostOrders > 0 && fingerprints.sort(number, mostOrders: mostOrders) {
       return takeLeastOrder(state)
     }
+
     var isCanonical = true
     for k in 0..<kinds.count where kinds[k].hasKey { isCanonical = sort(kinds[k], state) && isCanonical }
     if isGeneral {
@@ -164,7 +169,8 @@ package struct Canonicalizer {
     return orders[ranking]!
   }
 
-  /// Does what `takeLeastOrder` does, by tables. Most images are ruled out by their first bytes, and are never written.
+  /// A faster form of `takeLeastOrder` that uses tables. Most images are ruled out by their first bytes, and are never
+  /// written.
   @inline(__always)
   private func takeLeast(of orders: Orders, _ state: UnsafeMutablePointer<UInt64>, _ number: Int) -> Bool {
     var least = orders[0]
@@ -183,6 +189,7 @@ package struct Canonicalizer {
       }
       least = other
     }
+
     original.update(from: state, count: permuter.words)
     if isWritten {
       state.update(from: best, count: permuter.words)
@@ -195,7 +202,8 @@ package struct Canonicalizer {
     return !least.pointee.isIdentity
   }
 
-  /// Tests that the tables have found the same form as the program does. The sample is dense at first.
+  /// Tests that the tables have found the same form as the interpreted program. The samples are dense at first, and
+  /// then thin out.
   @inline(never)
   private func checkTables(_ found: UnsafePointer<UInt64>, _ number: Int) {
     samples.pointee.next += min(1024, 1 + samples.pointee.next / 16)
@@ -203,15 +211,19 @@ package struct Canonicalizer {
     EngineBug.require(comparison(found, original) == 0, "the tables of a symmetry give a wrong canonical form")
   }
 
-  /// - Returns: Whether that is another state.
+  /// Replaces a state with its least image under the orders that the fingerprints allow.
+  ///
+  /// - Returns: Whether the state has changed.
   private func takeLeastOrder(_ state: UnsafeMutablePointer<UInt64>) -> Bool {
-    var (least, spare) = (state, best)
+    var least = state
+    var spare = best
     var isFirst = true
     repeat {
       let image = fingerprints.arrange(into: permuter.images) ? spare : state
       if image != state { permuter.interpret(state, into: image) }
       if isFirst || comparison(image, least) < 0 {
-        (least, isFirst) = (image, false)
+        least = image
+        isFirst = false
         if image == spare { spare = spare == best ? candidate : best }
         for identity in 0..<permuter.identityCount { bestImages[identity] = permuter.images[identity] }
       }
@@ -227,7 +239,9 @@ package struct Canonicalizer {
   ///
   /// - Returns: Whether they are in that order already.
   private func sort(_ kind: Kind, _ state: UnsafePointer<UInt64>) -> Bool {
-    let (count, base) = (kind.count, kind.base)
+    let count = kind.count
+    let base = kind.base
+
     let bytes = UnsafeRawPointer(state)
     for k in 0..<count { keys[k] = 0 }
     for part in kind.parts {
@@ -249,7 +263,8 @@ package struct Canonicalizer {
         if identity < count { keys[identity] |= 1 &<< part.shift }
       }
     }
-    // The number goes along in the lowest bits; it also makes the order stable.
+
+    // Put each identity's number into the lowest bits of its key. That also makes the sort stable.
     for k in 0..<count { keys[k] = keys[k] &<< 6 | UInt64(truncatingIfNeeded: k) }
     for k in 1..<count {
       let key = keys[k]
@@ -260,6 +275,7 @@ package struct Canonicalizer {
       }
       keys[position] = key
     }
+
     var isSorted = true
     for k in 0..<count {
       let identity = Int(truncatingIfNeeded: keys[k] & 63)
@@ -289,7 +305,7 @@ package struct Canonicalizer {
     state.update(from: best, count: permuter.words)
   }
 
-  /// Groups identities whose exchange leaves the state as it is. That they can be exchanged is an equivalence.
+  /// Groups the identities that can be swapped without changing the state. This is an equivalence relation.
   private func findExchangeable(_ state: UnsafePointer<UInt64>) {
     for k in 0..<kinds.count where !kinds[k].hasKey {
       let base = kinds[k].base
@@ -323,12 +339,12 @@ package struct Canonicalizer {
     }
   }
 
-  /// Goes through the arrangements that remain.
+  /// Searches the remaining arrangements.
   ///
-  /// - Returns: The level to go on at: this one, or an earlier one where all that would follow is known already.
+  /// - Returns: The level at which to continue: this one, or an earlier one if everything below that is already known.
   private func explore(_ state: UnsafePointer<UInt64>, level: Int, _ isFirst: inout Bool) -> Int {
     guard let (kind, range) = signatures.ambiguousClass(level: level, group) else {
-      // The kinds with keys have lost their images to the search for what can be exchanged.
+      // `findExchangeable` has overwritten the images of the kinds with sort keys.
       for k in 0..<kinds.count where kinds[k].hasKey { _ = sort(kinds[k], state) }
       arrange(level: level)
       permuter.permute(state, into: candidate)
@@ -341,11 +357,12 @@ package struct Canonicalizer {
       }
       return order == 0 ? automorphisms.note(permuter.images, level: level) : level
     }
+
     let base = kinds[kind].base
     automorphisms.begin(level: level)
     for position in range {
       let identity = signatures.identity(at: position, level: level)
-      // One of those that can be exchanged is enough: exchanging it for another changes nothing.
+      // Try only one of several interchangeable identities, because the others give the same results.
       let isRepeated = (range.lowerBound..<position).contains {
         let other = signatures.identity(at: $0, level: level)
         return group[base &+ other] == group[base &+ identity]
@@ -361,10 +378,11 @@ package struct Canonicalizer {
     return level
   }
 
-  /// Whether a state comes before another (−1), is the same (0), or comes behind it.
+  /// Compares two states: -1 if the first comes before the second, 0 if they are equal, and otherwise 1.
   private func comparison(_ state: UnsafePointer<UInt64>, _ other: UnsafePointer<UInt64>) -> Int {
     for k in 0..<permuter.words {
-      let (left, right) = (state[k] & mask[k], other[k] & mask[k])
+      let left = state[k] & mask[k]
+      let right = other[k] & mask[k]
       if left != right { return left < right ? -1 : 1 }
     }
     return 0

@@ -21,7 +21,7 @@ struct ElementImages {
   /// Writes the image of an element.
   ///
   /// - Parameters:
-  ///   - owner: Identifies the list's operation and the permutation, and is not 0.
+  ///   - owner: A nonzero number that identifies the list's operation and the permutation.
   ///   - compute: Writes the image if it is not known.
   @inline(__always)
   func write(

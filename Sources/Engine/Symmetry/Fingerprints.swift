@@ -2,23 +2,25 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Sorts identities by what can be read off a state directly: what maps hold under them, and which sets have them. The
-/// first 64 of these bits are an identity's fingerprint. With a few processes that leaves one order, or very few.
+/// Sorts identities by bits that can be read directly from a state: the values that maps hold for them, and their
+/// membership in sets. The first 64 of these bits are an identity's fingerprint. With a few processes, that leaves one
+/// order or very few.
 struct Fingerprints {
-  /// States whose fingerprints are taken at once.
+  /// The number of states whose fingerprints can be taken at once.
   static var capacity: Int { SearchThresholds.mostSuccessors }
 
   private let words: Int
   private let width: Int
-  /// The fields that pack a state; and for each identity, the fields that extract its fingerprint from a packed state.
+  /// The fields that pack a state. `fields` has, for each identity, those that extract its fingerprint from a packed
+  /// state.
   private let packing: UnsafeMutableBufferPointer<ce_field>
   private let fields: UnsafeMutableBufferPointer<ce_field>
   private let packed: UnsafeMutablePointer<UInt64>
-  /// By identity, the first of its kind.
+  /// For each identity, the first identity of its kind.
   private let bases: UnsafeMutableBufferPointer<Int>
-  /// By kind.
+  /// The number of identities of each kind.
   private let counts: UnsafeMutableBufferPointer<Int>
-  /// By identity and state; and by identity, of the state that was sorted.
+  /// The fingerprints, indexed by identity and state. `own` has those of the state that was sorted last.
   private let all: UnsafeMutablePointer<UInt64>
   private let own: UnsafeMutablePointer<UInt64>
   /// The identities, kind by kind, in the order of their fingerprints.
@@ -35,6 +37,7 @@ struct Fingerprints {
       }
       fields += Packing.fields(keeping: mask)
     }
+
     counts = memory.copy(of: symmetry.kinds.map(\.count))
     words = symmetry.words
     self.width = width
@@ -47,7 +50,7 @@ struct Fingerprints {
     order = memory.allocate(bases.count)
   }
 
-  /// By identity, the positions of its fingerprint's bits in an unpacked state.
+  /// For each identity, the positions of its fingerprint's bits in an unpacked state.
   static func bits(_ symmetry: Symmetry) -> [Set<Int>] {
     symmetry.kinds.indices.flatMap { kind in
       (0..<symmetry.kinds[kind].count).map { number in
@@ -80,7 +83,7 @@ struct Fingerprints {
     }
   }
 
-  /// Takes those of a single state, as the first.
+  /// Takes the fingerprints of a single unpacked state, which becomes state 0.
   func take(ofUnpacked state: UnsafePointer<UInt64>) {
     ce_pack(packing.baseAddress, state, words, packed, width, 1, nil)
     take(of: packed, count: 1)
@@ -96,10 +99,11 @@ struct Fingerprints {
     return inversions == 0
   }
 
-  /// A bound on `ranking`, for a small group.
+  /// An exclusive upper bound on `ranking`. The group must be small.
   var rankingCount: Int { counts.flatMap { repeatElement($0, count: $0) }.reduce(1, *) }
 
-  /// A number that says how the fingerprints of a state compare. Each identity has a digit: how many others are less.
+  /// A number that encodes the relative order of a state's fingerprints. Each identity contributes a digit: the number
+  /// of smaller fingerprints.
   @inline(__always)
   func ranking(_ state: Int) -> Int {
     var ranking = 0
@@ -114,7 +118,7 @@ struct Fingerprints {
           }
         }
       }
-      // The compiler unrolls the loops for a constant.
+      // With a constant count, the compiler unrolls the loops.
       switch count {
       case 2: addDigits(2)
       case 3: addDigits(3)
@@ -127,14 +131,15 @@ struct Fingerprints {
     return ranking
   }
 
-  /// Sorts the identities of a state, and says whether there are at most so many sorted orders.
+  /// Sorts the identities of a state, and returns whether ties allow at most `limit` sorted orders.
   @inline(__always)
   func sort(_ state: Int, mostOrders limit: Int) -> Bool {
     var orders = 1
     for identity in 0..<bases.count {
       let fingerprint = all[identity &* Self.capacity &+ state]
       own[identity] = fingerprint
-      var (position, equals) = (bases[identity], 1)
+      var position = bases[identity]
+      var equals = 1
       for other in bases[identity]..<identity {
         equals &+= own[other] == fingerprint ? 1 : 0
         position &+= own[other] <= fingerprint ? 1 : 0
@@ -152,7 +157,7 @@ struct Fingerprints {
 
   /// Writes the permutation that puts the identities in their order.
   ///
-  /// - Returns: Whether it moves any.
+  /// - Returns: Whether the permutation moves any identity.
   @inline(__always)
   func arrange(into images: UnsafeMutablePointer<UInt8>) -> Bool {
     var moved = 0
@@ -163,7 +168,8 @@ struct Fingerprints {
     return moved != 0
   }
 
-  /// Goes on to another order of the identities with equal fingerprints, like an odometer. False after the last one.
+  /// Advances to the next order of the identities with equal fingerprints, like an odometer. Returns false after the
+  /// last order.
   func advance() -> Bool {
     var first = 0
     while first < bases.count {
@@ -171,6 +177,7 @@ struct Fingerprints {
       while end < bases.count && bases[end] <= first && own[order[end]] == own[order[first]] {
         end &+= 1
       }
+
       // The next permutation in lexicographic order (Knuth, volume 4A, algorithm 7.2.1.2 L); after the last, the first.
       var pivot = end &- 2
       while pivot >= first && order[pivot] > order[pivot &+ 1] { pivot &-= 1 }

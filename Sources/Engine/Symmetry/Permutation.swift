@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// A permutation of the identities of a `Symmetry`. They are numbered across all kinds.
+/// A permutation of the identities of a `Symmetry`. Identities are numbered across all kinds.
 package struct Permutation: Hashable {
   fileprivate var images: [Int]
 
@@ -11,16 +11,17 @@ package struct Permutation: Hashable {
     return result
   }
 
-  /// This one, and then another.
+  /// The composition that applies this permutation first, and then the other.
   package func then(_ other: Permutation) -> Permutation { Permutation(images: images.map { other.images[$0] }) }
 }
 
-/// Generators of the group that some permutations generate: at most one for each pair of identities.
+/// A small generating set for the group that the inserted permutations generate. It has at most one generator for each
+/// pair of identities.
 ///
 /// (Sims, "Computational Methods in the Study of Permutation Groups", 1970.)
 package struct Generators {
   package private(set) var all: [Permutation] = []
-  /// The inverse of each, by the first identity that it moves and the image of that.
+  /// The inverse of each generator, keyed by the first identity that the generator moves and that identity's image.
   private var inverses: [[Int]: Permutation] = [:]
 
   package init() {}
@@ -37,7 +38,7 @@ package struct Generators {
   }
 }
 
-/// Applies permutations to values of one layout. For one thread.
+/// Applies permutations to values of one layout. Each thread needs its own.
 package final class ValuePermuter {
   private let permuter: Permuter
   private let bases: [Int]
@@ -45,19 +46,21 @@ package final class ValuePermuter {
 
   package init(_ layout: Layout, _ symmetry: Symmetry) {
     let part = Symmetry(layout, among: symmetry.kinds)
-    (permuter, bases, mask) = (Permuter(part), part.baseOfEach, part.mask)
+    permuter = Permuter(part)
+    bases = part.baseOfEach
+    mask = part.mask
   }
 
   deinit { permuter.deallocate() }
 
-  /// - Parameter value: With its unused payload bytes cleared.
+  /// - Parameter value: A value whose unused payload bytes are cleared.
   package func image(of value: [UInt64], under permutation: Permutation) -> [UInt64] {
     var image = value
     permute(zip(value, mask).map(&), by: permutation, into: &image)
     return image
   }
 
-  /// - Parameter value: With its padding cleared too.
+  /// - Parameter value: A value whose padding and unused payload bytes are cleared.
   package func permute(
     _ value: UnsafePointer<UInt64>, by permutation: Permutation, into target: UnsafeMutablePointer<UInt64>
   ) {
@@ -69,10 +72,10 @@ package final class ValuePermuter {
 }
 
 extension Symmetry {
-  /// By identity, the first of its kind.
+  /// For each identity, the first identity of its kind.
   var baseOfEach: [Int] { zip(bases, kinds).flatMap { repeatElement($0, count: $1.count) } }
 
-  /// Exchanges of neighbours. They generate all permutations.
+  /// The swaps of adjacent identities, which generate all permutations.
   package var exchanges: [Permutation] {
     let bases = baseOfEach
     return bases.indices.filter { bases[$0] < $0 }.map { second in
@@ -92,7 +95,7 @@ extension Symmetry {
     return Permutation(images: images)
   }
 
-  /// Between them, these bring each identity into the place of each other one of its kind.
+  /// The rotations of the identities. Together they move each identity to every other position within its kind.
   package var rotations: [Permutation] {
     (1..<(kinds.map(\.count).max() ?? 1)).map { distance in
       Permutation(

@@ -1,7 +1,7 @@
 import DistCheckRuntime
 
-/// One permutation as lists of bytes to move and to look up. That is several times as fast as the program of a `Permuter`,
-/// which is left to run for long lists and for enums with large payloads.
+/// One permutation, compiled to lists of bytes to move and to look up. This is several times as fast as interpreting
+/// the program of a `Permuter`, which is still used for long lists and for enums with large payloads.
 struct PermutationTable {
   /// Offsets in the state and in its image.
   struct Move {
@@ -13,7 +13,7 @@ struct PermutationTable {
     }
   }
 
-  /// A byte of the state lies in a range, under a mask. By default that is always so.
+  /// A test that a masked byte of the state is within a range. The default test is always true.
   struct Condition {
     var offset: UInt16 = 0
     var mask: UInt8 = 0
@@ -21,24 +21,26 @@ struct PermutationTable {
     var span: UInt8 = 0
   }
 
-  /// A byte of the image is the entry of a table in `bytes` for a byte of the state, if a condition holds.
+  /// If the condition holds, sets a byte of the image by looking up a byte of the state in one of the tables in
+  /// `bytes`.
   struct Lookup {
     var place: Move
     var table: UInt16 = 0
     var condition: Condition = Condition()
   }
 
-  /// An operation of the program, for a part of the state.
+  /// A call to an operation of the program, for a part of the state.
   struct Call {
     var place: Move
     var operation: Int
   }
 
-  /// As in `Permuter`.
+  /// The permutation, encoded as in `Permuter`.
   let images: UnsafeMutableBufferPointer<UInt8>
   let number: Int
   let isIdentity: Bool
-  /// Tables of 256 entries. The first keeps each byte. Then each kind has one for identities and one for sets of them.
+  /// Lookup tables of 256 entries. The first maps each byte to itself. Then each kind has one for identities and one
+  /// for sets of them.
   let bytes: UnsafeMutableBufferPointer<UInt8>
   /// Moves of eight bytes and of two.
   let words: UnsafeMutableBufferPointer<Move>
@@ -51,7 +53,7 @@ struct PermutationTable {
   let leadingBytes: UnsafeMutableBufferPointer<Lookup>
   let areLeadingBytesAll: Bool
 
-  /// Turns a copy of a state into its image. The padding of the state is cleared.
+  /// Turns a copy of a state into its image. The state's padding must be cleared.
   @inline(__always)
   func apply(to copy: UnsafeMutableRawPointer, of state: UnsafeRawPointer, _ permuter: Permuter) {
     @inline(__always)
@@ -74,7 +76,8 @@ struct PermutationTable {
     }
   }
 
-  /// Whether this image of a state is less than another one; nil if only the whole images can tell.
+  /// Whether this permutation's image of a state is less than the other's, or nil if only the whole images can decide
+  /// that.
   @inline(__always)
   func precedes(_ other: PermutationTable, in state: UnsafeRawPointer) -> Bool? {
     let source = state.assumingMemoryBound(to: UInt8.self)

@@ -1,21 +1,21 @@
 import DistCheckRuntime
 
-/// The `PermutationTable` of each permutation of a small group, made on first use. For one thread.
+/// The `PermutationTable` of each permutation of a small group, built on first use. Each thread needs its own.
 final class PermutationTables {
   private typealias Move = PermutationTable.Move
   private typealias Lookup = PermutationTable.Lookup
 
   private let symmetry: Symmetry
   private let memory: ScratchMemory = ScratchMemory()
-  /// By the Lehmer code of a permutation.
+  /// The tables, indexed by the Lehmer code of the permutation.
   private let tables: UnsafeMutableBufferPointer<UnsafePointer<PermutationTable>?>
-  /// By identity, how many of its kind come before it.
+  /// For each identity, the number of identities of its kind that come before it.
   private let ranks: UnsafeMutableBufferPointer<Int>
-  /// By byte, the significant bits, and those of them that are in no fingerprint.
+  /// For each byte, the significant bits. `unsorted` has those that are not part of any fingerprint.
   private let significant: [UInt8]
   private let unsorted: [UInt8]
 
-  /// Nil if the tables would be too many or too large.
+  /// Returns nil if the tables would be too many or too large.
   init?(_ symmetry: Symmetry) {
     guard symmetry.permutationCount <= min(720, 50_000 / Double(symmetry.words)), symmetry.words <= 1024 else {
       memory.deallocate()
@@ -30,7 +30,7 @@ final class PermutationTables {
 
   deinit { memory.deallocate() }
 
-  /// - Parameter images: As in `Permuter`.
+  /// - Parameter images: The permutation, encoded as in `Permuter`.
   subscript(images: UnsafePointer<UInt8>) -> UnsafePointer<PermutationTable> {
     var number = 0
     for identity in 0..<ranks.count {
@@ -49,6 +49,7 @@ final class PermutationTables {
     var flat = FlatProgram(program: symmetry.program, images: images, bytes: significant.count)
     flat.add(symmetry.program.indices, at: Move(source: 0, target: 0))
     let replacements = flat.replacements.joined()
+
     var moves: [Int: [Move]] = [:]
     var end = 0
     for byte in significant.indices where byte >= end && significant[byte] != 0 && flat.needsMove(to: byte) {
@@ -56,11 +57,13 @@ final class PermutationTables {
       moves[size, default: []].append(flat.move(to: byte))
       end = byte + size
     }
+
     let opaqueWord = flat.firstOpaqueByte / 8
     // A word is compared as a little-endian integer.
     let leading = (0..<8 * opaqueWord).map { $0 ^ 7 }.filter {
       unsorted[$0] != 0 && (flat.isInMap[$0] || !flat.replacements[$0].isEmpty)
     }
+
     return PermutationTable(
       images: memory.copy(of: images), number: number, isIdentity: images.elementsEqual(ranks) { $0 == $1 },
       bytes: memory.copy(of: byteTables(images)), words: memory.copy(of: moves[8] ?? []),
@@ -87,7 +90,7 @@ final class PermutationTables {
   private struct FlatProgram {
     let program: [SymmetryOperation]
     let images: [UInt8]
-    /// By byte of the image.
+    /// For each byte of the image, the byte of the state that it comes from.
     var origins: [Int]
     var isInMap: [Bool]
     var replacements: [[Lookup]]
@@ -131,7 +134,7 @@ final class PermutationTables {
         case .map: addMap(operation, inner, at: field)
         default:
           calls.append(PermutationTable.Call(place: part, operation: index))
-          // The offset of `when` is that of the tag, which can lie behind the payload.
+          // The offset of `when` is that of the tag, which can come after the payload.
           let payload = operation.code == .when ? program[inner].map(\.offset) : []
           firstOpaqueByte = min(firstOpaqueByte, Int(part.target) + Int(payload.reduce(operation.offset, min)))
         }

@@ -1,9 +1,9 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Applies permutations of identities to states. Holds scratch memory; one for each worker thread.
+/// Applies permutations of identities to states. It holds scratch memory, so each worker thread needs its own.
 ///
-/// Unsafe in that it trusts the program: its offsets lie within the state that it was compiled for.
+/// The code is unsafe: it trusts that the program's offsets are within the state that the program was compiled for.
 struct Permuter {
   let words: Int
   let identityCount: Int
@@ -12,15 +12,15 @@ struct Permuter {
   let compiled: PermutationTables?
   private let program: UnsafeMutablePointer<SymmetryOperation>
   private let memory: ScratchMemory = ScratchMemory()
-  /// Unmanaged, because all threads would count references to them.
+  /// The links are unmanaged, because all threads would contend for their reference counts.
   private let links: UnsafeMutableBufferPointer<Unmanaged<Layout.Links>>
   private let elementImages: ElementImages?
   private let programCount: Int
   private let element: UnsafeMutableRawPointer
-  /// By identity: the number, within its kind, of the identity that replaces it. There are at most 64 of a kind.
+  /// The permutation: for each identity, the number of its image within its kind. A kind has at most 64 identities.
   let images: UnsafeMutablePointer<UInt8>
 
-  /// - Parameter compiles: False where permutations are too seldom applied to pay for their tables.
+  /// - Parameter compiles: Whether to build tables. Pass false if permutations are applied too rarely to pay for them.
   init(_ symmetry: Symmetry, compiles: Bool = true) {
     words = symmetry.words
     identityCount = symmetry.identityCount
@@ -36,7 +36,7 @@ struct Permuter {
 
   func deallocate() { memory.deallocate() }
 
-  /// Writes the image of a state under `images`. The padding of the state is cleared.
+  /// Writes the image of a state under `images`. The state's padding must be cleared.
   func permute(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
     if let compiled { permute(state, into: target, by: compiled[images]) } else { interpret(state, into: target) }
   }
@@ -55,10 +55,15 @@ struct Permuter {
     run(0, programCount, UnsafeRawPointer(state), UnsafeMutableRawPointer(target))
   }
 
-  /// The image of a state when two identities of the kind that begins at `base` are exchanged. `images` must move none.
+  /// The image of a state after swapping two identities of the kind that begins at `base`. `images` must be the
+  /// identity permutation.
   func exchanging(_ first: Int, _ second: Int, base: Int, in state: [UInt64]) -> [UInt64] {
-    (images[base + first], images[base + second]) = (UInt8(second), UInt8(first))
-    defer { (images[base + first], images[base + second]) = (UInt8(first), UInt8(second)) }
+    images[base + first] = UInt8(second)
+    images[base + second] = UInt8(first)
+    defer {
+      images[base + first] = UInt8(first)
+      images[base + second] = UInt8(second)
+    }
     var image = state
     interpret(state, into: &image)
     return image
@@ -81,7 +86,7 @@ struct Permuter {
     }
   }
 
-  /// The target is a copy of the source, for now.
+  /// Runs a range of operations. The target must start as a copy of the source.
   func run(_ first: Int, _ end: Int, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer) {
     var index = first
     while index < end {
@@ -123,7 +128,8 @@ struct Permuter {
         target.storeBytes(of: result, toByteOffset: offset, as: UInt64.self)
       case .domainMap:
         let middle = Int(operation.pointee.middle)
-        let (stride, size) = (Int(operation.pointee.stride), Int(operation.pointee.size))
+        let stride = Int(operation.pointee.stride)
+        let size = Int(operation.pointee.size)
         for k in 0..<Int(operation.pointee.count) {
           let from = source + (offset + k * stride)
           let to = target + (offset + image(of: k, operation, index + 1, middle) * stride)
@@ -141,7 +147,8 @@ struct Permuter {
     _ target: UnsafeMutableRawPointer
   ) {
     let images = images + Int(operation.pointee.base)
-    let (count, stride) = (Int(operation.pointee.count), Int(operation.pointee.stride))
+    let count = Int(operation.pointee.count)
+    let stride = Int(operation.pointee.stride)
     let size = Int(operation.pointee.size)
     switch size {
     case 0: return
@@ -188,12 +195,13 @@ struct Permuter {
     if operation.pointee.table >= 0 {
       let keepsOrder = links[Int(operation.pointee.table)]._withUnsafeGuaranteedRef { links in
         guard links.keepsOrder(source) else { return false }
-        // Stable: those on the same link keep their order.
+        // The sort is stable, so messages on the same link keep their order.
         sort(elements, count, stride: stride, size: size) { links.link($0) > links.link($1) }
         return true
       }
       if keepsOrder { return }
     }
+
     if size <= 8 {
       sort(elements, count, stride: stride, size: size) { smallWord($0, size) > smallWord($1, size) }
     } else {
@@ -210,7 +218,7 @@ struct Permuter {
     }
   }
 
-  /// By insertion, as lists are short and nearly in order.
+  /// An insertion sort, because lists are short and nearly in order.
   @inline(__always)
   private func sort(
     _ elements: UnsafeMutableRawPointer, _ count: Int, stride: Int, size: Int,
@@ -261,7 +269,7 @@ struct Permuter {
 }
 
 extension SymmetryOperation {
-  /// How many elements of a list there are.
+  /// The number of elements in a list.
   @inline(__always)
   func occupied(at list: UnsafeRawPointer) -> Int {
     if isFull { return Int(count) }
@@ -269,7 +277,7 @@ extension SymmetryOperation {
   }
 }
 
-/// At most eight bytes, as the integer by which the library orders them.
+/// Loads at most eight bytes as the integer by which the library's containers order them.
 @inline(__always)
 private func smallWord(_ address: UnsafeRawPointer, _ size: Int) -> UInt64 {
   switch size {

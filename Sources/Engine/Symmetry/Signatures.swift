@@ -1,12 +1,12 @@
 import DistCheckRuntime
 
-/// Tells identities apart by how they occur in a state: colour refinement.
+/// Distinguishes identities by how they occur in a state, using colour refinement.
 ///
-/// The colour of an identity is a hash of everything it is in, with the colours of the other identities there in the
-/// place of their numbers. Colours are the same for all states of an orbit, up to the permutation. Two identities that
-/// differ can have the same colour, by chance or because refinement is not complete; the search that follows does not
-/// rely on more. An identity whose key a value is stored under is marked within it, so that a server that votes for
-/// itself differs from one that votes for another.
+/// The colour of an identity is a hash of every part of the state that contains it, with the other identities replaced
+/// by their colours. Colours are the same for all states of an orbit, up to the permutation. Two different identities
+/// can have the same colour, by chance or because refinement is incomplete, and the subsequent search allows for that.
+/// Within a map's value, the identity that is its key is marked, so that a server that votes for itself differs from
+/// one that votes for another.
 struct Signatures {
   private let tables: SymmetryTables
   private let program: UnsafeMutablePointer<SymmetryOperation>
@@ -14,12 +14,12 @@ struct Signatures {
   private let kindCount: Int
   private let counts: UnsafeMutablePointer<Int>
   private let bases: UnsafeMutablePointer<Int>
-  /// Whether the kind is ordered by signatures.
+  /// For each kind, whether it is ordered by signatures.
   private let isActive: UnsafeMutablePointer<Bool>
   private let identityCount: Int
-  /// By level of the search and identity.
+  /// The colours, indexed by search level and identity.
   private let colours: UnsafeMutablePointer<UInt64>
-  /// By level of the search: the identities of each kind in the order of their colours.
+  /// For each search level, the identities of each kind in the order of their colours.
   private let order: UnsafeMutablePointer<UInt8>
   private let sums: UnsafeMutablePointer<UInt64>
 
@@ -39,7 +39,7 @@ struct Signatures {
 
   // MARK: Classes
 
-  /// All identities of a kind are alike.
+  /// Gives all identities of a kind the same colour.
   func begin() {
     for kind in 0..<kindCount {
       let colour = mix(0xA076_1D64_78BD_642F, UInt64(truncatingIfNeeded: kind))
@@ -53,9 +53,10 @@ struct Signatures {
     colours[level &* identityCount &+ first] == colours[level &* identityCount &+ second]
   }
 
-  /// Whether all identities are told apart.
+  /// Whether all identities of each kind have different colours.
   func isDiscrete(level: Int) -> Bool {
-    let (colours, order) = (colours + level &* identityCount, order + level &* identityCount)
+    let colours = colours + level &* identityCount
+    let order = order + level &* identityCount
     for kind in 0..<kindCount where isActive[kind] {
       let base = bases[kind]
       for k in 1..<counts[kind]
@@ -64,9 +65,11 @@ struct Signatures {
     return true
   }
 
-  /// The first class in which not all can be exchanged for each other, by its kind and its positions in the order.
+  /// The first colour class whose members are not all interchangeable, given by its kind and its positions in the
+  /// order.
   func ambiguousClass(level: Int, _ group: UnsafeMutablePointer<UInt8>) -> (kind: Int, positions: Range<Int>)? {
-    let (colours, order) = (colours + level &* identityCount, order + level &* identityCount)
+    let colours = colours + level &* identityCount
+    let order = order + level &* identityCount
     for kind in 0..<kindCount where isActive[kind] {
       let base = bases[kind]
       let end = base &+ counts[kind]
@@ -91,9 +94,10 @@ struct Signatures {
     ambiguousClass(level: level, group) == nil
   }
 
-  /// The next level is this one with an identity set apart.
+  /// Creates the next level as a copy of this one in which one identity has a new colour.
   func setApart(_ identity: Int, from level: Int) {
-    let (old, new) = (colours + level &* identityCount, colours + (level &+ 1) &* identityCount)
+    let old = colours + level &* identityCount
+    let new = colours + (level &+ 1) &* identityCount
     new.update(from: old, count: identityCount)
     new[identity] = mix(new[identity], 0x8EBC_6AF0_9C88_C6E3)
     sort(level: level &+ 1)
@@ -110,7 +114,8 @@ struct Signatures {
     }
   }
 
-  /// - Parameter isShallow: Leave out lists, and identities within the values of maps: cheap, and often enough.
+  /// - Parameter isShallow: Whether to skip lists, and identities within the values of maps. That is cheap, and often
+  ///   enough.
   func refineOnce(_ state: UnsafePointer<UInt64>, level: Int, isShallow: Bool) {
     for k in 0..<identityCount { sums[k] = 0 }
     let colours = colours + level &* identityCount
@@ -122,7 +127,8 @@ struct Signatures {
   }
 
   private func classCount(level: Int) -> Int {
-    let (colours, order) = (colours + level &* identityCount, order + level &* identityCount)
+    let colours = colours + level &* identityCount
+    let order = order + level &* identityCount
     var count = 0
     for kind in 0..<kindCount {
       guard isActive[kind] else {
@@ -154,7 +160,7 @@ struct Signatures {
   }
 }
 
-/// One pass over a state: what each identity occurs in, added up by identity.
+/// One pass over a state that sums, for each identity, hashes of the parts in which it occurs.
 private struct SignatureWalk {
   let program: UnsafeMutablePointer<SymmetryOperation>
   let tables: SymmetryTables
@@ -164,9 +170,9 @@ private struct SignatureWalk {
 
   private static let selfMark: UInt64 = 0xE703_7ED1_A0B4_28DB
 
-  /// Adds to each identity what it occurs in.
+  /// Adds the hash of each occurrence of an identity to that identity's sum.
   ///
-  /// - Parameter context: A hash of where we are: of what encloses this part, and of the part itself.
+  /// - Parameter context: A hash of the current part and of the parts that enclose it.
   func distribute(_ first: Int, _ end: Int, _ address: UnsafeRawPointer, _ context: UInt64) {
     var index = first
     while index < end {
@@ -229,7 +235,7 @@ private struct SignatureWalk {
     }
   }
 
-  /// A hash of a part, with colours for identities.
+  /// A hash of a part, with identities replaced by their colours.
   private func hash(_ first: Int, _ end: Int, _ address: UnsafeRawPointer) -> UInt64 {
     var result: UInt64 = 0x1D8E_4E27_C47D_124F
     var index = first
@@ -246,6 +252,7 @@ private struct SignatureWalk {
         index = next
         continue
       }
+
       let base = Int(operation.pointee.base)
       let salt = operation.pointee.salt
       switch operation.pointee.code {
@@ -299,8 +306,8 @@ private struct SignatureWalk {
     field.load(as: UInt8.self) & UInt8(truncatingIfNeeded: operation.pointee.mask) == operation.pointee.value
   }
 
-  /// Each element with its rank: its position where there is an order, the position on its link on a network that keeps
-  /// it, 0 in sets and bags.
+  /// Calls the body with each element and its rank. The rank is the position in an ordered list, the position on the
+  /// link in an ordered network, and 0 in a set or bag.
   @inline(__always)
   private func forEachElement(
     _ operation: UnsafeMutablePointer<SymmetryOperation>, _ list: UnsafeRawPointer,
@@ -309,6 +316,7 @@ private struct SignatureWalk {
     let elements = list + Int(operation.pointee.elementsOffset)
     let stride = Int(operation.pointee.stride)
     let count = operation.pointee.occupied(at: list)
+
     if operation.pointee.isOrdered {
       for k in 0..<count { body(elements + k &* stride, UInt64(truncatingIfNeeded: k &+ 1)) }
       return
@@ -316,7 +324,8 @@ private struct SignatureWalk {
     if count > 1 && operation.pointee.table >= 0 {
       let links = tables.links[Int(operation.pointee.table)]
       if links.keepsOrder(list) {
-        var (rank, last) = (UInt64(1), links.link(elements))
+        var rank = UInt64(1)
+        var last = links.link(elements)
         body(elements, rank)
         for k in 1..<count {
           let link = links.link(elements + k &* stride)
@@ -327,8 +336,9 @@ private struct SignatureWalk {
         return
       }
     }
-    // The only message on its link has rank 1 where there is an order; that is no matter, as all states of an orbit
-    // have as many messages.
+
+    // A single message on an ordered network also gets rank 0 here, instead of 1. That does no harm, because all states
+    // of an orbit have the same number of messages.
     for k in 0..<count { body(elements + k &* stride, 0) }
   }
 

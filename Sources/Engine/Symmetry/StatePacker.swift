@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Packs states, as the representatives of their orbits where the search is under symmetry. For one thread.
+/// Packs states. Under symmetry, it packs the representatives of their orbits. Each thread needs its own.
 @usableFromInline
 package struct StatePacker {
   @usableFromInline package let packing: Packing

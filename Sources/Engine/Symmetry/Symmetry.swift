@@ -2,30 +2,30 @@ import DistCheckKernel
 
 /// The permutations of identities in a system's states, compiled from its layout.
 ///
-/// The group is the product of all permutations of each kind. It acts on whatever is indexed by an identity of the
-/// kinds or contains one; nothing but the types is asked.
+/// The group is the product of the permutation groups of the kinds. It acts on everything that contains an identity of
+/// those kinds or is indexed by one. Only the types are used to determine that.
 public struct Symmetry {
-  /// The kinds that can be permuted: interchangeable, and more than one of them.
+  /// The kinds that can be permuted: those that are interchangeable and have more than one identity.
   package let kinds: [Layout.IdentityKind]
-  /// The first identity of each kind among all.
+  /// For each kind, the number of its first identity in the numbering across all kinds.
   let bases: [Int]
-  /// Of all kinds together.
+  /// The number of identities of all kinds together.
   let identityCount: Int
   let words: Int
   /// The significant bits of a state.
   let mask: [UInt64]
   /// Every field of a state that a permutation changes.
   let program: [SymmetryOperation]
-  /// The fields of those kinds that a sort key does not order, with what lies beside them.
+  /// The fields of the kinds that have no sort key, with the plain data next to them.
   let signature: [SymmetryOperation]
   /// Like `signature`, but with the fields of all kinds. Fingerprints are taken from it.
   let fullSignature: [SymmetryOperation]
-  /// By kind: what its identities can be sorted by; nil where that does not tell all.
+  /// For each kind, the key by which its identities can be sorted, or nil if sorting is not enough.
   let keys: [[SymmetryKeyPart]?]
   let tables: SymmetryTables
-  /// The largest element of a list.
+  /// The size of the largest list element.
   let elementSize: Int
-  /// As in `TransitionSystem`.
+  /// A copy of `TransitionSystem.isRefinedOnly`.
   package var isRefinedOnly = false
 
   public init(_ system: TransitionSystem) {
@@ -37,7 +37,7 @@ public struct Symmetry {
     self.init(layout, among: kinds.filter { $0.count > 1 && layout.contains(anyOf: [$0]) })
   }
 
-  /// - Parameter kinds: All are permuted, whether the layout has them or not.
+  /// - Parameter kinds: The kinds to permute, whether or not they occur in the layout.
   init(_ layout: Layout, among kinds: [Layout.IdentityKind]) {
     let counts = kinds.map(\.count)
     let bases = counts.indices.map { counts[..<$0].reduce(0, +) }
@@ -48,15 +48,18 @@ public struct Symmetry {
     identityCount = counts.reduce(0, +)
     words = layout.words
     mask = Packing.significantBits(layout)
+
     var compiler = SymmetryCompiler(kinds: kinds, bases: bases, active: kinds, isSignature: false, tables: tables)
     compiler.emit(layout, at: 0)
     program = compiler.operations
     elementSize = compiler.elementSize
+
     var whole = SymmetryCompiler(kinds: kinds, bases: bases, active: kinds, isSignature: true, tables: tables)
     whole.emit(layout, at: 0)
     fullSignature = whole.operations
     let keys = kinds.indices.map { Self.key(of: $0, whole.operations) }
     self.keys = keys
+
     let general = kinds.indices.filter { keys[$0] == nil }.map { kinds[$0] }
     var second = SymmetryCompiler(kinds: kinds, bases: bases, active: general, isSignature: true, tables: tables)
     second.emit(layout, at: 0)
@@ -68,9 +71,9 @@ public struct Symmetry {
     kinds.reduce(1) { $0 * (1...$1.count).reduce(1) { $0 * Double($1) } }
   }
 
-  /// The sort key of a kind all of whose fields are at the top of the state and have no other identities beside them.
-  /// Such fields are sets of identities, each by itself: two identities with equal keys can be exchanged, and sorting
-  /// by key is all there is to do.
+  /// The sort key of a kind whose fields are all at the top level of the state and involve no other identities. Each
+  /// such field describes the identities independently of one another. So two identities with equal keys can be
+  /// swapped, and sorting by key gives the canonical form.
   private static func key(of kind: Int, _ operations: [SymmetryOperation]) -> [SymmetryKeyPart]? {
     var parts: [SymmetryKeyPart] = []
     var width: UInt64 = 0
@@ -81,7 +84,8 @@ public struct Symmetry {
       width += UInt64(bits)
       parts.append(part)
     }
-    /// False when a field is of no use for keys.
+
+    /// Adds the key parts for a range of operations. Returns false if a field cannot be expressed in a key.
     func visit(_ range: Range<Int>, _ condition: SymmetryOperation?) -> Bool {
       for index in operations.outermost(range) {
         let operation = operations[index]
@@ -109,6 +113,7 @@ public struct Symmetry {
       }
       return true
     }
+
     // Six bits are left for the number of the identity.
     return visit(0..<operations.count, nil) && width <= 58 ? parts : nil
   }

@@ -3,11 +3,11 @@ import DistCheckRuntime
 
 /// Turns a layout into a program with one operation for each field that holds identities.
 struct SymmetryCompiler {
-  /// All kinds that are permuted, and those of them that this program is about.
+  /// All kinds that are permuted. `active` has those that this program covers.
   let kinds: [Layout.IdentityKind]
   let bases: [Int]
   let active: [Layout.IdentityKind]
-  /// Whether what lies beside the identities is wanted, too.
+  /// Whether the program is for signatures, which also need the plain data next to the identities.
   let isSignature: Bool
   let tables: SymmetryTables
   private(set) var operations: [SymmetryOperation] = []
@@ -43,7 +43,7 @@ struct SymmetryCompiler {
 
   private mutating func emitMap(_ layout: Layout, count: Int, value: Layout, at offset: Int) {
     guard let domain = layout.domain, domain.layout.contains(anyOf: active) else {
-      // Keys that stay where they are.
+      // The keys are not permuted.
       if count <= 64 {
         for k in 0..<count { emit(value, at: offset + k * value.stride) }
       } else {
@@ -55,12 +55,14 @@ struct SymmetryCompiler {
     }
     if let identity = domain.layout.identity {
       var operation = makeOperation(.map, identity, at: offset)
-      (operation.stride, operation.size) = (Int32(value.stride), Int32(value.size))
+      operation.stride = Int32(value.stride)
+      operation.size = Int32(value.size)
       operation.isNested = value.contains(anyOf: active)
       add(operation) { $0.emitPart(value) }
     } else {
       var operation = SymmetryOperation(code: .domainMap, offset: Int32(offset), count: Int32(domain.count))
-      (operation.stride, operation.size) = (Int32(value.stride), Int32(value.size))
+      operation.stride = Int32(value.stride)
+      operation.size = Int32(value.size)
       operation.table = Int32(tables.add(domain))
       let index = operations.count
       add(operation) {
@@ -73,9 +75,12 @@ struct SymmetryCompiler {
 
   private mutating func emitList(_ list: Layout.List, at offset: Int, isFull: Bool = false) {
     var operation = SymmetryOperation(code: .list, offset: Int32(offset), count: Int32(list.capacity))
-    (operation.isOrdered, operation.isFull) = (list.isOrdered, isFull)
-    (operation.stride, operation.size) = (Int32(list.element.stride), Int32(list.element.size))
-    (operation.countOffset, operation.elementsOffset) = (Int32(list.countOffset), Int32(list.elementsOffset))
+    operation.isOrdered = list.isOrdered
+    operation.isFull = isFull
+    operation.stride = Int32(list.element.stride)
+    operation.size = Int32(list.element.size)
+    operation.countOffset = Int32(list.countOffset)
+    operation.elementsOffset = Int32(list.elementsOffset)
     if let links = list.links {
       operation.table = Int32(tables.links.count)
       tables.links.append(links)
@@ -91,7 +96,8 @@ struct SymmetryCompiler {
       guard let payload = alternative.payload, payload.contains(anyOf: active) else { continue }
       if let condition = conditions.byCase[tag] {
         var operation = SymmetryOperation(code: .when, offset: Int32(offset + condition.offset))
-        (operation.mask, operation.value) = (UInt64(condition.mask), condition.value)
+        operation.mask = UInt64(condition.mask)
+        operation.value = condition.value
         add(operation) {
           $0.emit(payload, at: offset)
           // The plain bytes of this case that overlap the identities of other cases.
@@ -109,19 +115,21 @@ struct SymmetryCompiler {
 
   // MARK: Parts
 
-  /// The program for a part that has offsets of its own: identities, and for signatures what is beside them.
+  /// Emits the program for a part with its own base offset: its identities and, for signatures, the plain data next to
+  /// them.
   private mutating func emitPart(_ layout: Layout) {
     emit(layout, at: 0)
     if isSignature { emitPlain(layout, at: 0, within: nil) }
   }
 
-  /// Loads of what is no identity; of some bytes only, when they are given.
+  /// Emits loads of the bits that do not depend on identities. If `wanted` is given, only those bits are loaded.
   private mutating func emitPlain(_ layout: Layout, at offset: Int, within wanted: [UInt8]?) {
     var bytes: [UInt8] = Packing.significantBits(layout).withUnsafeBytes(Array.init)
     for (k, touched) in touchedBytes(of: layout).enumerated() {
       bytes[k] &= ~touched
       if let wanted { bytes[k] &= k < wanted.count ? wanted[k] : 0 }
     }
+
     var first = 0
     while first < layout.size {
       guard bytes[first] != 0 else {
@@ -178,10 +186,10 @@ struct SymmetryCompiler {
   }
 }
 
-/// By which byte a case of an enum is recognised without a call to the Swift runtime.
+/// Finds the byte by which each case of an enum can be recognised without a call to the Swift runtime.
 ///
-/// Found by trying: each case is made of a payload of zeros and of one of all ones. A case qualifies when its payload
-/// stays in place and some byte, on bits that no payload uses, has a value that it has in no other case.
+/// The byte is found by experiment: each case is built with a payload of all zeros and of all ones. A case qualifies if
+/// its payload stays in place, and some byte has a value that is unique to the case in the bits that no payload uses.
 struct EnumerationConditions {
   private(set) var byCase: [Int: (offset: Int, mask: UInt8, value: UInt8)] = [:]
   private let cases: [Layout.Enumeration.Case]
@@ -194,6 +202,7 @@ struct EnumerationConditions {
       bytes.withUnsafeMutableBytes { enumeration.inject($0.baseAddress!, tag) }
       return bytes
     }
+
     let zero = [UInt8](repeating: 0, count: room)
     let payloads = cases.map { alternative in
       var bytes = zero
@@ -202,6 +211,7 @@ struct EnumerationConditions {
     }
     let images = cases.indices.map { image(zero, $0) }
     let used = (0..<size).map { k in payloads.reduce(UInt8(0)) { $0 | $1[k] } }
+
     for tag in cases.indices where cases[tag].payload != nil {
       let ones = image(payloads[tag], tag)
       let staysInPlace = (0..<size).allSatisfy {
@@ -212,7 +222,7 @@ struct EnumerationConditions {
         cases.indices.allSatisfy { $0 == tag || (images[$0][k] ^ images[tag][k]) & ~used[k] != 0 }
       }
       if let byte {
-        // No other bits: an enum around this one may keep its own tag in them.
+        // Test no other bits, because an enclosing enum may keep its own tag in them.
         let mask = images.reduce(UInt8(0)) { $0 | $1[byte] } & ~used[byte]
         byCase[tag] = (byte, mask, images[tag][byte] & mask)
       }

@@ -2,9 +2,9 @@ import DistCheckKernel
 
 /// An instruction of a flat program. It stands for one field that holds identities, in a state or in a part of a state.
 ///
-/// Offsets are relative to the part that the program is for: the state, a value of a map, an element of a list.
-/// Programs for the parts of a field follow it immediately, up to `end`. A state has less than 2 to the 31 bytes, or
-/// there would be no room for a block of them.
+/// Offsets are relative to the part that the program is for: the state, a value of a map, or an element of a list. The
+/// programs for the parts of a field follow it immediately, up to `end`. A state has fewer than 2³¹ bytes, because
+/// otherwise a block of states would not fit in memory.
 struct SymmetryOperation {
   enum Code: UInt8 {
     /// A byte that is an identity.
@@ -15,9 +15,10 @@ struct SymmetryOperation {
     case map
     /// A counted run of elements; the program is for an element.
     case list
-    /// The program holds where a byte has a certain value: a case of an enum.
+    /// A case of an enum. The nested program applies if a byte has a certain value.
     case when
-    /// The program is for the payload of the case number `count`, after projection. For enums that `when` does not fit.
+    /// A case of an enum that `when` cannot recognise. The nested program is for the projected payload of case number
+    /// `count`.
     case enumeration
     /// A set of other values that contain identities; the program is for such a value.
     case domainSubset
@@ -28,37 +29,37 @@ struct SymmetryOperation {
   }
 
   var code: Code
-  /// Which of the kinds.
+  /// The index of the kind of identities.
   var kind: UInt8 = 0
-  /// Of a list: whether its order means something; whether all slots are occupied.
+  /// For a list, whether its order is significant. `isFull` says whether all slots are always occupied.
   var isOrdered = false
   var isFull = false
-  /// Of a map: whether its values contain identities.
+  /// For a map, whether its values contain identities.
   var isNested = false
   var offset: Int32
-  /// Identities of the kind, slots of a map or list, number of a case, or bytes to load.
+  /// Depending on the code: the number of identities or slots, the number of a case, or the number of bytes to load.
   var count: Int32 = 0
   var stride: Int32 = 0
   var size: Int32 = 0
-  /// Of a list: where, from its own beginning, its count and its elements are.
+  /// For a list, the offsets of its count and its elements, relative to the start of the list.
   var countOffset: Int32 = 0
   var elementsOffset: Int32 = 0
-  /// The first identity of the kind among all.
+  /// The number of the kind's first identity in the numbering across all kinds.
   var base: Int32 = 0
   var middle: Int32 = 0
   var end: Int32 = 0
-  /// In the table of links, enumerations or domains; -1 for none.
+  /// An index into the links, enumerations or domains of `SymmetryTables`, or -1 for none.
   var table: Int32 = -1
-  /// Which bits: of the bytes to load; of the byte to compare.
+  /// The relevant bits of the bytes to load, or of the byte to compare.
   var mask: UInt64 = 0
   /// The value that `when` expects under the mask.
   var value: UInt8 = 0
-  /// Tells this field from others in signatures.
+  /// Distinguishes this field from others in signatures.
   var salt: UInt64 = 0
 }
 
 extension [SymmetryOperation] {
-  /// The operations of a range that are no part of another one in it.
+  /// The operations in a range that are not nested in another operation of that range.
   func outermost(_ range: Range<Int>) -> [Int] {
     [Int](sequence(first: range.lowerBound) { Int(self[$0].end) }.prefix { $0 < range.upperBound })
   }
@@ -70,15 +71,15 @@ struct SymmetryKeyPart {
   var code: Code
   var offset: Int
   var stride = 0
-  /// Bytes to load, and the bits of them that count.
+  /// The number of bytes to load. `mask` selects the relevant bits.
   var size = 0
   var mask: UInt64 = 0
   var shift: UInt64
-  /// Only where this byte has this value.
+  /// If set, the part counts only in states where this masked byte has this value.
   var condition: (offset: Int, mask: UInt8, value: UInt8)?
 }
 
-/// The data of operations that holds references, and so cannot lie in the flat program.
+/// The data of operations that holds references, and so cannot be stored in the flat program.
 final class SymmetryTables {
   var links: [Layout.Links] = []
   var enumerations: [(enumeration: Layout.Enumeration, size: Int)] = []

@@ -29,7 +29,7 @@ private struct SymmetryValidation {
     return nil
   }
 
-  /// Two neighbouring identities whose exchange in a value gives an image that is sought.
+  /// Finds two adjacent identities whose swap in a value gives an image that satisfies `isSought`.
   private func exchange(
     in value: [UInt64], of layout: Layout, where isSought: ([UInt64]) -> Bool
   ) -> (kind: Layout.IdentityKind, first: Int)? {
@@ -66,13 +66,15 @@ private struct SymmetryValidation {
 }
 
 extension Layout {
-  /// A kind whose identities a value of `words` words does not treat alike; nil if no exchange changes the value.
+  /// A kind whose identities a value treats differently, or nil if no swap changes the value. The value has `words`
+  /// words.
   public func kindThatMatters(in value: [UInt64], among kinds: [IdentityKind]) -> IdentityKind? {
     SymmetryValidation(kinds: kinds).kindThatMatters(in: value, of: self)
   }
 
-  /// A finite type of the specification's own that an exchange of identities leads out of, with an example: an edge
-  /// whose ends get into the wrong order, say. The type may trap on such a value, so call this under `catchingTraps`.
+  /// Finds a user-defined finite type in which swapping identities can produce an invalid value, and gives an example,
+  /// such as an edge whose ends get into the wrong order. The type may trap on such a value, so call this under
+  /// `catchingTraps`.
   ///
   /// - Parameter willAsk: Called with the name of each type before its code runs.
   public func typeThatCannotBePermuted(
