@@ -1,6 +1,6 @@
 import DistCheckSystem
 
-/// Waits for something that has to be polled: without sleeping at first, and then in ever longer naps.
+/// Waits between polls: it only yields at first, and then sleeps for longer and longer.
 package struct Backoff {
   private var pauses = 0
 

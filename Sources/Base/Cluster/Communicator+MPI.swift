@@ -1,7 +1,8 @@
 import DistCheckSystem
 
 extension Communicator {
-  /// How long a rank may be silent: `DISTCHECK_MPI_PATIENCE`, in seconds. Nil if that is no number from 1 to a day.
+  /// How long a rank may be silent, from `DISTCHECK_MPI_PATIENCE` in seconds. Nil unless that is a number from 1 to
+  /// 86,400.
   private static var patience: Duration? {
     guard let text = getenv("DISTCHECK_MPI_PATIENCE").map({ String(cString: $0) }), !text.isEmpty else {
       return .seconds(60)
@@ -9,17 +10,19 @@ extension Communicator {
     return Int(text).flatMap { 1...86_400 ~= $0 ? .seconds($0) : nil }
   }
 
-  /// Starts MPI, and meets the other ranks. A process can do that once.
+  /// Starts MPI and connects to the other ranks. A process can do this only once.
   ///
   /// - Parameters:
-  ///   - path: As for `MPILibrary`.
+  ///   - path: The MPI library to load; see `MPILibrary`.
   ///   - isInterrupted: Whether the user has asked to stop, in a process that catches signals.
   package static func join(
     library path: String, _ own: Introduction, isInterrupted: @escaping () -> Bool = { false },
     abandon: @escaping Abandon
   ) throws(ClusterError) -> Communicator {
     guard let patience else { throw ClusterError("DISTCHECK_MPI_PATIENCE: must be 1 to 86400 seconds", code: 64) }
-    let (library, launch) = (try MPILibrary(path: path), Launch.current)
+    let library = try MPILibrary(path: path)
+    let launch = Launch.current
+
     // The other ranks may still be compiling the specification.
     let limit = patience * 10
     let deadline = Deadline(limit, or: isInterrupted) {
@@ -32,7 +35,8 @@ extension Communicator {
       defer { deadline.cancel() }
       transport = try MPITransport(library)
     }
-    // Under the launcher of another MPI, each process is a world of its own.
+
+    // Under the launcher of a different MPI implementation, each process sees a world of size 1.
     guard transport.size > 1 || launch.rank == 0 && launch.size ?? 1 == 1 else {
       try transport.close()
       throw ClusterError(

@@ -1,17 +1,17 @@
 import DistCheckRuntime
 import DistCheckSystem
 
-/// All ranks of a distributed search, as one of them sees them. Any thread may send and take messages.
+/// One rank's connection to all ranks of a distributed search. Any thread may send and take messages.
 ///
-/// A *collective* is called by all ranks in the same order, by one thread of each. The collectives are made of plain
-/// messages, so that a rank that waits for a dead one notices it: a thread of each rank exchanges heartbeats with rank
-/// 0, whatever the other threads do.
+/// All ranks call each *collective* in the same order, from one thread each. Collectives are built from plain messages,
+/// so that a rank that is waiting for a dead one can notice. To detect that, a dedicated thread of each rank exchanges
+/// heartbeats with rank 0.
 package final class Communicator {
   private enum Tag: Int { case collective, search, heartbeat, farewell, part }
 
-  /// Ends the process, since the search cannot go on without a rank.
+  /// Ends the process, because the search cannot continue after losing a rank.
   ///
-  /// - Parameter error: Nil where another rank says what has happened.
+  /// - Parameter error: The error to report, or nil if another rank reports it.
   package typealias Abandon = (_ error: ClusterError?) -> Never
 
   package let rank: Int
@@ -25,7 +25,7 @@ package final class Communicator {
   private let abandon: Abandon
   private let lock = ConditionVariable()
 
-  /// By source.
+  /// The received parts of collectives, indexed by source rank.
   private var contributions: [[[UInt64]]]
   private var firstParts: [[UInt64]]
   private var searchMessages: [RankMessage] = []
@@ -33,7 +33,8 @@ package final class Communicator {
   private var sentWords = 0
   private var waited = Duration.zero
 
-  /// By rank, for how many ticks nothing has come from it. A clock would also run while the whole job is suspended.
+  /// For each rank, the number of ticks since its last message. Unlike a clock, ticks stop while the whole job is
+  /// suspended.
   private var silentTicks: [Int]
   private var sendsHeartbeats = true
   private var isClosed = false
@@ -47,8 +48,10 @@ package final class Communicator {
     abandon: @escaping Abandon
   ) {
     self.mostWords = mostWords
-    (self.transport, self.abandon) = (transport, abandon)
-    (rank, size) = (transport.rank, transport.size)
+    self.transport = transport
+    self.abandon = abandon
+    rank = transport.rank
+    size = transport.size
     contributions = Array(repeating: [], count: size)
     firstParts = Array(repeating: [], count: size)
     latestStatuses = Array(repeating: [], count: size)
@@ -112,11 +115,11 @@ package final class Communicator {
     return (0..<size).map { $0 == rank ? parts[rank] : contribution(of: $0) }
   }
 
-  /// The words of each rank.
+  /// Sends words to all ranks, and returns the words that each rank has sent.
   @discardableResult
   package func allGather(_ words: [UInt64]) -> [[UInt64]] { allToAll(Array(repeating: words, count: size)) }
 
-  /// The words of rank 0.
+  /// Returns the words of rank 0 on every rank.
   @discardableResult
   package func broadcast(_ words: [UInt64]) -> [UInt64] {
     guard rank == 0 else { return contribution(of: 0) }
@@ -144,7 +147,7 @@ package final class Communicator {
     }
   }
 
-  /// A collective, and the first one. If the ranks do not fit together, it is the last one too.
+  /// The first collective. If the ranks are incompatible, it closes the communicator and throws.
   package func introduce(_ own: Introduction) throws(ClusterError) {
     let all = allGather(own.words).map { Introduction($0) }
     host = own.host
@@ -159,14 +162,16 @@ package final class Communicator {
   /// The last collective.
   package func close() {
     allGather([])
-    // MPI complains of messages that nobody has received. After the next collective, no heartbeat is under way.
+    // MPI complains about unreceived messages. After the next collective, no heartbeat is in flight.
     lock.withLock { sendsHeartbeats = false }
     allGather([])
+
     lock.withLock {
       isClosed = true
       lock.broadcast()
     }
     watcher?.join()
+
     let deadline = Deadline(.seconds(60)) { [abandon, rank] in
       abandon(rank > 0 ? nil : ClusterError("MPI_Finalize does not return; the reports are whole all the same"))
     }
@@ -177,7 +182,7 @@ package final class Communicator {
   // MARK: Statistics
 
   package var bytesSent: Int { lock.withLock { sentWords * 8 } }
-  /// In collectives, and what `noteWaiting` has added.
+  /// The time spent waiting in collectives, plus the time added by `noteWaiting`.
   package var timeWaited: Duration { lock.withLock { waited } }
   package func noteWaiting(_ time: Duration) { lock.withLock { waited += time } }
 
@@ -205,7 +210,7 @@ package final class Communicator {
         if sendsHeartbeats && tick % Self.ticksPerHeartbeat == 0 { send(latestStatuses[rank], to: other, .heartbeat) }
         silentTicks[other] += 1
         guard Self.tick * silentTicks[other] > patience else { continue }
-        // If rank 0 is gone, all others notice it, and one of them is to say so.
+        // If rank 0 is gone, all other ranks notice, but only rank 1 reports it.
         guard rank <= 1 else { abandon(nil) }
         lose(
           ClusterError("rank \(other) has not answered for \(patience.components.seconds) s, so the search is given up")

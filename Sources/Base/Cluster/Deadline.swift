@@ -1,12 +1,12 @@
 import DistCheckRuntime
 import DistCheckSystem
 
-/// Does something from a thread of its own unless it is cancelled in time: for the calls of MPI that cannot be left.
+/// Runs an action on its own thread unless it is cancelled in time. It guards MPI calls that cannot be interrupted.
 final class Deadline {
   private let lock = ConditionVariable()
   private var isCancelled = false
 
-  /// - Parameter isDue: Whether to give up before the time is over.
+  /// - Parameter isDue: Whether to expire before the time limit.
   init(_ limit: Duration, or isDue: @escaping () -> Bool = { false }, _ expire: @escaping () -> Void) {
     let end = ContinuousClock.now + limit
     SystemThread { [self] in

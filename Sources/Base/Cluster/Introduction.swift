@@ -1,14 +1,17 @@
 import DistCheckSystem
 
-/// The first message of a rank to all others. Other versions of distcheck read it too, so its form must not change.
+/// The first message from a rank to all others. Other versions of distcheck read it too, so its format must not change.
 package struct Introduction {
   /// A value that has to be the same on all ranks.
   package struct Trait: Codable, Sendable {
-    /// In the plural: `specifications`.
+    /// A plural noun for messages, such as `specifications`.
     package var name: String
     package var value: String
 
-    package init(_ name: String, _ value: String) { (self.name, self.value) = (name, value) }
+    package init(_ name: String, _ value: String) {
+      self.name = name
+      self.value = value
+    }
   }
 
   var host: String
@@ -20,7 +23,8 @@ package struct Introduction {
     var name = [CChar](repeating: 0, count: 256)
     gethostname(&name, name.count - 1)
     host = String(decoding: name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
-    (self.traits, self.failure) = (traits, failure)
+    self.traits = traits
+    self.failure = failure
   }
 
   init(_ words: [UInt64]) {

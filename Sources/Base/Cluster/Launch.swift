@@ -2,10 +2,10 @@ import DistCheckSystem
 
 /// The rank and size that `mpirun` or `srun` has put into the environment. They are known before MPI is loaded.
 ///
-/// It only decides who prints until then. The rank and the size of a search come from MPI itself.
+/// The values only decide which process prints until MPI is loaded. A search gets its rank and size from MPI itself.
 package struct Launch: Equatable, Sendable {
   package var rank = 0
-  /// Nil without a launcher, or with one that does not tell.
+  /// The number of ranks, or nil if there is no launcher or the launcher does not report it.
   package var size: Int?
 
   /// Slurm comes last, because an `mpirun` within a job passes its variables on.

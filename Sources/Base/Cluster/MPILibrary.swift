@@ -33,17 +33,19 @@ package struct MPILibrary {
   let test: @convention(c) (UnsafeMutablePointer<Handle>, Number, Handle) -> Int32
   private let describe: @convention(c) (UnsafeMutablePointer<UInt8>, Number) -> Int32
 
-  /// - Parameter path: Of the library or the shim, or a name that the loader knows.
+  /// - Parameter path: The path of the library or the shim, or a name that the dynamic loader can resolve.
   package init(path: String) throws(ClusterError) {
     // The plug-ins of Open MPI look for its symbols among the global ones.
     guard let library = Self.keepingSignalHandlers({ dlopen(path, RTLD_NOW | RTLD_GLOBAL) }) else {
       throw ClusterError("MPI cannot be loaded: \(dlerror().map { String(cString: $0) } ?? path)")
     }
+
     let prefix = dlsym(library, "shim_MPI_Init_thread") != nil ? "shim_MPI_" : "MPI_"
     // The library of an older MPI has the same names, but other constants.
     guard prefix != "MPI_" || dlsym(library, "MPI_Abi_get_version") != nil && Self.isStandard(library) else {
       throw ClusterError("\(path): has not the standard ABI of MPI; name the mpicc of this MPI instead")
     }
+
     func function<Function>(_ name: String) throws(ClusterError) -> Function {
       guard let symbol = dlsym(library, prefix + name) else { throw ClusterError("\(path): has no \(prefix)\(name)") }
       return unsafeBitCast(symbol, to: Function.self)
@@ -61,23 +63,26 @@ package struct MPILibrary {
     describe = try function("Get_library_version")
   }
 
-  /// A library of MPI 5 with an ABI of its own answers with version -1.
+  /// Whether a library has the standard ABI. An MPI 5 library with its own ABI reports version -1.
   private static func isStandard(_ library: UnsafeMutableRawPointer) -> Bool {
-    var (major, minor): (Int32, Int32) = (0, 0)
+    var major: Int32 = 0
+    var minor: Int32 = 0
     let version = unsafeBitCast(
       dlsym(library, "MPI_Abi_get_version"), to: (@convention(c) (Number, Number) -> Int32).self)
     return version(&major, &minor) == 0 && major == 1
   }
 
-  /// `MPICH Version: 4.0.2`, `Open MPI v4.1.4`.
+  /// The name of the implementation, such as `MPICH Version: 4.0.2` or `Open MPI v4.1.4`.
   package var version: String {
-    var (text, length) = ([UInt8](repeating: 0, count: 1 << 14), Int32(0))
+    var text = [UInt8](repeating: 0, count: 1 << 14)
+    var length = Int32(0)
     _ = describe(&text, &length)
     let line = String(decoding: text.prefix { $0 != 0 && $0 != 10 && $0 != UInt8(ascii: ",") }, as: UTF8.self)
     return line.split(whereSeparator: \.isWhitespace).joined(separator: " ")
   }
 
-  /// Libraries below MPI install handlers that print a stack trace. Evaluation errors need these signals.
+  /// Runs a body, and then restores the signal handlers. Libraries that MPI loads install handlers that print a stack
+  /// trace, but distcheck needs those signals to catch evaluation errors.
   static func keepingSignalHandlers<Value>(_ body: () -> Value) -> Value {
     let signals = [SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT, SIGHUP, SIGINT, SIGTERM]
     var actions = signals.map { _ in sigaction() }

@@ -1,11 +1,11 @@
 import DistCheckSystem
 
-/// Messages over MPI.
+/// A transport that sends messages over MPI.
 ///
-/// Nothing here blocks but the start and the end. A rank that waited inside MPI could neither hear Ctrl-C nor notice
-/// that another one has died.
+/// Only starting and closing block. A rank that waited inside MPI could not be interrupted, and would not notice that
+/// another rank has died.
 final class MPITransport: RankTransport {
-  /// A message under way, with the memory that MPI reads or writes.
+  /// A message in flight, with the memory that MPI reads or writes.
   private struct Transfer {
     var request: MPILibrary.Handle = nil
     let words: UnsafeMutableBufferPointer<UInt64>
@@ -19,10 +19,12 @@ final class MPITransport: RankTransport {
   private var outgoing: [Transfer] = []
   private var incoming: [Transfer] = []
 
-  /// Returns once all ranks have come that far.
+  /// Starts MPI. Returns once all ranks have reached this point.
   init(_ library: MPILibrary) throws(ClusterError) {
     self.library = library
-    var (provided, rank, size): (Int32, Int32, Int32) = (0, 0, 0)
+    var provided: Int32 = 0
+    var rank: Int32 = 0
+    var size: Int32 = 0
     let code = MPILibrary.keepingSignalHandlers { library.initialize(nil, nil, MPILibrary.threadSerialized, &provided) }
     guard code == 0, library.setErrorHandler(MPILibrary.world, MPILibrary.errorsReturn) == 0,
       library.rank(MPILibrary.world, &rank) == 0, library.size(MPILibrary.world, &size) == 0
@@ -30,7 +32,8 @@ final class MPITransport: RankTransport {
     guard provided >= MPILibrary.threadSerialized else {
       throw ClusterError("\(library.version) was built without threads; distcheck needs MPI_THREAD_SERIALIZED")
     }
-    (self.rank, self.size) = (Int(rank), Int(size))
+    self.rank = Int(rank)
+    self.size = Int(size)
   }
 
   func send(_ words: [UInt64], to destination: Int, tag: Int) throws(ClusterError) {
@@ -61,8 +64,8 @@ final class MPITransport: RankTransport {
       try completeSends()
       sched_yield()
     }
-    // Over TCP, MPICH 4.0 hangs if one rank has closed its connections before another begins to. A rank can close them
-    // only with the help of the others, so none may still be in an earlier call.
+    // Over TCP, MPICH 4.0 hangs if one rank has closed its connections before another starts closing. A rank needs the
+    // help of the others to close them, so none may still be in an earlier call.
     if size > 1 { usleep(100_000) }
     _ = library.finalize()
   }
@@ -78,7 +81,9 @@ final class MPITransport: RankTransport {
 
   private func beginReceives() throws(ClusterError) {
     while true {
-      var (isThere, bytes, status) = (Int32(0), Int32(0), MPILibrary.Status())
+      var isThere = Int32(0)
+      var bytes = Int32(0)
+      var status = MPILibrary.Status()
       guard library.probe(MPILibrary.anySource, MPILibrary.anyTag, MPILibrary.world, &isThere, &status) == 0 else {
         throw broken(nil)
       }

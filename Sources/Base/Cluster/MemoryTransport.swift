@@ -9,7 +9,10 @@ package final class MemoryTransport: RankTransport {
   package let rank: Int
   private let mailboxes: [Mailbox]
 
-  private init(rank: Int, _ mailboxes: [Mailbox]) { (self.rank, self.mailboxes) = (rank, mailboxes) }
+  private init(rank: Int, _ mailboxes: [Mailbox]) {
+    self.rank = rank
+    self.mailboxes = mailboxes
+  }
 
   /// The transport of each rank.
   package static func world(of size: Int) -> [MemoryTransport] {

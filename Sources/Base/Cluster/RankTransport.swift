@@ -5,11 +5,11 @@ package protocol RankTransport: AnyObject {
   var rank: Int { get }
   var size: Int { get }
 
-  /// Returns at once, whether or not the receiver listens.
+  /// Returns immediately, whether or not the receiver is listening.
   func send(_ words: [UInt64], to rank: Int, tag: Int) throws(ClusterError)
-  /// A message that has arrived. Sends only get on while this is called.
+  /// Returns a message that has arrived, if there is one. Pending sends only make progress during this call.
   func receive() throws(ClusterError) -> RankMessage?
-  /// All ranks call it, once they have received all messages.
+  /// Closes the transport. Every rank calls this after receiving all its messages.
   func close() throws(ClusterError)
 }
 
@@ -19,17 +19,24 @@ package struct RankMessage {
   package var source: Int
   package var tag: Int
 
-  package init(words: [UInt64], source: Int, tag: Int) { (self.words, self.source, self.tag) = (words, source, tag) }
+  package init(words: [UInt64], source: Int, tag: Int) {
+    self.words = words
+    self.source = source
+    self.tag = tag
+  }
 }
 
 /// Why ranks cannot work together.
 package struct ClusterError: Error, Equatable {
   package var message: String
-  /// The exit code, where the failure of a rank has one of its own.
+  /// The exit code, if the failure has a specific one.
   package var code: Int?
-  /// Whether all ranks have learned of it, so that rank 0 can speak for the others.
+  /// Whether all ranks know of the error, so that rank 0 can report it for the others.
   package var isKnownToAll = false
   package var isToldByAnother = false
 
-  package init(_ message: String, code: Int? = nil) { (self.message, self.code) = (message, code) }
+  package init(_ message: String, code: Int? = nil) {
+    self.message = message
+    self.code = code
+  }
 }

@@ -31,13 +31,15 @@ package struct CompressedRows<Offset: FixedWidthInteger, Element> {
   /// Converts an array of rows.
   @inlinable
   package init<Source>(_ rows: [[Source]], element: (Source) -> Element) {
-    var (offsets, elements): ([Offset], [Element]) = ([0], [])
+    var offsets: [Offset] = [0]
+    var elements: [Element] = []
     offsets.reserveCapacity(rows.count + 1)
     for row in rows {
       for source in row { elements.append(element(source)) }
       offsets.append(Offset(elements.count))
     }
-    (self.offsets, self.elements) = (offsets, elements)
+    self.offsets = offsets
+    self.elements = elements
   }
 
   /// The offsets alone, for a caller that fills the rows itself.

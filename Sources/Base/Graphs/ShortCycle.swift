@@ -1,8 +1,9 @@
 extension DirectedGraph {
   /// The indices of the edges of a short cycle; nil if the graph is acyclic.
   ///
-  /// One breadth-first search runs from each node that may be on a cycle, in ascending order, and the first of the shortest cycles
-  /// wins. That takes quadratic time, so the searches end at a cycle of one or two edges, or when the caller has had enough.
+  /// One breadth-first search runs from each node that may be on a cycle, in ascending order, and the first of the
+  /// shortest cycles wins. That takes quadratic time, so the searches end at a cycle of one or two edges, or when
+  /// `isEnough` returns true.
   ///
   /// - Parameters:
   ///   - prunes: Whether a search ends at the length of the best cycle so far. This changes the result only through the number of
@@ -15,9 +16,11 @@ extension DirectedGraph {
     if acyclic.count == nodeCount { return nil }
     var isCandidate = [Bool](repeating: true, count: nodeCount)
     for node in acyclic { isCandidate[Int(node)] = false }
+
     var search = ShortestPathSearch(in: self)
     var best: [Int]?
-    var (searches, reached) = (0, 0)
+    var searches = 0
+    var reached = 0
     for node in 0..<nodeCount where isCandidate[node] {
       let limit = best?.count ?? .max
       let cycle = search.path(from: [Int32(node)], to: { $0 == node }, shorterThan: prunes ? limit : .max)

@@ -37,7 +37,10 @@ package struct ShortestPathSearch<Graph: DirectedGraph> {
       isReached[Int(source)] = true
       queue.append((source, -1, -1))
     }
-    var (head, length, levelEnd) = (0, 1, queue.count)
+
+    var head = 0
+    var length = 1
+    var levelEnd = queue.count
     while head < queue.count, length < limit {
       let node = Int(queue[head].node)
       for edge in graph.edgeIndices(from: node) where isAllowed(node, edge) {
@@ -48,7 +51,10 @@ package struct ShortestPathSearch<Graph: DirectedGraph> {
         queue.append((Int32(target), Int32(edge), Int32(head)))
       }
       head += 1
-      if head == levelEnd { (length, levelEnd) = (length + 1, queue.count) }
+      if head == levelEnd {
+        length += 1
+        levelEnd = queue.count
+      }
     }
     return nil
   }

@@ -13,18 +13,22 @@ extension DirectedGraph {
     var component = [Int](repeating: -1, count: nodeCount)
     var preorder = [Int32](repeating: -1, count: nodeCount)
     var lowLink = preorder
-    var (visited, count) = (Int32(0), 0)
+    var visited = Int32(0)
+    var count = 0
     // The visited nodes that have no component yet.
     var stack: [Int32] = []
     var path: [(node: Int, nextEdge: Int)] = []
+
     for root in 0..<nodeCount where preorder[root] < 0 && isIncluded(root) {
       path.append((root, edgeIndices(from: root).lowerBound))
       while let (node, edge) = path.last {
         if preorder[node] < 0 {
-          (preorder[node], lowLink[node]) = (visited, visited)
+          preorder[node] = visited
+          lowLink[node] = visited
           visited += 1
           stack.append(Int32(node))
         }
+
         if edge < edgeIndices(from: node).upperBound {
           path[path.count - 1].nextEdge += 1
           let target = target(ofEdge: edge)
@@ -36,6 +40,7 @@ extension DirectedGraph {
           }
           continue
         }
+
         path.removeLast()
         if let parent = path.last?.node { lowLink[parent] = min(lowLink[parent], lowLink[node]) }
         guard lowLink[node] == preorder[node] else { continue }

@@ -10,9 +10,11 @@ extension DirectedGraph {
     for node in 0..<nodeCount {
       for edge in edgeIndices(from: node) { inDegrees[target(ofEdge: edge)] += 1 }
     }
+
     var order: [Int32] = []
     order.reserveCapacity(nodeCount)
     for node in 0..<nodeCount where inDegrees[node] == 0 { order.append(Int32(node)) }
+
     var head = 0
     while head < order.count {
       for edge in edgeIndices(from: Int(order[head])) {
@@ -33,11 +35,14 @@ extension DirectedGraph {
   /// - Complexity: O(nodes + edges).
   @inlinable
   package func postorder(from roots: [Int32]) -> [Int32]? {
-    let (unvisited, onPath, finished): (UInt8, UInt8, UInt8) = (0, 1, 2)
+    let unvisited: UInt8 = 0
+    let onPath: UInt8 = 1
+    let finished: UInt8 = 2
     var status = [UInt8](repeating: unvisited, count: nodeCount)
     var path: [(node: Int32, edgesDone: Int32)] = []
     var order: [Int32] = []
     order.reserveCapacity(nodeCount)
+
     for root in roots where status[Int(root)] == unvisited {
       status[Int(root)] = onPath
       path.append((root, 0))

@@ -16,7 +16,8 @@ extension DirectedGraph {
         guard best[node] == distance else { continue }
         if isGoal(node) { return distance }
         for edge in edgeIndices(from: node) {
-          let (target, next) = (target(ofEdge: edge), distance + weights[edge])
+          let target = target(ofEdge: edge)
+          let next = distance + weights[edge]
           guard next < best[target] else { continue }
           best[target] = next
           while buckets.count <= next { buckets.append([]) }

@@ -1,32 +1,36 @@
-/// Tokenises the commonest line of a log in a fraction of the parser's time: an object of few simple values, whose strings are
-/// plain ASCII. It declines anything else, errors too, and the parser begins again.
+/// A fast tokeniser for the most common kind of log line: an object with a few simple values, whose strings are plain
+/// ASCII. It declines anything else, including malformed input, and the full parser then starts again.
 struct FlatObjectScanner {
   typealias Token = JSONText.Token
 
   static let mostTokens = 49
 
   private let bytes: UnsafePointer<UInt8>
-  /// The offset of the closing brace. It ends every loop over digits or spaces, so these need no test of the bounds.
+  /// The offset of the closing brace. The brace ends every loop over digits or spaces, so those loops need no bounds
+  /// check.
   private let last: Int
   private var offset = 1
 
   init?(_ text: UnsafeRawBufferPointer) {
     guard text.count > 2, text[0] == UInt8(ascii: "{"), text[text.count - 1] == UInt8(ascii: "}") else { return nil }
-    (bytes, last) = (text.baseAddress.unsafelyUnwrapped.assumingMemoryBound(to: UInt8.self), text.count - 1)
+    bytes = text.baseAddress.unsafelyUnwrapped.assumingMemoryBound(to: UInt8.self)
+    last = text.count - 1
   }
 
   /// - Returns: The number of tokens; nil if the text is not such an object.
   @inline(__always)
   mutating func scan(into tokens: UnsafeMutablePointer<Token>) -> Int? {
-    var (count, seen) = (1, UInt64(0))
+    var count = 1
+    var seen = UInt64(0)
     repeat {
       skipSpaces()
       guard count < Self.mostTokens, bytes[offset] == UInt8(ascii: "\""), let name = string(count) else { return nil }
-      // Names are compared only if they agree in a hash of six bits.
+      // Compare two names only if their six-bit hashes are equal.
       let bit =
         UInt64(1) &<< (UInt64(bytes[Int(name.start)]) &+ UInt64(truncatingIfNeeded: name.end &- name.start) &* 11)
       if seen & bit != 0, isRepeated(name, tokens, count) { return nil }
       seen |= bit
+
       skipSpaces()
       guard bytes[offset] == UInt8(ascii: ":") else { return nil }
       offset &+= 1
@@ -34,7 +38,9 @@ struct FlatObjectScanner {
       guard let value = bytes[offset] == UInt8(ascii: "\"") ? string(count &+ 1) : literal(count &+ 1) else {
         return nil
       }
-      (tokens[count], tokens[count &+ 1], count) = (name, value, count &+ 2)
+      tokens[count] = name
+      tokens[count &+ 1] = value
+      count &+= 2
       skipSpaces()
       offset &+= 1
     } while bytes[offset &- 1] == UInt8(ascii: ",")
@@ -68,10 +74,8 @@ struct FlatObjectScanner {
   @inline(__always) private mutating func literal(_ index: Int) -> Token? {
     let start = offset
     if bytes[offset] > UInt8(ascii: "9") {
-      guard let kind: JSONText.Kind = skip("true") || skip("false") ? .boolean : skip("null") ? .null : nil else {
-        return nil
-      }
-      return token(kind, from: start, index: index)
+      if skip("true") || skip("false") { return token(.boolean, from: start, index: index) }
+      return skip("null") ? token(.null, from: start, index: index) : nil
     }
     if bytes[offset] == UInt8(ascii: "-") { offset &+= 1 }
     if bytes[offset] == UInt8(ascii: "0") { offset &+= 1 } else if !skipDigits() { return nil }

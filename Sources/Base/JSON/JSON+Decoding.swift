@@ -1,4 +1,4 @@
-/// `Decodable` values from JSON, as `JSON(encoding:)` has written them.
+/// Decodes `Decodable` values from the JSON that `JSON(encoding:)` writes.
 extension JSON {
   /// - Throws: `DecodingError` if the JSON does not describe a value of this type.
   public func decoded<T: Decodable>(as type: T.Type) throws -> T {

@@ -1,4 +1,4 @@
-/// `Encodable` values as JSON. Compiled specifications do not link Foundation, so they cannot use its encoder.
+/// Encodes `Encodable` values as JSON. Compiled specifications do not link Foundation, so they cannot use its encoder.
 ///
 /// `UInt` and `UInt64` are written as the `Int` with the same bits. Encoding is linear in the size of the value.
 extension JSON {

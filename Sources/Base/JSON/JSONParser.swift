@@ -1,4 +1,5 @@
-/// Which texts the parser accepts. It is a type, so that the compiler specialises the parser and the choice costs nothing.
+/// Selects the texts that the parser accepts. It is a type, so that the compiler specialises the parser and the choice
+/// costs nothing.
 protocol JSONGrammar {
   static var isStrict: Bool { get }
 }
@@ -23,7 +24,8 @@ struct JSONParser<Grammar: JSONGrammar> {
   typealias Failure = JSONText.Failure
 
   init(bytes: UnsafeRawBufferPointer, isTolerant: Bool = false) {
-    (self.bytes, self.isTolerant) = (bytes, isTolerant)
+    self.bytes = bytes
+    self.isTolerant = isTolerant
   }
 
   /// Parses the whole text, which must hold exactly one value.
@@ -129,7 +131,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     }
   }
 
-  /// The same for any object. It decodes escapes, because one key has several spellings.
+  /// Rejects duplicate keys in an object of any size. Escapes are decoded, because one key can have several spellings.
   private func validateNamesInSet(of object: Int, _ tokens: [Token]) throws(Failure) {
     var names: Set<[UInt8]> = []
     var child = object + 1
@@ -209,7 +211,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     append(kind, start, offset, &tokens)
   }
 
-  /// Takes any run of characters that can occur in a number. Whoever converts the token validates it.
+  /// Accepts any run of characters that can occur in a number. The token is validated when it is converted.
   private mutating func numeral(_ tokens: inout [Token]) throws(Failure) {
     let start = offset
     while "0123456789+-.eE".utf8.contains(current) { offset += 1 }

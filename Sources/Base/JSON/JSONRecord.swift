@@ -1,13 +1,13 @@
-/// A value that has a form in the JSON that distcheck publishes.
+/// A value that has a representation in the JSON that distcheck publishes.
 package protocol JSONRepresentable {
   var json: JSON { get }
-  /// Nil for JSON of another form.
+  /// Returns nil if the JSON has the wrong form.
   init?(json: JSON)
 }
 
 /// A value that is a JSON object. One table of keys serves both writing and reading.
 package protocol JSONRecord: JSONRepresentable {
-  /// The value that reading fills in.
+  /// The starting value, which reading then fills in.
   static var blank: Self { get }
   static var keys: [JSONKey<Self>] { get }
 }
@@ -31,7 +31,7 @@ extension JSONRecord {
 /// A key of a JSON object, and the property that it stands for. It holds only key paths and constants.
 package struct JSONKey<Root>: @unchecked Sendable {
   fileprivate var name: String
-  /// Nil leaves the key out.
+  /// Returns the value to write, or nil to omit the key.
   fileprivate var write: (Root) -> JSON?
   fileprivate var read: (inout Root, JSON) -> Bool
 
@@ -151,7 +151,7 @@ extension Optional: JSONRepresentable, JSONScalar where Wrapped: JSONRepresentab
 }
 
 extension Array: JSONRepresentable where Element: JSONRepresentable {
-  // Not `map(\.json)`: a generic key path is built anew in each call. Most arrays of a step are empty.
+  // This avoids `map(\.json)`, because a generic key path is rebuilt on each call. Most arrays of a step are empty.
   package var json: JSON { isEmpty ? .array([]) : .array(map { $0.json }) }
 
   package init?(json: JSON) {

@@ -12,14 +12,17 @@ public struct JSONText {
 
   public struct Token: Sendable {
     public var kind: Kind
-    /// Byte offsets of its text. The text of a string excludes the quotes.
+    /// The byte offsets of the token's text. The text of a string excludes the quotes.
     public var start: Int32
     public var end: Int32
     /// The index of the first token after this value and its contents.
     public var next: Int32
 
     public init(kind: Kind, start: Int32, end: Int32, next: Int32) {
-      (self.kind, self.start, self.end, self.next) = (kind, start, end, next)
+      self.kind = kind
+      self.start = start
+      self.end = end
+      self.next = next
     }
   }
 
@@ -28,7 +31,10 @@ public struct JSONText {
     /// The byte offset, from 0.
     public var place: Int
 
-    public init(reason: String, place: Int) { (self.reason, self.place) = (reason, place) }
+    public init(reason: String, place: Int) {
+      self.reason = reason
+      self.place = place
+    }
   }
 
   public static let mostLevels = 200
@@ -58,7 +64,7 @@ public struct JSONText {
     }
   }
 
-  /// The same, but an object may have a key twice, and a number may be `NaN` or `Infinity`, as loggers write them.
+  /// Like `parse`, but accepts duplicate keys, and the numbers `NaN` and `Infinity`, which some loggers write.
   package mutating func parseTolerantly(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
     tokens.removeAll(keepingCapacity: true)
     var parser = JSONParser<StrictGrammar>(bytes: bytes, isTolerant: true)

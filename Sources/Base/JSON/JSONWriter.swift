@@ -35,7 +35,10 @@ package struct JSONWriter {
     let bytes = Array(string.utf8)
     text += String(unsafeUninitializedCapacity: 6 * bytes.count) { [usesShortEscapes] escaped in
       var count = 0
-      func add(_ byte: UInt8) { (escaped[count], count) = (byte, count + 1) }
+      func add(_ byte: UInt8) {
+        escaped[count] = byte
+        count += 1
+      }
       for byte in bytes {
         if byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") { add(UInt8(ascii: "\\")) }
         switch byte {

@@ -3,9 +3,9 @@ import Synchronization
 
 /// A struct or an enum that is coded by reflection, in the same form as with derived `Codable`.
 ///
-/// The compiler derives a type of keys for each struct and for each case, which is slow to build. Here it cannot check that
-/// all members are `Codable`; one that is not makes the coding throw. The protocol is public only because released types
-/// get their coding from it.
+/// Derived `Codable` generates a key type for each struct and each case, which is slow to compile. With reflection, the
+/// compiler cannot check that all members are `Codable`, and a member that is not makes coding throw. The protocol is
+/// public only because released types get their coding from it.
 public protocol ReflectedCodable: Codable {}
 
 /// A reflected struct whose missing members get their default values.

@@ -11,8 +11,12 @@ func hexadecimalDigit(_ byte: UInt8) -> UInt32? {
 public func unescaped(_ bytes: UnsafeRawBufferPointer) -> String {
   // No escape is shorter than its character.
   String(unsafeUninitializedCapacity: bytes.count) { plain in
-    var (offset, count) = (0, 0)
-    func add(_ byte: UInt8) { (plain[count], count) = (byte, count + 1) }
+    var offset = 0
+    var count = 0
+    func add(_ byte: UInt8) {
+      plain[count] = byte
+      count += 1
+    }
     while offset < bytes.count {
       guard bytes[offset] == UInt8(ascii: "\\") else {
         add(bytes[offset])

@@ -1,4 +1,4 @@
-/// A set of small numbers that are at least 0, one bit each. It grows to hold the greatest.
+/// A set of small non-negative integers, with one bit for each. It grows to hold the greatest.
 @usableFromInline
 package struct BitSet: Sendable {
   @usableFromInline var words: [UInt64]

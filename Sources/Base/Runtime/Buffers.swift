@@ -1,7 +1,7 @@
 import DistCheckSystem
 
 extension UnsafeMutableBufferPointer {
-  /// The elements in memory of their own. A hot loop reads that without counting references or checking indices.
+  /// Copies elements into a new buffer, which a hot loop can read without reference counting or bounds checks.
   @inlinable
   package static func copy(of elements: [Element]) -> Self {
     let copy = Self(start: .allocateLines(capacity: elements.count), count: elements.count)
@@ -20,7 +20,7 @@ extension UnsafeMutablePointer {
       to: Pointee.self, capacity: capacity)
   }
 
-  /// Memory that a search reads without counting references.
+  /// Copies elements into new memory, which a search can read without reference counting.
   @inlinable
   package static func copying(_ elements: [Pointee]) -> Self {
     let memory = allocateLines(capacity: elements.count)
@@ -37,7 +37,8 @@ extension UnsafeMutablePointer {
   }
 }
 
-/// Owns buffers that are freed together. It is no class, so a hot loop can copy its owner without counting references.
+/// Owns buffers that are freed together. It is not a class, so a hot loop can copy its owner without reference
+/// counting.
 ///
 /// Elements are never deinitialised, so they must hold no references.
 package struct ScratchMemory {

@@ -6,7 +6,7 @@ package func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
   return product.high ^ product.low
 }
 
-/// The same of a text, and its end.
+/// Mixes a string and a terminator into a hash.
 package func mix(_ hash: UInt64, _ text: String) -> UInt64 {
   mix(text.utf8.reduce(hash) { mix($0, UInt64($1)) }, 0x1F)
 }
@@ -22,7 +22,7 @@ package func hash(_ words: UnsafePointer<UInt64>, width: Int) -> UInt64 {
   return mix(hash, 0xA076_1D64_78BD_642F)
 }
 
-/// Whether states are the same.
+/// Whether two states are equal.
 @inlinable @inline(__always)
 package func equal(_ left: UnsafePointer<UInt64>, _ right: UnsafePointer<UInt64>, width: Int) -> Bool {
   var k = 0
@@ -36,8 +36,8 @@ package func equal(_ left: UnsafePointer<UInt64>, _ right: UnsafePointer<UInt64>
 @inlinable @inline(__always)
 package func hash(_ word: UInt64) -> UInt64 { mix(mix(0x9E37_79B9_7F4A_7C15, word), 0xA076_1D64_78BD_642F) }
 
-/// The first slot to look at, from the upper bits of a hash (Lemire 2019: a multiplication instead of a remainder, so a
-/// table of any size will do). It grows with the hash, so a table lies in the order of its hashes but for collisions.
+/// The first slot to probe, taken from the high bits of a hash. A multiplication replaces the remainder, so the table
+/// can have any size (Lemire 2019). The slot grows with the hash, so a table is ordered by hash, apart from collisions.
 @inlinable @inline(__always)
 package func slot(hash: UInt64, of count: Int) -> Int {
   Int(truncatingIfNeeded: hash.multipliedFullWidth(by: UInt64(truncatingIfNeeded: count)).high)

@@ -1,27 +1,28 @@
 import DistCheckSystem
 
-/// A run of zeroed memory straight from the operating system: pages cost nothing until they are touched, and are
-/// returned at once.
+/// A range of zeroed memory mapped directly from the operating system. Pages cost nothing until they are touched, and
+/// are returned immediately on release.
 package struct PagedMemory {
   package let base: UnsafeMutableRawPointer
   package let byteCount: Int
 
-  /// Maps memory; nil when the operating system refuses.
+  /// Maps memory, or returns nil if the operating system refuses.
   ///
   /// - Parameters:
-  ///   - sparse: Address space only, of which a small part may be used.
-  ///   - largePages: Fewer misses where access is random; not for what is used from one end on.
+  ///   - sparse: Whether to reserve only address space, of which just a small part may be used.
+  ///   - largePages: Whether to ask for large pages. They help with random access, but not with memory that is filled
+  ///     from one end.
   package init?(byteCount: Int, sparse: Bool = false, largePages: Bool = true) {
     guard let memory = Pages.map(byteCount: byteCount, isSparse: sparse) else { return nil }
-    // A random probe of many megabytes misses the TLB nearly always; large pages mend that.
-    // Of a reservation only the beginning may be used, and a large page would be mostly wasted there.
+    // Random probes into many megabytes nearly always miss the TLB, which large pages fix. The start of a sparse
+    // reservation keeps small pages, because it may be the only part that is used.
     let first = sparse ? 1 << 20 : 0
     if largePages { Pages.preferLarge(memory + first, byteCount: byteCount - first) }
     base = memory
     self.byteCount = byteCount
   }
 
-  /// Address space for more than the machine's memory holds; half as much while the system refuses.
+  /// Reserves more address space than the machine has memory. The size is halved for as long as the system refuses.
   package static func reserve(_ most: Int = 1 << 42, largePages: Bool = true) -> PagedMemory? {
     var byteCount = most
     while byteCount >= 1 << 24 {
@@ -33,13 +34,13 @@ package struct PagedMemory {
 
   package func release() { munmap(base, byteCount) }
 
-  /// Makes any access to its first pages a fault.
+  /// Makes any access to the first pages trap.
   package func forbid(first byteCount: Int) { mprotect(base, byteCount, PROT_NONE) }
 
-  /// Gives it back, and then takes so many bytes in its place; or as many as before where the operating system refuses.
-  /// Both together are never in memory.
+  /// Releases the memory and then maps `wanted` bytes, or the old size again if the operating system refuses. The old
+  /// and the new memory never exist at the same time.
   ///
-  /// - Returns: Whether it is as large as it was to be. All of it is zero in either case.
+  /// - Returns: Whether the memory has the wanted size. It is all zero in either case.
   package mutating func replace(byteCount wanted: Int) -> Bool {
     let old = byteCount
     release()
@@ -51,9 +52,9 @@ package struct PagedMemory {
     return larger != nil
   }
 
-  /// Takes so many bytes in its place, where it is smaller; what was in it is gone then.
+  /// Replaces the memory with `wanted` bytes if it is smaller than that. The old contents are then lost.
   ///
-  /// - Throws: `OutOfMemory` when the operating system refuses; it is as it was then.
+  /// - Throws: `OutOfMemory` if the operating system refuses. The memory is then unchanged.
   package mutating func enlarge(byteCount wanted: Int) throws(OutOfMemory) {
     guard wanted > byteCount else { return }
     guard let memory = PagedMemory(byteCount: wanted) else { throw OutOfMemory() }
@@ -61,7 +62,7 @@ package struct PagedMemory {
     self = memory
   }
 
-  /// Makes a range of bytes zero, and gives the pages back that lie wholly within it.
+  /// Zeroes a range of bytes, and releases the pages that are entirely within it.
   package func clear(_ range: Range<Int>) {
     let page = Pages.size
     let first = min((range.lowerBound + page - 1) / page * page, range.upperBound)
@@ -74,11 +75,11 @@ package struct PagedMemory {
 
 /// The memory use of this process.
 public enum MachineMemory {
-  /// The most memory that this process has had in use, in bytes.
+  /// The peak memory use of this process, in bytes.
   public static var peak: Int { Machine.peakMemory }
 }
 
-/// The operating system gives no more memory.
+/// The operating system has refused to provide more memory.
 package struct OutOfMemory: Error {
   package init() {}
 }

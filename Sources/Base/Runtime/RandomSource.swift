@@ -1,11 +1,11 @@
 /// xoshiro256** (Blackman, Vigna: Scrambled Linear Pseudorandom Number Generators, 2021), seeded by SplitMix64.
 ///
-/// Each walk has one of its own, from the seed and its number: what it does depends on nothing else.
+/// Each walk has its own generator, derived from the seed and the walk's number, so the walk depends on nothing else.
 public struct RandomSource {
   @usableFromInline var words: (UInt64, UInt64, UInt64, UInt64)
 
   public init(seed: Int, walk: Int) {
-    // Twice, or seed 1 would make the walks of seed 2 in another order.
+    // Mix twice, or different seeds would produce the same walks in a different order.
     var state = mix(mix(0x9E37_79B9_7F4A_7C15, UInt64(truncatingIfNeeded: seed)), UInt64(truncatingIfNeeded: walk))
     func next() -> UInt64 {
       state &+= 0x9E37_79B9_7F4A_7C15
@@ -31,13 +31,13 @@ public struct RandomSource {
     return result
   }
 
-  /// 0 to `count - 1`; no number is likelier than another by more than `count` in 2 to the 64.
+  /// A random number from 0 to `count - 1`. The probabilities of two numbers differ by at most `count` in 2⁶⁴.
   @inlinable @inline(__always)
   public mutating func below(_ count: Int) -> Int {
     Int(truncatingIfNeeded: next().multipliedFullWidth(by: UInt64(truncatingIfNeeded: count)).high)
   }
 
-  /// At least 0 and less than 1.
+  /// A random number that is at least 0 and less than 1.
   @inlinable @inline(__always)
   public mutating func fraction() -> Double { Double(next() &>> 11) * 0x1p-53 }
 }

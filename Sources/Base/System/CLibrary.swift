@@ -1,4 +1,4 @@
-// Whoever imports this module has the C library, whatever its name. What differs between C libraries is here.
+// Importing this module imports the platform's C library. This file hides the differences between C libraries.
 #if canImport(Darwin)
   @_exported import Darwin
 #elseif canImport(Musl)
@@ -24,7 +24,7 @@ package func loadedSymbol(_ name: String) -> UnsafeMutableRawPointer? {
 }
 
 extension stat {
-  /// When the contents of the file, or what the system knows of it, last changed. No program can set this time.
+  /// When the contents or the metadata of the file last changed. No program can set this time.
   package var changeTime: timespec {
     #if canImport(Darwin)
       st_ctimespec
@@ -53,7 +53,7 @@ package func runsNoPrograms(_ path: String) -> Bool {
   #endif
 }
 
-/// Has `SIGVTALRM` sent once the process has computed for that long. Zero cancels it.
+/// Schedules `SIGVTALRM` for when the process has used this much more processor time. Zero cancels the alarm.
 package func setProcessorAlarm(seconds: Int) {
   var timer = itimerval()
   timer.it_value.tv_sec = seconds
@@ -79,16 +79,17 @@ package struct SystemError: Error, CustomStringConvertible {
   package init(_ code: Int32 = errno) { description = String(cString: strerror(code)) }
 }
 
-/// Nil if it cannot be read.
+/// The contents of a file, or nil if it cannot be read.
 package func contents(ofFile path: String) -> [UInt8]? {
   guard let file = fopen(path, "rb") else { return nil }
   defer { fclose(file) }
-  var (bytes, buffer) = ([UInt8](), [UInt8](repeating: 0, count: 1 << 16))
+  var bytes = [UInt8]()
+  var buffer = [UInt8](repeating: 0, count: 1 << 16)
   while case let count = fread(&buffer, 1, buffer.count, file), count > 0 { bytes += buffer[..<count] }
   return ferror(file) == 0 ? bytes : nil
 }
 
-/// The names in a folder; none if it cannot be read.
+/// The names in a folder, or an empty array if it cannot be read.
 package func names(inFolder path: String) -> [String] {
   guard let folder = opendir(path) else { return [] }
   defer { closedir(folder) }
@@ -100,7 +101,7 @@ package func names(inFolder path: String) -> [String] {
   return names
 }
 
-/// The lines of a small text file. One that cannot be read counts as empty.
+/// The lines of a small text file. A file that cannot be read counts as empty.
 func lines(ofFile path: String) -> [Substring] {
   String(decoding: contents(ofFile: path) ?? [], as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
 }

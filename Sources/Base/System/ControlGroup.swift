@@ -2,14 +2,14 @@
 ///
 /// The limit of each enclosing group applies too. systemd, Slurm and Kubernetes often set it above the process's own group.
 package struct ControlGroup: Sendable {
-  /// Bytes; nil without a limit.
+  /// The memory limit in bytes, or nil if there is none.
   package private(set) var memory: Int?
   /// The share of processor time, rounded up to whole processors; nil without a limit.
   package private(set) var processors: Int?
 
   static let own = ControlGroup(root: "")
 
-  /// - Parameter root: The folder in which `proc` and `sys` are.
+  /// - Parameter root: The folder that contains `proc` and `sys`.
   package init(root: String) {
     // Each line is `number:controllers:path`. Version 2 names no controllers.
     let groups = lines(ofFile: "\(root)/proc/self/cgroup")
@@ -22,10 +22,12 @@ package struct ControlGroup: Sendable {
         "\(root)/sys/fs/cgroup/\(group?[1] ?? controller)/\(names.prefix($0).joined(separator: "/"))"
       }
     }
+
     let memoryFiles =
       folders(of: "").flatMap { ["\($0)/memory.max", "\($0)/memory.high"] }
       + folders(of: "memory").map { "\($0)/memory.limit_in_bytes" }
     memory = memoryFiles.flatMap(Self.numbers).min()
+
     let quotas =
       folders(of: "").map { Self.numbers("\($0)/cpu.max") }
       + folders(of: "cpu").map { Self.numbers("\($0)/cpu.cfs_quota_us") + Self.numbers("\($0)/cpu.cfs_period_us") }

@@ -1,6 +1,6 @@
 internal import CDistCheckEngine
 
-/// An open file or pipe, which is closed with this object.
+/// An open file or pipe, which is closed when this object is released.
 package final class Descriptor: Sendable {
   package let number: Int32
 
@@ -8,7 +8,7 @@ package final class Descriptor: Sendable {
 
   deinit { close(number) }
 
-  /// A new process inherits neither end, unless it gets one as a standard stream.
+  /// Creates a pipe. A new process inherits neither end, unless it gets one as a standard stream.
   package static func makePipe() throws(SystemError) -> (read: Descriptor, write: Descriptor) {
     var ends: [Int32] = [0, 0]
     guard pipe(&ends) == 0 else { throw SystemError() }
@@ -17,16 +17,17 @@ package final class Descriptor: Sendable {
   }
 }
 
-/// Waits until a descriptor has input or has ended, and answers as `poll` does.
+/// Waits until a descriptor has input or is closed. The result is that of `poll`.
 package func waitForInput(_ descriptor: Int32, milliseconds: Int32) -> Int32 {
   ce_wait_for_input(descriptor, milliseconds)
 }
 
-/// Loads a shared library that has its own copy of classes that this process has too. The runtime of Objective-C would
-/// complain of each on standard error.
+/// Loads a shared library that has its own copies of classes in this process. It silences the warning that the
+/// Objective-C runtime would print to standard error for each.
 package func openLibraryWithCopies(_ path: String) -> UnsafeMutableRawPointer? {
   #if canImport(Darwin)
-    let (errors, nothing) = (dup(2), open("/dev/null", O_WRONLY))
+    let errors = dup(2)
+    let nothing = open("/dev/null", O_WRONLY)
     dup2(nothing, 2)
     defer {
       dup2(errors, 2)

@@ -1,14 +1,15 @@
-/// The functions and variables that a 64-bit executable names, even those that nobody can link to.
+/// The function and variable symbols of a 64-bit executable, including the local ones.
 ///
-/// It reads the Executable and Linking Format of Linux, and Mach-O of macOS.
+/// It reads ELF files on Linux, and Mach-O files on macOS.
 package struct ExecutableSymbols {
-  /// In the order of the file, with their addresses in memory.
+  /// The symbols in file order, with their addresses in memory.
   package private(set) var all: [(name: String, address: UInt64)] = []
   private let file: [UInt8]
 
-  /// Nil for a file of another format.
+  /// Returns nil for a file of another format.
   ///
-  /// - Parameter headers: See `OwnExecutable.headers`. An executable can lie anywhere in memory.
+  /// - Parameter headers: The address from `OwnExecutable.headers`, which is needed because an executable can be loaded
+  ///   anywhere.
   package init?(_ file: [UInt8], headers: UInt64) {
     self.file = file
     if file.starts(with: [0x7F, 0x45, 0x4C, 0x46, 2, 1]) {
@@ -21,14 +22,17 @@ package struct ExecutableSymbols {
   }
 
   private mutating func readELF(_ headers: UInt64) {
-    let (sections, size, count) = (number(0x28, 8), number(0x3A, 2), number(0x3C, 2))
+    let sections = number(0x28, 8)
+    let size = number(0x3A, 2)
+    let count = number(0x3C, 2)
     // In an executable that is not position-independent, addresses are final.
     let distance = number(0x10, 2) == 2 ? 0 : headers &- UInt64(number(0x20, 8))
     for index in 0..<count {
       let section = sections + index * size
       guard number(section + 4, 4) == 2 else { continue }  // SHT_SYMTAB
       let strings = number(sections + number(section + 0x28, 4) * size + 0x18, 8)
-      let (start, bytes) = (number(section + 0x18, 8), number(section + 0x20, 8))
+      let start = number(section + 0x18, 8)
+      let bytes = number(section + 0x20, 8)
       for entry in stride(from: start, to: start + bytes, by: 24) {
         add(nameAt: strings + number(entry, 4), number(entry + 8, 8), distance)
       }
@@ -36,15 +40,19 @@ package struct ExecutableSymbols {
   }
 
   private mutating func readMachO(_ header: UInt64) {
-    var (command, distance) = (32, UInt64(0))
+    var command = 32
+    var distance = UInt64(0)
     for _ in 0..<number(16, 4) {
       // LC_SEGMENT_64: the header is the beginning of the segment that holds the beginning of the file.
       if number(command, 4) == 0x19, number(command + 40, 8) == 0, number(command + 48, 8) > 0 {
         distance = header &- UInt64(number(command + 24, 8))
       }
       if number(command, 4) == 2 {  // LC_SYMTAB, which follows the segments
-        let (start, count, strings) = (number(command + 8, 4), number(command + 12, 4), number(command + 16, 4))
-        // Only what is defined in a section, and is no entry for debuggers. Each name begins with an underscore.
+        let start = number(command + 8, 4)
+        let count = number(command + 12, 4)
+        let strings = number(command + 16, 4)
+        // Take only symbols that are defined in a section and are not debugging entries. Each name begins with an
+        // underscore.
         for entry in stride(from: start, to: start + 16 * count, by: 16) where number(entry + 4, 1) & 0xEE == 0x0E {
           let name = strings + number(entry, 4)
           add(nameAt: number(name, 1) == 0x5F ? name + 1 : name, number(entry + 8, 8), distance)
@@ -59,7 +67,7 @@ package struct ExecutableSymbols {
     all.append((String(decoding: file[name..<end], as: UTF8.self), UInt64(address) &+ distance))
   }
 
-  /// A little-endian number; 0 beyond the file.
+  /// A little-endian number, or 0 if it is beyond the end of the file.
   private func number(_ offset: Int, _ size: Int) -> Int {
     guard offset >= 0, offset + size <= file.count else { return 0 }
     return (0..<size).reduce(0) { $0 | Int(file[offset + $1]) << (8 * $1) }

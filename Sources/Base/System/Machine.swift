@@ -2,12 +2,12 @@ internal import CDistCheckEngine
 
 /// The part of the machine that this process may use.
 package enum Machine {
-  /// Bytes of memory.
+  /// The available memory in bytes.
   package static var memory: Int {
     min(Int(sysconf(Int32(_SC_PHYS_PAGES))) * Pages.size, ControlGroup.own.memory ?? .max)
   }
 
-  /// How many threads can work at a time, by the process's affinity, its quota and its job.
+  /// The number of threads that can run at once, given the process's affinity, its quota and its job.
   package static var processors: Int { allocation.threads(among: 1, withAffinity: 1) }
 
   package static var allocation: ProcessorAllocation {
@@ -16,17 +16,18 @@ package enum Machine {
     }
   }
 
-  /// The same for processes that may run on the same processors.
+  /// A string that is equal for processes that may run on the same processors.
   package static var affinity: String {
     lines(ofFile: "/proc/self/status").filter { $0.hasPrefix("Cpus_allowed:") }.joined()
   }
 
-  /// The name of the processor alone. The features that Linux lists also depend on the kernel, the microcode and the firmware.
+  /// The name of the processor, without its features. The features that Linux lists also depend on the kernel, the
+  /// microcode and the firmware.
   package static var processorModel: String {
     processorIdentity.split(separator: "\n").filter { !$0.hasPrefix("flags") && !$0.hasPrefix("Features") }.joined()
   }
 
-  /// The name of the processor and its features; empty where the system does not tell.
+  /// The name of the processor and its features, or an empty string if the system does not report them.
   package static let processorIdentity: String = {
     #if canImport(Darwin)
       var name = [UInt8](repeating: 0, count: 256)
@@ -40,9 +41,9 @@ package enum Machine {
     #endif
   }()
 
-  /// The most memory that this process has had in use, in bytes.
+  /// The peak memory use of this process, in bytes.
   package static var peakMemory: Int {
-    // What getrusage says on Linux includes the process that this one was forked from.
+    // On Linux, the result of getrusage includes the process that this one was forked from.
     if let peak = status("VmHWM:") { return peak }
     var usage = rusage()
     getrusage(0, &usage)  // RUSAGE_SELF, whose type differs between C libraries
@@ -53,7 +54,7 @@ package enum Machine {
     #endif
   }
 
-  /// The memory that this process has in use now, in bytes. Where the system does not tell, it is the peak.
+  /// The current memory use of this process in bytes, or the peak if the system does not report the current use.
   package static var residentMemory: Int {
     status("VmRSS:") ?? (ce_memory_footprint() > 0 ? Int(ce_memory_footprint()) : peakMemory)
   }

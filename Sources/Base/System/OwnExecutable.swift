@@ -4,10 +4,11 @@
 
 /// The executable of this process.
 package enum OwnExecutable {
-  /// Where its file can be read.
+  /// A path at which the executable can be read.
   package static var path: String {
     #if canImport(Darwin)
-      var (buffer, size) = ([CChar](repeating: 0, count: 4096), UInt32(4096))
+      var buffer = [CChar](repeating: 0, count: 4096)
+      var size = UInt32(4096)
       _ = _NSGetExecutablePath(&buffer, &size)
       return String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
     #else
@@ -15,7 +16,7 @@ package enum OwnExecutable {
     #endif
   }
 
-  /// Where its headers are in memory: the program headers of ELF, or the header of Mach-O.
+  /// The address of the executable's headers in memory: the program headers of ELF, or the header of Mach-O.
   package static var headers: UInt64? {
     #if canImport(Darwin)
       return _dyld_get_image_header(0).map { UInt64(UInt(bitPattern: $0)) }

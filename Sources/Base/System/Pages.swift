@@ -3,9 +3,10 @@ package enum Pages {
   /// 4 kB on x86-64. Systems on arm64 also use 16 kB and 64 kB.
   package static let size = Int(sysconf(Int32(_SC_PAGESIZE)))
 
-  /// Nil if the system refuses.
+  /// Maps memory, or returns nil if the system refuses.
   ///
-  /// - Parameter isSparse: Whether only a small part will be used, so that the system is not to set memory aside.
+  /// - Parameter isSparse: Whether only a small part will be used, so that the system should not reserve memory for all
+  ///   of it.
   package static func map(byteCount: Int, isSparse: Bool = false) -> UnsafeMutableRawPointer? {
     map(at: nil, byteCount, isSparse ? MAP_NORESERVE : 0)
   }
@@ -23,8 +24,8 @@ package enum Pages {
     if map(at: start, byteCount, MAP_FIXED | MAP_NORESERVE) == nil { memset(start, 0, byteCount) }
   }
 
-  /// Whether `MADV_DONTNEED` zeroes pages. Linux promises that, and it keeps the wish for large pages. Elsewhere it is
-  /// only a hint, and an emulator of Linux may treat it as one. A table that kept old entries would hide states.
+  /// Whether `MADV_DONTNEED` zeroes pages. Linux guarantees that, and also keeps the request for large pages. Elsewhere
+  /// it is only a hint, and a Linux emulator may treat it as one too. A table that kept old entries would hide states.
   private static let adviceZeroes: Bool = {
     #if os(Linux)
       guard let page = map(byteCount: size) else { return false }

@@ -1,18 +1,18 @@
 /// The flags, programs and hints that differ between Linux and macOS.
 package enum Platform {
   #if os(Linux)
-    /// Whether LLVM's linker and clang come with the Swift compiler, and are of one make with it.
+    /// Whether LLVM's linker and clang come with the Swift compiler, and are built from the same LLVM.
     package static let hasMatchingLLVM = true
-    /// Has what a specification allocates go through a function of the engine's, which can say where that was.
+    /// Routes a specification's allocations through a function of the engine, which can report where they happen.
     package static let linkerFlagsForAllocations = ["--wrap=swift_allocObject"]
-    /// Nothing refers to the conformances in some objects, so the linker is to take all objects of an archive.
+    /// Flags that link all objects of an archive. Some objects hold only conformances, which nothing refers to.
     package static func linkerFlags(wholeArchive path: String) -> [String] {
       ["--whole-archive", path, "--no-whole-archive"]
     }
     package static let compilerFlags: [String] = []
     /// The program that knows where the SDK is, if there is one.
     package static let sdkFinder: String? = nil
-    /// The program that opens an address in the user's browser; nil without a screen.
+    /// The program that opens a URL in the user's browser, or nil if there is no display.
     package static var opener: String? {
       getenv("DISPLAY") != nil || getenv("WAYLAND_DISPLAY") != nil ? "/usr/bin/xdg-open" : nil
     }
@@ -24,7 +24,7 @@ package enum Platform {
     package static let hasMatchingLLVM = false
     package static let linkerFlagsForAllocations: [String] = []
     package static func linkerFlags(wholeArchive path: String) -> [String] { ["-force_load", path] }
-    /// The release of macOS that the package names. A compiler can assume an older one.
+    /// Targets the macOS release that the package names, because a compiler may assume an older one.
     package static let compilerFlags = ["-target", "\(isARM ? "arm64" : "x86_64")-apple-macosx26.0"]
     package static let sdkFinder: String? = "/usr/bin/xcrun"
     package static let opener: String? = "/usr/bin/open"
@@ -40,6 +40,6 @@ package enum Platform {
     private static let isARM = true
   #endif
 
-  /// Has a specification compiled for this machine's processor, and for no other.
+  /// Flags that compile a specification for this machine's processor only.
   package static let nativeProcessorFlags = ["-Xcc", isARM ? "-mcpu=native" : "-march=native"]
 }

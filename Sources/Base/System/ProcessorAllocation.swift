@@ -1,7 +1,7 @@
-/// How many processors a process was given. Slurm need not enforce its numbers, but tells them.
+/// The number of processors that a process was given. Slurm reports its limits, but does not always enforce them.
 package struct ProcessorAllocation {
   private let affinity: Int
-  /// Of all processes of the job on this machine, and of each.
+  /// The limit for all processes of the job on this machine, and the limit for each process.
   private let ofJob: Int
   private let ofTask: Int
 
@@ -12,8 +12,8 @@ package struct ProcessorAllocation {
   }
 
   /// - Parameters:
-  ///   - neighbours: The job's processes on this machine, this one included.
-  ///   - peers: Those of them that run on the same processors.
+  ///   - neighbours: The number of the job's processes on this machine, including this one.
+  ///   - peers: The number of those processes that run on the same processors.
   package func threads(among neighbours: Int, withAffinity peers: Int) -> Int {
     max(1, min(affinity / peers, ofJob / neighbours, ofTask))
   }

@@ -1,4 +1,4 @@
-/// A process that this one has started. Its number stays valid until `reap()`, which has to be called once.
+/// A child process. Its ID stays valid until `reap()`, which has to be called once.
 package struct SystemProcess: Sendable {
   /// The standard input, output or error of a new process.
   package enum Stream {
@@ -7,14 +7,14 @@ package struct SystemProcess: Sendable {
     case connected(Descriptor)
   }
 
-  /// How little a new process inherits. Each level includes those before it.
+  /// How little a new process inherits. Each level includes the previous ones.
   package enum Isolation: Comparable {
     case inheritsAll
-    /// It blocks no signal. The threads that run tasks block most of them.
+    /// The process starts with no signals blocked. The threads that run tasks block most signals.
     case unblocksSignals
-    /// It ignores no signal, and has no descriptors but its three streams.
+    /// The process ignores no signals, and has no descriptors except its three streams.
     case clean
-    /// It leads a new process group.
+    /// The process leads a new process group.
     case ownGroup
   }
 
@@ -74,7 +74,7 @@ package struct SystemProcess: Sendable {
     while waitid(P_PID, id_t(id), &info, WEXITED | WNOWAIT) != 0 && errno == EINTR {}
   }
 
-  /// Blocks until the process has ended, and frees its number. This fails if `SIGCHLD` is ignored.
+  /// Blocks until the process has ended, and frees its ID. This fails if `SIGCHLD` is ignored.
   package func reap() throws(SystemError) -> Termination {
     var status: Int32 = 0
     while waitpid(id, &status, 0) < 0 {
@@ -118,7 +118,7 @@ private struct SpawnSettings {
     }
   }
 
-  /// Has to follow `connect`, since it may close the descriptors that the streams are copied from.
+  /// Call this after `connect`, because it may close the descriptors that the streams are copied from.
   mutating func isolate(_ isolation: SystemProcess.Isolation) {
     var signals = sigset_t()
     if isolation >= .unblocksSignals {

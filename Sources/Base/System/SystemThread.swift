@@ -2,7 +2,8 @@
 package struct SystemThread {
   private let thread: pthread_t
 
-  /// The default of glibc. macOS gives 512 kB and musl 128 kB, too little for a large state without optimisation.
+  /// The minimum stack size, which is glibc's default. macOS gives 512 kB and musl 128 kB, too little for a large state
+  /// without optimisation.
   private static let leastStack = 8 << 20
 
   private final class Body {
@@ -17,6 +18,7 @@ package struct SystemThread {
     var stack = 0
     pthread_attr_getstacksize(&attributes, &stack)
     pthread_attr_setstacksize(&attributes, max(stack, Self.leastStack))
+
     #if canImport(Glibc)
       var thread = pthread_t()
     #else

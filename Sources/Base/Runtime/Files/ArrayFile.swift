@@ -1,15 +1,17 @@
 import DistCheckSystem
 
-/// A file of arrays, each behind its length, as they lie in memory. Only the build that wrote it can read it.
+/// A file of arrays in their in-memory form, each preceded by its length. Only the build that wrote the file can read
+/// it.
 package final class ArrayFile {
   private let path: String
   private let file: FileStream
 
-  /// - Parameter isNew: Whether it is to be written. It must not exist then.
+  /// - Parameter isNew: Whether to create the file for writing. In that case it must not exist yet.
   package init(_ path: String, isNew: Bool) throws(FileError) {
     let descriptor = open(path, isNew ? O_WRONLY | O_CREAT | O_EXCL : O_RDONLY, 0o600)
     guard descriptor >= 0, let file = fdopen(descriptor, isNew ? "wb" : "rb") else { throw FileError(path) }
-    (self.path, self.file) = (path, file)
+    self.path = path
+    self.file = file
   }
 
   deinit { fclose(file) }

@@ -7,11 +7,12 @@ package struct CheckpointHead {
   package var generatedStates: Int
   package var isDistributed: Bool
 
-  /// - Throws: `FileError` if there is no checkpoint, or if it is torn or not of today's format.
+  /// - Throws: `FileError` if there is no checkpoint, or if it is torn or not in the current format.
   package init(folder: String) throws(FileError) {
     var reader = try CheckpointReader(folder: folder)
     if reader.isOfFirstFormat { throw FileError(reader.path, reason: "the checkpoint is of format 1") }
-    (notes, isDistributed) = (try reader.readNotes(), reader.isDistributed)
+    notes = try reader.readNotes()
+    isDistributed = reader.isDistributed
     _ = try reader.readWords()  // the identity of the system
     _ = try reader.readText()  // the folder of its spilled files
     spillHeader = WordFile.Header(search: try reader.read())
@@ -24,11 +25,12 @@ package struct CheckpointHead {
 extension CheckpointFile {
   /// Removes a checkpoint and its spilled files, and nothing else.
   ///
-  /// The folder that the checkpoint names for them is left alone: if this is a copy, the files there are the original's.
+  /// The spill folder that the checkpoint names is left alone. If this checkpoint is a copy, the files there belong to
+  /// the original.
   ///
-  /// - Parameter spillFolder: Where they are, unless they lie beside it. If the checkpoint cannot be read, the spilled files
-  ///   there are taken for its own.
-  /// - Throws: `FileError` if a search is going on in one of the folders.
+  /// - Parameter spillFolder: The folder of the spilled files, unless they are next to the checkpoint. If the
+  ///   checkpoint cannot be read, the spilled files in this folder are assumed to belong to it.
+  /// - Throws: `FileError` if a search is running in one of the folders.
   package static func discard(in folder: String, spillFolder: String?) throws(FileError) {
     let lock = try FolderLock(folder, for: .checkpoint)
     defer { withExtendedLifetime(lock) {} }
@@ -44,7 +46,7 @@ extension CheckpointFile {
     if isEmpty(in: folder) { unlink(path(in: folder)) }
   }
 
-  /// Whether a file without any bytes stands in the place of the checkpoint, as a failed copy leaves it.
+  /// Whether the checkpoint is an empty file, as a failed copy can leave behind.
   package static func isEmpty(in folder: String) -> Bool {
     var status = stat()
     return lstat(path(in: folder), &status) == 0 && status.st_mode & S_IFMT == S_IFREG && status.st_size == 0

@@ -1,14 +1,14 @@
 import DistCheckSystem
 
-/// A checkpoint on disk: words, the last of which is a checksum of the others.
+/// A checkpoint on disk: a sequence of words that ends with a checksum of the others.
 ///
-/// It is written beside the one before and renamed over it once it is whole and on the disk, so that there is always
-/// one that is whole, whenever the process is killed.
+/// A new checkpoint is written next to the previous one, and renamed over it once it is complete and on disk. So a
+/// complete checkpoint remains no matter when the process is killed.
 package enum CheckpointFile {
   static let magic: UInt64 = 0x4B48_4343_5349_4431  // "1DISCCHK"
-  /// Changes whenever what is written, or what it means, does.
+  /// The format number. It changes whenever the contents of a checkpoint, or their meaning, change.
   static let format: UInt64 = 3
-  /// That of a distributed search, whose states lie in parts beside the file.
+  /// The format number of a distributed search, whose states are in separate part files next to the checkpoint.
   static let distributedFormat: UInt64 = 4
 
   package static func path(in folder: String) -> String { "\(folder)/checkpoint" }
@@ -24,7 +24,7 @@ package enum CheckpointFile {
 
   package static func partName(run: UInt64, rank: Int) -> String { "\(partPrefix)\(String(run, radix: 16))-\(rank)" }
 
-  /// Removes the parts of distributed searches, and no other file of such a name.
+  /// Removes the part files of distributed searches. Other files with similar names are kept.
   package static func removeParts(in folder: String, except kept: [String] = []) {
     for name in names(inFolder: folder) where name.hasPrefix(partPrefix) && !kept.contains(name) {
       WordFile.remove("\(folder)/\(name)") { header, _ in
@@ -33,10 +33,10 @@ package enum CheckpointFile {
     }
   }
 
-  /// Whether a file is a checkpoint, or the beginning of one; nil where there is none. Links are not followed.
+  /// Whether a file is a checkpoint or the beginning of one, or nil if there is no such file. Links are not followed.
   ///
-  /// An empty one in the place of the next checkpoint is the beginning of one, too: its search was killed between
-  /// making the file and writing the first word, and there is nothing in it that anyone could lose.
+  /// An empty file at the path of the next checkpoint also counts. Its search was killed between creating the file and
+  /// writing the first word, so there is nothing in it to lose.
   package static func isOurs(_ path: String) -> Bool? {
     var status = stat()
     guard lstat(path, &status) == 0 else { return errno == ENOENT ? nil : false }
@@ -49,7 +49,7 @@ package enum CheckpointFile {
     return pread(descriptor, &word, 8, 0) == 8 && word == magic
   }
 
-  /// - Throws: `FileError`, a refusal, where something lies in the place of a checkpoint that is none.
+  /// - Throws: A `FileError` that is a refusal, if something other than a checkpoint is at a checkpoint's path.
   package static func refuseOthers(in folder: String) throws(FileError) {
     for path in [path(in: folder), newPath(in: folder)] where isOurs(path) == false {
       throw FileError(
@@ -58,7 +58,8 @@ package enum CheckpointFile {
   }
 }
 
-/// Two checksums of words that have nothing in common, so that what fits one by intent or by chance does not fit the other.
+/// Two independent checksums of a sequence of words. A change that preserves one, by design or by chance, will not
+/// preserve the other.
 struct CheckpointSeal: Equatable {
   private(set) var first: UInt64 = 0
   private(set) var second: UInt64 = 0x6A09_E667_F3BC_C908
@@ -82,11 +83,11 @@ package struct CheckpointWriter {
     try Folder.make(folder)
     try CheckpointFile.refuseOthers(in: folder)
     let path = CheckpointFile.newPath(in: folder)
-    unlink(path)  // one that was being written when the process was killed
+    unlink(path)  // left over if a process was killed while writing
     file = try WordFile(creating: path)
     try put(CheckpointFile.magic)
     try put(isDistributed ? CheckpointFile.distributedFormat : CheckpointFile.format)
-    try file.flush()  // from now on it can be told for ours
+    try file.flush()  // from now on the file is recognisable as a checkpoint
   }
 
   package mutating func put(_ word: UInt64) throws(FileError) {
@@ -109,18 +110,20 @@ package struct CheckpointWriter {
     }
   }
 
-  /// Puts it in the place of the checkpoint before.
+  /// Completes the checkpoint, and replaces the previous one with it.
   ///
-  /// - Parameter claim: What is to be done when everything is on disk, and nothing but the new name is missing.
+  /// - Parameter claim: Called when everything is on disk, and only the renaming remains.
   package func finish(claim: () throws(FileError) -> Void) throws(FileError) {
     try file.append(seal.second)
     try file.append(seal.first)
     try file.synchronize()
+
     let path = CheckpointFile.path(in: folder)
     try CheckpointFile.refuseOthers(in: folder)
     try claim()
     guard rename(file.path, path) == 0 else { throw FileError(path) }
-    // The folder, so that the new name survives a loss of power, too.
+
+    // Synchronise the folder, so that the new name also survives a power loss.
     let descriptor = open(folder, O_RDONLY)
     if descriptor >= 0 {
       fsync(descriptor)
@@ -134,12 +137,13 @@ package struct CheckpointReader {
   private var next = 0
   private var buffer: [UInt64] = []
   private var bufferStart = 0
-  /// Format 1 can lack findings, so only its notes and the name of its spill folder are of use. Its seal has one word.
+  /// A format 1 checkpoint can lack findings, so only its notes and the name of its spill folder are usable. Its seal
+  /// has one word.
   package private(set) var isOfFirstFormat = false
   package private(set) var isDistributed = false
   private var sealWords: Int { isOfFirstFormat ? 1 : CheckpointSeal.words }
 
-  /// Opens a checkpoint, and reads it once to see whether it is whole.
+  /// Opens a checkpoint, and reads it once to verify that it is complete.
   package init(folder: String) throws(FileError) {
     let path = CheckpointFile.path(in: folder)
     var status = stat()
@@ -155,12 +159,15 @@ package struct CheckpointReader {
       throw FileError(path, reason: "the checkpoint is torn")
     }
     guard CheckpointFile.isOurs(path) == true else { throw FileError(path, reason: "is no checkpoint") }
+
     file = try WordFile(opening: path, count: words)
     let format = try file.firstWords(2)[1]
-    (isOfFirstFormat, isDistributed) = (format == 1, format == CheckpointFile.distributedFormat)
+    isOfFirstFormat = format == 1
+    isDistributed = format == CheckpointFile.distributedFormat
     guard format == CheckpointFile.format || isOfFirstFormat || isDistributed else {
       throw FileError(path, reason: "the checkpoint is of another version of distcheck (format \(format))")
     }
+
     var seal = CheckpointSeal()
     var rest = words - sealWords
     var last: [UInt64] = []
@@ -178,10 +185,10 @@ package struct CheckpointReader {
 
   package var path: String { file.path }
 
-  /// Words that were not read yet, less the checksums.
+  /// The number of unread words, not counting the checksums.
   package var rest: Int { file.count - sealWords - next }
 
-  /// A number of the checkpoint is none that it can be.
+  /// The error for a checkpoint that contains an impossible value.
   package func damaged(_ what: String) -> FileError { FileError(path, reason: "the checkpoint is damaged: \(what)") }
 
   package mutating func read() throws(FileError) -> UInt64 {
@@ -195,16 +202,16 @@ package struct CheckpointReader {
     return buffer[next - 1 - bufferStart]
   }
 
-  /// A number that is at least 0.
+  /// Reads a non-negative number.
   ///
-  /// - Parameter most: The greatest that it can be.
+  /// - Parameter most: The greatest valid value.
   package mutating func readNumber(_ what: String = "a number", atMost most: Int = .max) throws(FileError) -> Int {
     let number = Int(Int64(bitPattern: try read()))
     guard (0...most).contains(number) else { throw damaged("\(what) is \(number)") }
     return number
   }
 
-  /// How many things follow, each of at least so many words.
+  /// Reads the number of items that follow, each of which takes at least `words` words.
   package mutating func readCount(_ what: String, words: Int = 1) throws(FileError) -> Int {
     let count = try readNumber(what)
     guard count <= rest / words else { throw damaged("\(what) is \(count)") }
@@ -240,18 +247,18 @@ package struct CheckpointReader {
     return notes
   }
 
-  /// Everything was read.
+  /// Checks that the whole checkpoint has been read.
   package func finish() throws(FileError) {
     if rest != 0 { throw damaged("it does not end where it should") }
   }
 }
 
-/// The file that a checkpoint in a folder is.
+/// The path of the checkpoint file in a folder.
 public func checkpointPath(in folder: String) -> String { CheckpointFile.path(in: folder) }
 
-/// Reads what the one who wrote a checkpoint has noted in it.
+/// Reads the notes that were saved in a checkpoint.
 ///
-/// - Throws: `FileError` when there is none, or when it is torn or of another version.
+/// - Throws: `FileError` if there is no checkpoint, or if it is torn or from another version.
 public func checkpointNotes(in folder: String) throws(FileError) -> [String] {
   var reader = try CheckpointReader(folder: folder)
   return try reader.readNotes()

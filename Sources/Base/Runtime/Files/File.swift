@@ -4,7 +4,8 @@ import DistCheckSystem
 public struct FileError: Error, Equatable {
   public var path: String
   public var reason: String
-  /// Whether it is not the system that fails: somebody else uses the folder, or what lies there is not ours.
+  /// Whether distcheck refuses to proceed, as opposed to a system call failing: another search uses the folder, or a
+  /// file is not ours.
   public var isRefusal = false
 
   package init(_ path: String, code: Int32 = errno) {
@@ -25,10 +26,11 @@ extension FileError: CustomStringConvertible {
 
 /// Files that are read or written in one piece.
 package enum WholeFile {
-  /// A name under which to write a file before it is renamed. Machines that share a folder can have equal process numbers.
+  /// A temporary name for writing a file before renaming it. It is random, because machines that share a folder can
+  /// have equal process IDs.
   package static func draftName(for path: String) -> String { "\(path).\(UInt64.random(in: .min ... .max))" }
 
-  /// Nil if it cannot be read.
+  /// The contents of a file, or nil if it cannot be read.
   package static func read(_ path: String) -> [UInt8]? { contents(ofFile: path) }
 
   package static func write(_ text: String, to path: String) throws(FileError) {
@@ -39,9 +41,9 @@ package enum WholeFile {
 }
 
 public enum Folder {
-  /// Makes a folder if it is not there yet.
+  /// Creates a folder unless it already exists.
   ///
-  /// - Throws: `FileError` when nothing can be written in it.
+  /// - Throws: `FileError` if the folder is not writable.
   public static func make(_ path: String) throws(FileError) {
     var prefix = path.hasPrefix("/") ? "/" : ""
     for part in path.split(separator: "/") {

@@ -1,10 +1,10 @@
 import DistCheckSystem
 
-/// One search at a time writes what it spills, or its checkpoints, in a folder.
+/// Ensures that only one search at a time writes its spill files, or its checkpoints, to a folder.
 ///
-/// A locked file (`flock`) that holds the number of the process, and is gone with the lock. The system lets go of the
-/// lock when the process dies, however it does; what is left of the file then is taken over by the next. On a file
-/// system without locks, as some clusters have, nothing keeps a second search out.
+/// The lock is a file that is locked with `flock`, holds the process ID, and is removed on release. The system releases
+/// the lock if the process dies for any reason, and the next search takes over the leftover file. On a file system
+/// without locks, as on some clusters, nothing keeps a second search out.
 package final class FolderLock {
   /// One search may lock the same folder for both purposes.
   package enum Purpose: String {
@@ -12,21 +12,21 @@ package final class FolderLock {
   }
 
   private static let signature = "distcheck "
-  /// A process that was just killed takes a moment to be gone.
+  /// Locking is retried, because a process that was just killed takes a moment to exit.
   private static let attempts = 20
-  private static let pause: UInt32 = 50_000  // microseconds
+  private static let retryDelay: UInt32 = 50_000  // microseconds
 
   private let path: String
   private let descriptor: Int32
 
-  /// - Throws: `FileError`, a refusal with the number of the process where another search has the folder.
+  /// - Throws: `FileError`. If another search holds the lock, the error is a refusal that names its process ID.
   package init(_ folder: String, for purpose: Purpose) throws(FileError) {
     path = "\(folder)/.distcheck-\(purpose.rawValue)-lock"
     var taken: Int32?
     for attempt in 1...Self.attempts where taken == nil {
       let descriptor = try Self.open(path)
       if flock(descriptor, LOCK_EX | LOCK_NB) == 0 || [ENOLCK, ENOSYS, EOPNOTSUPP].contains(errno) {
-        // Whoever had it before removes the name first; then this is not the file that the next one will find.
+        // The previous holder unlinks the file before releasing it. A lock on an unlinked file would exclude nobody.
         if isFile(descriptor, namedBy: path) { taken = descriptor } else { close(descriptor) }
         continue
       }
@@ -34,8 +34,9 @@ package final class FolderLock {
       defer { close(descriptor) }
       guard code == EWOULDBLOCK || code == EINTR else { throw FileError(path, code: code) }
       if attempt == Self.attempts { break }
-      usleep(Self.pause)
+      usleep(Self.retryDelay)
     }
+
     guard let taken else {
       throw FileError(
         folder, reason: "another search is going on here\(Self.holder(path).map { ", process \($0)" } ?? "")",
@@ -73,7 +74,7 @@ package final class FolderLock {
     return String(decoding: bytes.prefix(max(0, count)), as: UTF8.self)
   }
 
-  /// The process that has the lock.
+  /// The ID of the process that holds the lock.
   private static func holder(_ path: String) -> Int? {
     let descriptor = openFile(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0)
     guard descriptor >= 0 else { return nil }

@@ -1,12 +1,12 @@
 import DistCheckSystem
 
-/// A file of 64-bit words, written at its end and read anywhere.
+/// A file of 64-bit words that supports appending and random reads.
 ///
-/// Each block of 64 kB has a checksum in memory, so a read returns the words that were written, or throws
-/// an error. A file that is there already is never written to, unless it says that it is ours; links are not followed.
+/// Each block of 64 kB has a checksum in memory, so a read either returns the words that were written or throws an
+/// error. An existing file is never written to unless it identifies itself as ours. Links are not followed.
 package final class WordFile {
-  /// Begins a file that will be reopened. It marks the file as ours, names its search, and says whether a checkpoint
-  /// knows of it. One that no checkpoint knows of is of no use once its process is gone.
+  /// The header of a file that will be reopened. It marks the file as ours, identifies its search, and says whether a
+  /// checkpoint refers to it. A file that no checkpoint refers to is useless once its process has ended.
   package struct Header: Equatable {
     static let magic: UInt64 = 0x4C49_5053_5349_4431  // "1DISSPIL"
     static let words = 3
@@ -21,7 +21,7 @@ package final class WordFile {
   package let path: String
   private let descriptor: Int32
   private let headerBytes: Int
-  /// Words in it, less the header.
+  /// The number of words in the file, not counting the header.
   @exclusivity(unchecked) package private(set) var count = 0
   private var buffer: [UInt64] = []
   private static let bufferWords = 1 << 17
@@ -31,12 +31,12 @@ package final class WordFile {
   private var sums: [UInt64] = []
   private var lastSum: UInt64 = 0
 
-  /// Makes a new file.
+  /// Creates a new file.
   ///
   /// - Parameters:
-  ///   - header: Nil for a file that has none, since its first words tell what it is.
-  ///   - isNameless: It has no name any more once it is made, and is gone with the process.
-  /// - Throws: `FileError`, a refusal where there is something of that name.
+  ///   - header: The header, or nil for a file whose own first words identify it.
+  ///   - isNameless: Whether to unlink the file at once, so that it disappears when the process ends.
+  /// - Throws: `FileError`, which is a refusal if the path already exists.
   package init(creating path: String, header: Header? = nil, isNameless: Bool = false) throws(FileError) {
     self.path = path
     headerBytes = header == nil ? 0 : Header.words * 8
@@ -54,10 +54,10 @@ package final class WordFile {
     if let header { try write([Header.magic, header.search, 0], at: 0) }
   }
 
-  /// From now on a checkpoint knows of the file.
+  /// Records in the header that a checkpoint refers to the file.
   package func claim() throws(FileError) { try write([1], at: Header.claimOffset) }
 
-  /// Removes a file of ours that has a header and meets a condition, or that was left before its first word.
+  /// Removes a file of ours if its header satisfies a condition, or if it was abandoned while still empty.
   static func remove(_ path: String, if condition: (Header, _ isClaimed: Bool) -> Bool) {
     let descriptor = openFile(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0)
     guard descriptor >= 0 else { return }
@@ -72,19 +72,21 @@ package final class WordFile {
     unlink(path)
   }
 
-  /// Opens a file of which so many words are wanted; it may have more, which `cut` removes.
+  /// Opens an existing file, of which the first `count` words are wanted. `cut` removes any further words.
   ///
-  /// Nothing is known of what is in it before it was read by `learn`.
+  /// The checksums are unknown until `learn` has read the file.
   package init(opening path: String, header: Header? = nil, count: Int) throws(FileError) {
     self.path = path
     self.count = count
     headerBytes = header == nil ? 0 : Header.words * 8
     descriptor = openFile(path, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0)
     guard descriptor >= 0 else { throw errno == ELOOP ? FileError(path, reason: "is a link") : FileError(path) }
+
     var status = stat()
     guard fstat(descriptor, &status) == 0 else { throw FileError(path) }
     guard status.st_mode & S_IFMT == S_IFREG else { throw FileError(path, reason: "is no file") }
-    let (size, wanted) = (Int(status.st_size), headerBytes + count * 8)
+    let size = Int(status.st_size)
+    let wanted = headerBytes + count * 8
     guard size >= wanted else {
       throw FileError(path, reason: "is shorter than it was: \(size) bytes instead of \(wanted)")
     }
@@ -97,17 +99,17 @@ package final class WordFile {
 
   deinit { close(descriptor) }
 
-  /// Takes away what lies behind the words that are wanted. Done once it is certain that the file is the right one.
+  /// Truncates the file after the wanted words. Call this only once it is certain that this is the right file.
   package func cut() throws(FileError) {
     guard ftruncate(descriptor, off_t(headerBytes + count * 8)) == 0 else { throw FileError(path) }
   }
 
-  /// Removes the name, if it is still that of this file.
+  /// Unlinks the path, if it still refers to this file.
   package func unlinkName() { if isFile(descriptor, namedBy: path) { unlink(path) } }
 
   // MARK: Checksums
 
-  /// Of all words in it. O(blocks).
+  /// A checksum of all words in the file. Takes O(blocks) time.
   package var checksum: UInt64 { mix(sums.reduce(0) { Self.sum($0, $1) } &+ UInt64(count), lastSum | 1) }
 
   private static func sum(_ sum: UInt64, _ word: UInt64) -> UInt64 { mix(sum &+ 0x9E37_79B9_7F4A_7C15, word) }
@@ -126,7 +128,7 @@ package final class WordFile {
     }
   }
 
-  /// Reads all of it, and from then on expects to find the same.
+  /// Reads the whole file and computes the checksums that later reads are compared with.
   package func learn(_ body: (UnsafeBufferPointer<UInt64>) -> Void = { _ in }) throws(FileError) {
     let wanted = count
     count = 0
@@ -169,7 +171,7 @@ package final class WordFile {
     guard words.withUnsafeBytes({ writeFully($0, to: descriptor, at: offset) }) else { throw FileError(path) }
   }
 
-  /// Sees to it that what was written survives a loss of power.
+  /// Makes sure that everything written so far survives a power loss.
   package func synchronize() throws(FileError) {
     try flush()
     guard fsync(descriptor) == 0 else { throw FileError(path) }
@@ -177,9 +179,9 @@ package final class WordFile {
 
   // MARK: Reading
 
-  /// Reads words; there must be so many. What is in the buffer must have been flushed. May be called by several threads.
+  /// Reads a range of words, which must exist and must have been flushed. Several threads may call this concurrently.
   ///
-  /// Reads, and checks, all blocks that the words are in.
+  /// Every block that overlaps the range is read and verified in full.
   package func read(at first: Int, into words: UnsafeMutableBufferPointer<UInt64>) throws(FileError) {
     var next = first
     let end = first + words.count
@@ -232,15 +234,16 @@ package final class WordFile {
     try body(block)
   }
 
-  /// Calls the body with the words of one part of the file, some at a time.
+  /// Calls the body with the words of one part of the file, in batches.
   package func forEach(part: Int, of parts: Int, _ body: (UnsafeBufferPointer<UInt64>) -> Void) throws(FileError) {
-    // Whole blocks, so that none is read by two.
+    // Parts consist of whole blocks, so that no block is read twice.
     let blocks = (count + Self.blockWords - 1) / Self.blockWords
-    let (first, last) = (blocks * part / parts, blocks * (part + 1) / parts)
+    let first = blocks * part / parts
+    let last = blocks * (part + 1) / parts
     try forEach(in: first * Self.blockWords..<max(first * Self.blockWords, min(last * Self.blockWords, count)), body)
   }
 
-  /// Calls the body with a range of the words, some at a time.
+  /// Calls the body with a range of the words, in batches.
   package func forEach(in range: Range<Int>, _ body: (UnsafeBufferPointer<UInt64>) -> Void) throws(FileError) {
     try withBlock { block throws(FileError) in
       var next = range.lowerBound

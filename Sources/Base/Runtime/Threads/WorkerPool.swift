@@ -1,10 +1,11 @@
 internal import CDistCheckEngine
 import DistCheckSystem
 
-/// Threads that work on the same thing: all begin it together, and it is done when the last one is.
+/// A pool of threads that run one task together. All start it at the same time, and it is done when the last one
+/// finishes.
 ///
-/// The thread that calls `run` is worker 0. The others are made when they are first wanted and wait in between, so that
-/// a small search pays for no thread.
+/// The thread that calls `run` is worker 0. The other threads are created on first use, so that a small search does not
+/// pay for them, and they sleep between tasks.
 package final class WorkerPool {
   package let count: Int
   /// Identifies the search that the workers serve, see `ce_work_for`.
@@ -14,7 +15,7 @@ package final class WorkerPool {
   private let condition = ConditionVariable()
 
   private struct Shared {
-    /// How many times work was handed out; a worker that sees a new number begins.
+    /// The number of tasks handed out so far. A worker starts when it sees a new number.
     var round = 0
     var working = 0
     var isOver = false
@@ -24,12 +25,12 @@ package final class WorkerPool {
     var lostExchanges = 0
   }
 
-  // To be read while no work is handed out; see `Contention`.
+  // Read these statistics only while no task is running; see `Contention`.
   package var rendezvousCount: Int { shared.pointee.round }
   package var lostExchanges: Int { shared.pointee.lostExchanges }
-  /// How long the others have worked, less the time that the first worker has waited for them.
+  /// The total working time of the other workers, minus the time that the first worker has waited for them.
   package var gainedTime: Duration { shared.pointee.gainedTime }
-  /// How long work was handed out to all workers.
+  /// The total duration of the tasks that ran on all workers.
   package var parallelTime: Duration { shared.pointee.parallelTime }
 
   package init(count: Int) { self.count = max(1, count) }
@@ -43,11 +44,11 @@ package final class WorkerPool {
     shared.deinitialize(count: 1).deallocate()
   }
 
-  /// Has every worker run the body with its number, and waits for all of them.
+  /// Runs the body on every worker, passing the worker's number, and waits for all of them.
   ///
   /// - Parameters:
-  ///   - alone: Only worker 0 runs, where the work is too little to wake the others for.
-  ///   - whileWaiting: Called now and then by worker 0 when nothing is left for it: to tell how it goes.
+  ///   - alone: Whether to run only worker 0, because there is too little work to wake the others.
+  ///   - whileWaiting: Called periodically by worker 0 while it waits for the others, to report progress.
   package func run(alone: Bool = false, whileWaiting: (() -> Void)? = nil, _ body: (Int) -> Void) {
     let identity = identity
     func work(_ worker: Int) {
@@ -56,6 +57,7 @@ package final class WorkerPool {
       _ = ce_work_for(before)
     }
     if alone || count == 1 { return work(0) }
+
     withoutActuallyEscaping(work) { body in
       startThreads()
       let start = ContinuousClock.now
@@ -65,11 +67,13 @@ package final class WorkerPool {
         shared.pointee.round += 1
         condition.broadcast()
       }
+
       body(0)
       let done = ContinuousClock.now
       if let whileWaiting {
         while !isDone(within: .milliseconds(1)) { whileWaiting() }
       }
+
       condition.withLock {
         while shared.pointee.working > 0 { condition.wait() }
         shared.pointee.body = nil
@@ -80,7 +84,7 @@ package final class WorkerPool {
     }
   }
 
-  /// Has every worker run the body, and returns the results in the order of the workers.
+  /// Runs the body on every worker, and returns the results in the order of the workers.
   package func map<Value>(_ body: (_ worker: Int) -> Value) -> [Value] {
     [Value](unsafeUninitializedCapacity: count) { results, initialized in
       run { [results] worker in results.initializeElement(at: worker, to: body(worker)) }
@@ -88,10 +92,10 @@ package final class WorkerPool {
     }
   }
 
-  /// Calls the body with ranges of `count` things, each of at most `step`, until all are done.
+  /// Divides `0..<count` into ranges of at most `step` elements, and distributes them among the workers.
   ///
-  /// - Parameter body: Is given a worker and its range. Where it is false, nobody takes another range.
-  /// - Returns: Whether all were done.
+  /// - Parameter body: Receives a worker and a range. If it returns false, no worker takes another range.
+  /// - Returns: Whether all ranges were completed.
   @discardableResult
   package func forEachRange(of count: Int, by step: Int, _ body: (_ worker: Int, _ range: Range<Int>) -> Bool) -> Bool {
     var next: UInt64 = 0

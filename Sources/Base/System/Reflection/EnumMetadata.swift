@@ -1,5 +1,6 @@
-// Swift's reflection API tells the fields of structs but not the cases of enums. These are read from the type's metadata,
-// whose format is part of Swift's stable ABI (docs/ABI/TypeMetadata.rst and TypeLayout.rst in the Swift repository).
+// Swift's reflection API reports the fields of structs but not the cases of enums. So the cases are read from the
+// type's metadata, whose format is part of Swift's stable ABI (docs/ABI/TypeMetadata.rst and TypeLayout.rst in the
+// Swift repository).
 
 package enum MetadataKind {
   case structure, enumeration, optional, tuple, other
@@ -39,6 +40,7 @@ package struct EnumMetadata {
     let fields = relative(descriptor + 16)
     let recordSize = Int((fields + 10).load(as: UInt16.self))
     let count = Int((fields + 12).load(as: UInt32.self))
+
     var cases: [(name: String, payload: Any.Type?)] = []
     for index in 0..<count {
       let record = fields + 16 + index * recordSize
@@ -59,6 +61,7 @@ package struct EnumMetadata {
       cases.append((name, payload))
     }
     self.cases = cases
+
     // The value witness table: eight functions, size, stride, flags, and for enums three more functions.
     let witnesses = metadata.load(fromByteOffset: -8, as: UnsafeRawPointer.self)
     typealias Tag = @convention(c) (UnsafeRawPointer, UnsafeRawPointer) -> UInt32
