@@ -2,7 +2,8 @@ import DistCheckConformance
 import DistCheckLogs
 import DistCheckReporting
 
-/// Follows one log: with all states that fit, and with one behaviour at a time if lines become expensive.
+/// Verifies a log whose lines are totally ordered. It tracks all states that fit, and switches to one behaviour at a
+/// time if the lines become expensive.
 final class LineVerification {
   private struct Line {
     var observation: Observation
@@ -19,46 +20,55 @@ final class LineVerification {
   @exclusivity(unchecked) private var isPending = true
   @exclusivity(unchecked) private var locations = LineLocations()
   @exclusivity(unchecked) private var unused = UnusedOrder()
-  /// The observation of the previous line, if `hasPrevious`.
+  /// The observation of the previous line. It is valid only if `hasPrevious` is true.
   @exclusivity(unchecked) private var previous = Observation()
   @exclusivity(unchecked) private var hasPrevious = false
 
   private static let mostFollowing = 20
 
-  /// - Parameter record: The first line, which has been interpreted.
+  /// - Parameter record: The first line, which the mapping has already interpreted.
   init(_ pass: LogVerification, _ record: LogRecord) {
-    (self.pass, self.record) = (pass, record)
-    (source, tracker, event) = (pass.sources[0], pass.tracker, pass.follower.current)
+    self.pass = pass
+    self.record = record
+    source = pass.sources[0]
+    tracker = pass.tracker
+    event = pass.follower.current
   }
 
   func run() throws -> VerificationReport {
-    if pass.request.strategy == .depth { return try goDepthFirst([]) }
+    if pass.request.strategy == .depth { return try followDepthFirst([]) }
     let triesDepth = pass.request.strategy == .automatic && !pass.request.explains
     // Local copies need not be retained for each line.
-    let (thresholds, tracker, source, record, event) = (pass.thresholds, tracker, source, record, event)
+    let thresholds = pass.thresholds
+    let tracker = self.tracker
+    let source = self.source
+    let record = self.record
+    let event = self.event
     if triesDepth { tracker.lineWorkLimit = thresholds.mostLineWork }
+
     while try next() {
       let work = tracker.work
       locations.note(tracker.lineCount + 1, part: source.index, file: record.file, line: record.line)
       let outcome = tracker.advance(event.pointee.observation)
       guard case .fits = outcome else {
-        if outcome == .tooMany && triesDepth && !tracker.isStopped { return try goDepthFirst([line]) }
+        if outcome == .tooMany && triesDepth && !tracker.isStopped { return try followDepthFirst([line]) }
         return conclude(outcome, line, following: following)
       }
+
       swap(&previous, &event.pointee.observation)
       hasPrevious = true
       guard tracker.work - work > thresholds.lineWork else { continue }
       if tracker.isStopped { return concluding { pass.stopped() } }
-      if triesDepth && tracker.work > thresholds.totalWork { return try goDepthFirst([]) }
+      if triesDepth && tracker.work > thresholds.totalWork { return try followDepthFirst([]) }
     }
     return concluding { pass.report(.accepted) }
   }
 
-  /// Reads on to the next line that the mapping does not skip.
+  /// Advances to the next line that the mapping does not skip.
   private func next() throws -> Bool {
     while try isPending || source.interpretNext(record, by: pass.follower) {
       isPending = false
-      if event.pointee.speaksOfOrder { unused.note(event.pointee, record) }
+      if event.pointee.hasOrderingInformation { unused.note(event.pointee, record) }
       if event.pointee.isSkipped { continue }
       pass.noteChecked(in: source)
       return true
@@ -73,8 +83,8 @@ final class LineVerification {
       isUnfinished: record.doubt == .unfinished)
   }
 
-  /// Lines behind a rejected one, which tell which change of it is the right one. A log that is still being written may not
-  /// have them yet.
+  /// Reads the lines after a rejected line, which help to choose between possible corrections. A log that is still
+  /// being written may not have them yet.
   private func following() -> [Observation] {
     var following: [Observation] = []
     source.patience = .now + .milliseconds(300)
@@ -84,25 +94,29 @@ final class LineVerification {
 
   // MARK: Depth first
 
-  /// Follows the rest of the log one behaviour at a time; if that does not settle it, breadth-first after all.
-  private func goDepthFirst(_ first: [Line]) throws -> VerificationReport {
+  /// Follows the rest of the log one behaviour at a time. If that gives no verdict, it falls back to breadth-first.
+  private func followDepthFirst(_ first: [Line]) throws -> VerificationReport {
     tracker.lineWorkLimit = .max
     var lines = first
     while try next() { lines.append(line) }
     let before = tracker.lineCount
+
     let (search, outcome) = search(lines.map(\.observation))
     if outcome == .unsettled { return followBreadthFirst(lines) }
     pass.draft.strategy = "depth"
+
     if outcome == .accepted {
       search.noteCoverage()
       if pass.request.wantsTimeline { adopt(search, lines, after: before) }
       return concluding { pass.report(.accepted) }
     }
+
     let count = search.followedCount
     guard outcome == .rejected else {
       noteUnchecked(lines[count...])
       return concluding { pass.stopped(outcome == .tooMany ? "states" : nil) }
     }
+
     adopt(search, lines, after: before)
     noteUnchecked(lines[(count + 1)...])
     return conclude(.rejected, lines[count]) { lines[(count + 1)...].prefix(Self.mostFollowing).map(\.observation) }
@@ -115,8 +129,9 @@ final class LineVerification {
     tracker.adopt(search, at: search.furthest[0], lineCount: before + search.followedCount)
   }
 
-  /// Luck has a share in it which behaviour is found first, so there are two short attempts, in different orders, before the
-  /// one that goes on to the end. That one merges states that are alike to the log, which takes time for each.
+  /// Runs the depth-first search. Finding a behaviour early is partly luck, so two short attempts in different orders
+  /// come before the unbounded one. Only the last attempt merges states that the log cannot tell apart, since merging
+  /// costs time for each state.
   private func search(_ observations: [Observation]) -> (DepthFirstVerification, DepthFirstVerification.Outcome) {
     let order = TotalOrder(count: observations.count)
     let budget = pass.thresholds.shortAttempt ?? 20 * observations.count + 10_000
@@ -125,6 +140,7 @@ final class LineVerification {
       let outcome = search.run()
       if outcome != .gaveUp { return (search, outcome) }
     }
+
     pass.follower.mergeUnnamed()
     let search = DepthFirstVerification(tracker, observations, order: order)
     return (search, search.run())
@@ -138,7 +154,8 @@ final class LineVerification {
         noteUnchecked(lines[(index + 1)...])
         return conclude(outcome, line) { lines[(index + 1)...].prefix(Self.mostFollowing).map(\.observation) }
       }
-      (previous, hasPrevious) = (line.observation, true)
+      previous = line.observation
+      hasPrevious = true
     }
     return concluding { pass.report(.accepted) }
   }
@@ -151,13 +168,14 @@ final class LineVerification {
 
   /// The report for a line at which the verification ends early.
   ///
-  /// - Parameter following: Some lines behind it.
+  /// - Parameter following: Returns some of the lines after `line`.
   private func conclude(_ outcome: LogTracker.Outcome, _ line: Line, following: () -> [Observation])
     -> VerificationReport
   {
     if line.isUnfinished {
       pass.draft.notes.append("line \(line.place.line) ends the file without a line feed; if it is cut off, remove it")
     }
+
     var report = concluding {
       switch outcome {
       case .fits, .stopped: pass.stopped()
@@ -168,6 +186,7 @@ final class LineVerification {
       }
     }
     guard report.verdict != .inconclusive else { return report }
+
     if pass.request.wantsTimeline {
       let title = report.verdict == .violated ? report.timeline.popLast()?.title : nil
       report.timeline.append(
@@ -175,13 +194,14 @@ final class LineVerification {
           process: line.observation.actor?().description ?? source.name, place: line.place, title: title, kind: .blamed)
       )
     }
+
     guard outcome == .rejected else { return report }
     let hints = tracker.hints(line.observation, before: hasPrevious ? previous : nil, following: following())
     report.rejection = pass.rejection(of: line.observation, at: line.place, hints: hints) { locations.location(of: $0) }
     return report
   }
 
-  /// Adds to a report what was noticed on the way.
+  /// Adds the notes, graph and timeline to the draft, and then builds the report.
   private func concluding(_ report: () -> VerificationReport) -> VerificationReport {
     pass.draft.notes += unused.notes
     if let text = unused.contradiction { pass.gaps.append((.unusedOrder, text)) }
@@ -192,6 +212,7 @@ final class LineVerification {
         property: pass.follower.system.properties[property].name,
         place: .init(file: location.file, line: location.line, text: ""))
     }
+
     if pass.request.explains { pass.draft.graph = tracker.drawing { [locations] in locations.location(of: $0).line } }
     if pass.request.wantsTimeline {
       pass.draft.timeline = tracker.lastTitles(30).map { line, title, actor in
@@ -205,14 +226,15 @@ final class LineVerification {
   }
 }
 
-/// Where the lines that were followed stand in their files: as long as no line is left out, one run of them a file.
+/// Maps the number of a followed line to its file and line. Consecutive lines are stored as one run, so a file without
+/// skipped lines needs only one entry.
 private struct LineLocations {
   private var runs: [(first: Int, file: String, line: Int)] = []
 
-  /// The part of a rotated log that the last line was in, and by how much its line in the file was ahead of its number.
+  /// The part of a rotated log that contained the last line, and that line's position in the file minus its number.
   private var last = (part: -1, lead: 0)
 
-  /// Does not look at the name as long as the run goes on.
+  /// Records a location. The file name is not evaluated while the current run continues.
   @inline(__always)
   mutating func note(_ number: Int, part: Int, file: @autoclosure () -> String, line: Int) {
     if last == (part, line - number) { return }
@@ -222,7 +244,7 @@ private struct LineLocations {
 
   mutating func note(_ number: Int, file: String, line: Int) {
     if let last = runs.last, line - last.line == number - last.first, last.file == file { return }
-    // Of a log that leaves out many lines, the last locations are enough.
+    // A log with many skipped lines has many runs, and only the recent ones are needed.
     if runs.count > 100_000 { runs.removeFirst(50_000) }
     runs.append((number, file, line))
   }
@@ -233,10 +255,10 @@ private struct LineLocations {
   }
 }
 
-/// Notices times, clocks and messages that order nothing, because the lines count in the order of the file.
+/// Detects times, clocks and messages that have no effect, because the lines are taken in file order.
 private struct UnusedOrder {
   private var kinds: Set<String> = []
-  /// Receipts of messages that no line had sent, and hashes of the ids that were sent.
+  /// The line that received each message before any line had sent it. `sent` has the hashes of the ids sent so far.
   private var early: [String: Int] = [:]
   private var sent: Set<Int> = []
   private(set) var contradiction: String?
@@ -265,5 +287,5 @@ private struct UnusedOrder {
 }
 
 extension RawEvent {
-  fileprivate var speaksOfOrder: Bool { time != nil || clock != nil || !sent.isEmpty || !received.isEmpty }
+  fileprivate var hasOrderingInformation: Bool { time != nil || clock != nil || !sent.isEmpty || !received.isEmpty }
 }

@@ -13,7 +13,7 @@ package final class LogContext {
   /// The first mistake of the mapping that the current line has revealed.
   @exclusivity(unchecked) var flaw: String?
   @exclusivity(unchecked) private var layouts: [(type: ObjectIdentifier, layout: KnownLayout)] = []
-  /// The step that the mapping is naming: its action, -1 if there is no such action, and its arguments so far.
+  /// The step that the mapping is describing: its action (-1 if there is no such action) and its arguments so far.
   @exclusivity(unchecked) private var action = -1
   @exclusivity(unchecked) private var arguments: [StepPattern.Argument] = []
 
@@ -21,13 +21,15 @@ package final class LogContext {
   private final class Parameters {
     let action: String
     let types: [Any.Type]
-    /// The numbers of values of finite parameters; empty if steps are too many to be remembered.
+    /// The number of values of each finite parameter. It is empty if the action has too many steps to cache.
     let counts: [Int]
-    /// The results of `endStep()`, by the known arguments. Most lines then allocate nothing for their steps.
+    /// Cached results of `endStep()`, indexed by the known arguments, so that most lines allocate nothing for their
+    /// steps.
     @exclusivity(unchecked) var steps: [[[StepPattern]]]
 
     init(_ table: ActionTable) {
-      (action, types) = (table.name, table.parameterTypes)
+      action = table.name
+      types = table.parameterTypes
       let all =
         if case .ordinals(let parameters, let counts) = table.identity, parameters > 0 { counts() } else { [Int]() }
       counts = all.reduce(1.0) { $0 * Double($1 + 1) } <= 4096 ? all : []
@@ -63,29 +65,32 @@ package final class LogContext {
     if action >= 0 { arguments.append(argument(value, type, argumentKind(type), arguments.count, of: actions[action])) }
   }
 
-  /// The step, as the only alternative of a line.
+  /// Finishes the step, and returns it as the only alternative of a line.
   @usableFromInline
   func endStep() -> [[StepPattern]] {
     guard action >= 0 else { return [[StepPattern(action: nil)]] }
     while case .unknown? = arguments.last { arguments.removeLast() }
     let parameters = actions[action]
-    var (key, weight) = (0, 1)
+    var key = 0
+    var weight = 1
     for position in arguments.indices {
-      guard position < parameters.counts.count else { return made() }
+      guard position < parameters.counts.count else { return makeAlternatives() }
       if case .ordinal(let ordinal) = arguments[position] { key += (ordinal + 1) * weight }
       weight *= parameters.counts[position] + 1
     }
-    if parameters.steps[key].isEmpty { parameters.steps[key] = made() }
+    if parameters.steps[key].isEmpty { parameters.steps[key] = makeAlternatives() }
     return parameters.steps[key]
   }
 
-  private func made() -> [[StepPattern]] { [[StepPattern(action: action, arguments: arguments.map { $0 })]] }
+  private func makeAlternatives() -> [[StepPattern]] {
+    [[StepPattern(action: action, arguments: arguments.map { $0 })]]
+  }
 
   private func argument(
     _ value: UnsafeRawPointer, _ given: Any.Type, _ kind: ArgumentKind, _ position: Int, of action: Parameters
   ) -> StepPattern.Argument {
     guard position < action.types.count else {
-      // What a line leaves out may be of another action.
+      // A surplus argument that the line leaves out may be meant for another action.
       if kind.optional?.isNil(value) == true { return .unknown }
       note("the mapping gives action \(action.action) \(position + 1) arguments; it has \(action.types.count)")
       return .unknown
@@ -96,7 +101,7 @@ package final class LogContext {
       return .bytes(Array(UnsafeRawBufferPointer(start: value, count: kind.size)))
     }
     if let (wrapped, isNil) = kind.optional {
-      // What is wrapped lies where the optional does.
+      // The wrapped value has the same address as the optional.
       return isNil(value) ? .unknown : argument(value, wrapped, argumentKind(wrapped), position, of: action)
     }
     note("the mapping gives action \(action.action) a \(given) where it has a \(type)")
@@ -105,13 +110,13 @@ package final class LogContext {
 
   // MARK: Types of arguments
 
-  /// A mapping has few types, so this list and that of layouts are searched from their beginnings.
+  /// A mapping has few types, so this list and `layouts` are searched linearly.
   @exclusivity(unchecked) private var argumentKinds: [(type: ObjectIdentifier, kind: ArgumentKind)] = []
 
   /// Facts about a type. They are cached, since asking Swift's runtime would take longer than reading a line.
   private final class ArgumentKind {
     let size: Int
-    /// Only a finite type has it.
+    /// Reads the ordinal of a value. It is nil unless the type is finite.
     let ordinal: ((UnsafeRawPointer) -> Int)?
     let optional: OptionalForm?
 
@@ -132,7 +137,7 @@ package final class LogContext {
     return kind
   }
 
-  /// A parameter from the bytes that an instance is known by.
+  /// Decodes a parameter from the bytes that identify an action instance.
   @usableFromInline
   static func load<P: BitwiseCopyable>(_ type: P.Type, _ bytes: UnsafeRawPointer) -> P {
     if let finite = type as? any Finite.Type {
@@ -143,7 +148,7 @@ package final class LogContext {
 
   // MARK: Values
 
-  /// A value as a rejection shows it; an identity by the name that the log has for it.
+  /// Formats a value for a rejection. Identities appear under their names in the log.
   @usableFromInline
   func text<V>(of value: V) -> String { self.value(of: value).description }
 
@@ -152,7 +157,7 @@ package final class LogContext {
     (try? layout(of: V.self)).map { LogNaming(names: names).named($0.layout).value(of: value) } ?? .name("\(value)")
   }
 
-  /// A class, since a layout has many parts to retain.
+  /// Boxes a layout, because copying the struct would retain each of its many parts.
   final class KnownLayout {
     let layout: Layout
     init(_ layout: Layout) { self.layout = layout }
@@ -172,7 +177,7 @@ extension Finite {
 
 private typealias OptionalForm = (wrapped: Any.Type, isNil: (UnsafeRawPointer) -> Bool)
 
-/// An optional argument: nothing is known where there is none.
+/// An optional argument of a step. Nil means that the argument is unknown.
 private protocol OptionalValue {
   static var form: OptionalForm { get }
 }

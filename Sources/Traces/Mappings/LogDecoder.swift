@@ -1,11 +1,11 @@
 import DistCheckKernel
 import DistCheckLogs
 
-/// Writes values of a log into zeroed memory, as the layouts of their types prescribe.
+/// Decodes values of a log into zeroed memory, following the layouts of their types.
 struct LogDecoder {
   typealias Target = UnsafeMutableRawPointer
 
-  /// Gives each name of an identity its number.
+  /// Maps the names of identities to their numbers.
   let names: LogNameTables
 
   func decode(_ value: LogValue, as layout: Layout, to target: Target) throws(LogError) {
@@ -99,7 +99,7 @@ struct LogDecoder {
       else { throw value.error("a \(layout.typeName) cannot be read") }
       guard value.kind != .null else { return enumeration.inject(target, none) }
       do throws(LogError) { try decode(value, as: wrapped, to: target) } catch {
-        // The forms of ITF traces: ours, and Quint's.
+        // Also accept the two ways in which ITF traces write an optional: ours and Quint's.
         let tag = value.kind == .object ? try? value["tag"].string : nil
         if value.isString("nil") || tag == "None" { return enumeration.inject(target, none) }
         guard tag == "Some" else { throw error }
@@ -107,6 +107,7 @@ struct LogDecoder {
       }
       return enumeration.inject(target, some)
     }
+
     let fields = value.kind == .object ? try value.fields : nil
     if let fields, fields.count != 1 {
       throw value.error("it is no case of \(layout.typeName), an object of one field")
@@ -114,6 +115,7 @@ struct LogDecoder {
     let name: String
     if let fields { name = fields[0].name } else { name = try value.string }
     let payload = fields?[0].value
+
     guard let tag = enumeration.cases.firstIndex(where: { $0.name == name }) else {
       throw value.error("\"\(name)\" is not one of \(enumeration.cases.map(\.name).joined(separator: ", "))")
     }
@@ -148,6 +150,7 @@ struct LogDecoder {
       }
       return
     }
+
     let fields = try value.fields
     guard fields.count == keys.count else {
       throw value.error("it has \(fields.count) values, and there are \(keys.count) keys")

@@ -26,7 +26,8 @@ public struct LogEvent<Spec: Specification> {
   /// The line stands for a step of this action. If you call it several times, the line stands for a step of one of
   /// these actions.
   ///
-  /// - Parameter arguments: The first parameters of the action; one that is `nil` is unknown, and so are those behind.
+  /// - Parameter arguments: The first parameters of the action. A `nil` argument is unknown, and so are any further
+  ///   parameters.
   @inlinable
   public mutating func `is`<each P>(_ action: String, _ arguments: repeat each P) {
     context.beginStep(action)
@@ -34,7 +35,7 @@ public struct LogEvent<Spec: Specification> {
     raw.add(context.endStep())
   }
 
-  // The compiler does not specialise the function above, so the commonest calls have their own.
+  // The compiler does not specialise the variadic function above, so the most common calls have their own overloads.
 
   /// The line stands for a step of this action.
   @inlinable
@@ -72,20 +73,20 @@ public struct LogEvent<Spec: Specification> {
   /// The line does not matter, and is left out.
   public mutating func skip() { raw.isSkipped = true }
 
-  // MARK: What it shows
+  // MARK: Observed values
 
-  /// The line shows this of the state after the step.
+  /// The line reports a value of the state after the step.
   ///
   /// - Parameters:
-  ///   - name: What a rejection calls it: `commit`.
-  ///   - value: What the log says.
-  ///   - read: What it is in the specification.
+  ///   - name: The name of the value in a rejection, such as `commit`.
+  ///   - value: The value in the log.
+  ///   - read: Reads the corresponding value from a state of the specification.
   @inlinable
   public mutating func after<V: Equatable>(
     _ name: String, is value: V, _ read: @escaping (borrowing State) -> V
   ) { shows(name, value, isBefore: false, read) }
 
-  /// The line shows this of the state before the step.
+  /// The line reports a value of the state before the step.
   @inlinable
   public mutating func before<V: Equatable>(
     _ name: String, is value: V, _ read: @escaping (borrowing State) -> V
@@ -108,7 +109,8 @@ public struct LogEvent<Spec: Specification> {
       })
   }
 
-  /// The line shows that the step added an element to a set, and nothing else; it may have been in there.
+  /// The line shows that the step added an element to a set, and did not change the set otherwise. The element may have
+  /// been in the set already.
   @inlinable
   public mutating func adds<E: Finite>(
     _ element: E, to name: String, _ read: @escaping (borrowing State) -> Subset<E>
@@ -117,7 +119,7 @@ public struct LogEvent<Spec: Specification> {
     becomes(name, { "gains \(context.text(of: element))" }, { $0.insert(element) }, read)
   }
 
-  /// The line shows that the step took an element out of a set, and nothing else.
+  /// The line shows that the step removed an element from a set, and did not change the set otherwise.
   @inlinable
   public mutating func removes<E: Finite>(
     _ element: E, from name: String, _ read: @escaping (borrowing State) -> Subset<E>
@@ -126,7 +128,7 @@ public struct LogEvent<Spec: Specification> {
     becomes(name, { "loses \(context.text(of: element))" }, { $0.remove(element) }, read)
   }
 
-  /// A set becomes what a change makes of the one before.
+  /// Requires the set after the step to equal the set before it with `change` applied.
   @inlinable
   mutating func becomes<E: Finite>(
     _ name: String, _ logged: @escaping () -> String, _ change: @escaping (inout Subset<E>) -> Void,
@@ -166,7 +168,7 @@ public struct LogEvent<Spec: Specification> {
       })
   }
 
-  /// The line shows this of the parameter of the step that has this type, such as the message that is received.
+  /// The line reports a value of the step's parameter of type `P`, such as the message that is received.
   @inlinable
   public mutating func parameter<P: BitwiseCopyable, V: Equatable>(
     _ name: String, is value: V, _ read: @escaping (P) -> V
@@ -179,7 +181,7 @@ public struct LogEvent<Spec: Specification> {
         specified: { bytes in context.text(of: read(LogContext.load(P.self, bytes))) }))
   }
 
-  /// Who acts. When the line is rejected, steps of the same node are shown.
+  /// Names the node that takes the step. If the line is rejected, the report shows steps of the same node.
   public mutating func actor<N: Finite>(_ node: N) {
     let context = context
     raw.observation.actor = { context.value(of: node) }
@@ -187,7 +189,8 @@ public struct LogEvent<Spec: Specification> {
 
   // MARK: Order
 
-  /// The process whose log the line belongs to; the file by default. It matters with ``LogOrder/partial(skew:)``.
+  /// The process that logged the line. By default, each file is one process. This matters with
+  /// ``LogOrder/partial(skew:)``.
   public var process: String? {
     get { raw.process }
     set { raw.process = newValue }
@@ -199,7 +202,7 @@ public struct LogEvent<Spec: Specification> {
     set { raw.clock = newValue }
   }
 
-  /// When it happened, in a unit of your choice.
+  /// The time of the event, in a unit of your choice.
   public var time: Double? {
     get { raw.time }
     set { raw.time = newValue }
@@ -208,7 +211,7 @@ public struct LogEvent<Spec: Specification> {
   /// The line sends a message: whichever line receives it comes later.
   public mutating func sends(_ message: String) { raw.sent.append(message) }
 
-  /// The line receives a message that another one sends.
+  /// The line receives a message that another line sends.
   public mutating func receives(_ message: String) { raw.received.append(message) }
 }
 
@@ -247,7 +250,10 @@ package struct RawEvent {
     observation.removeAll()
     isSkipped = false
     time = nil
-    if process != nil || clock != nil { (process, clock) = (nil, nil) }
+    if process != nil || clock != nil {
+      process = nil
+      clock = nil
+    }
     sent.empty()
     received.empty()
   }

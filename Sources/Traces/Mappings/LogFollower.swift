@@ -5,7 +5,7 @@ import DistCheckLogs
 import DistCheckReporting
 import DistCheckRuntime
 
-/// Why a log could not be followed to its end, beside that it is rejected.
+/// A reason other than a rejection why a log could not be followed to its end.
 package enum LogFailure: Error {
   /// A line cannot be read.
   case log(LogError)
@@ -17,25 +17,25 @@ package enum LogFailure: Error {
   case fault(EvaluationError, at: LogError)
 }
 
-/// Reads lines by a mapping, and follows them through the specification: what the command does with files, and a monitor with
-/// what a program feeds it.
+/// Interprets lines with a mapping, and follows them through the specification. Both the command, for files, and a
+/// monitor, for the lines of a running program, use it.
 package final class LogFollower {
   let system: TransitionSystem
   let interpreter: LogInterpreter
   package let tracker: LogTracker
-  /// How many lines were read.
+  /// The number of lines read so far.
   @exclusivity(unchecked) private var lineCount = 0
-  /// The line that the mapping is reading, and what it has thrown.
+  /// The line that the mapping is reading, and the error that the mapping has thrown.
   @exclusivity(unchecked) private var record: LogRecord?
   @exclusivity(unchecked) private var thrown: (any Error)?
-  /// Which fields the mapping looks at.
+  /// Records which fields the mapping reads.
   let use = FieldUse()
-  /// Of how many lines that is noted.
+  /// The number of lines at the start of the log for which `use` is recorded.
   private let watchedLines: Int
   /// The event of the line that was read last.
   let current: UnsafeMutablePointer<RawEvent>
 
-  /// - Throws: `LogFailure` where the mapping hides an action that there is not.
+  /// - Throws: `LogFailure` if the mapping hides an action that does not exist.
   package init(
     _ system: TransitionSystem, _ interpreter: LogInterpreter, _ options: LogTracker.Options, watchedLines: Int = 1000
   ) throws(LogFailure) {
@@ -52,6 +52,7 @@ package final class LogFollower {
       options.hidden.actions.append(action)
     }
     options.hidden.limit = interpreter.hidden.limit
+
     tracker = LogTracker(system, options: options)
     let names = interpreter.context.names
     tracker.naming = { system.named(by: names) }
@@ -63,7 +64,7 @@ package final class LogFollower {
     current.deallocate()
   }
 
-  /// The event of a line; nil if the mapping skips the line.
+  /// Returns the event of a line, or nil if the mapping skips the line.
   package func read(_ record: LogRecord) throws(LogFailure) -> RawEvent? {
     try interpret(record)
     return current.pointee.isSkipped ? nil : current.pointee
@@ -74,11 +75,15 @@ package final class LogFollower {
     do { try interpreter.read(record!, into: &current.pointee) } catch { thrown = error }
   }
 
-  /// Puts what a line means into `current`.
+  /// Interprets a line, and stores its event in `current`.
   func interpret(_ record: LogRecord) throws(LogFailure) {
-    if self.record !== record { (self.record, record.context) = (record, interpreter.context) }
+    if self.record !== record {
+      self.record = record
+      record.context = interpreter.context
+    }
     lineCount += 1
     if lineCount <= watchedLines { record.use = use }
+
     do {
       try catchingTraps(with: Unmanaged.passUnretained(self).toOpaque()) {
         Unmanaged<LogFollower>.fromOpaque($0!).takeUnretainedValue().readRecord()
@@ -88,6 +93,7 @@ package final class LogFollower {
       if thrown == nil { use.note(record) }
       record.use = nil
     }
+
     let flaw = interpreter.context.flaw.take()
     if let error = thrown.take() { throw .log(error as? LogError ?? record.error("\(error)")) }
     if let error = record.ambiguity { throw .log(error) }
@@ -100,8 +106,8 @@ package final class LogFollower {
     }
   }
 
-  /// Whether some step that the line may stand for has a parameter of the type that a field is of: otherwise nothing would
-  /// be compared.
+  /// Whether any step that the line may stand for has a parameter of the field's type. If none has, the field would
+  /// never be compared.
   private func hasParameter(for field: ParameterField) -> Bool {
     let alternatives = current.pointee.observation.alternatives
     if alternatives.isEmpty { return system.actions.contains { $0.parameterTypes.contains { $0 == field.type } } }
@@ -112,7 +118,7 @@ package final class LogFollower {
     }
   }
 
-  /// Lets lines call identities by their numbers, unless the mapping has declared their names.
+  /// Lets lines refer to identities by number, unless the mapping has declared their names.
   package func numberIdentities() {
     let layouts = [system.layout] + system.actions.flatMap(\.parameterTypes).compactMap { try? Layout.of($0) }
     for kind in layouts.flatMap(\.identityKinds) {
@@ -121,10 +127,10 @@ package final class LogFollower {
     }
   }
 
-  /// Follows what the line that was read last means.
+  /// Advances the tracker by the event of the line that was read last.
   package func advance(_ event: RawEvent) -> LogTracker.Outcome { tracker.advance(event.observation) }
 
-  /// Why an event was rejected, in some lines of text: for a program that follows itself, or asks.
+  /// Explains in a few lines of text why an event was rejected, for monitors and for driven runs.
   package func explanation(of observation: Observation, number: Int, text: String) -> String {
     VerificationReport.Rejection(
       tracker.explain(observation), hints: tracker.hints(observation, before: nil, following: []),
@@ -133,7 +139,7 @@ package final class LogFollower {
     ).explanation
   }
 
-  /// Has identities that no line has named count as alike: for a log whose lines have all been read.
+  /// Treats the identities that no line has named as interchangeable. Call it only after all lines have been read.
   func mergeUnnamed() {
     guard interpreter.identitiesComeFromLines, system.flawOfSymmetry() == nil else { return }
     let names = interpreter.context.names

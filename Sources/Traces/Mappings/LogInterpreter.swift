@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckLogs
 
-/// A mapping with its types erased: turns lines of a log into what they say of a behaviour.
+/// A mapping with its types erased. It turns the lines of a log into observations of a behaviour.
 @usableFromInline
 package class LogInterpreter {
   package let context = LogContext()
@@ -13,28 +13,29 @@ package class LogInterpreter {
   var order: LogOrder { .file }
   var identitiesComeFromLines: Bool { false }
 
-  /// The states that the log begins in; nil for those of the specification.
+  /// The states in which the log begins, or nil for the initial states of the specification.
   package func initialStates(_ layout: Layout) -> [[UInt64]]? { nil }
 
   package func begin(_ log: LogPreview) throws {}
 
-  /// Whether reading a line has changed what the mapping remembers. Then the order in which it gets the lines matters.
+  /// Whether reading a line has changed the mapping's own state. If so, the order in which it reads the lines matters.
   var remembersLines: Bool { false }
 
-  /// Runs the mapping's code for a line. What it throws is a `LogError` as a rule.
+  /// Runs the mapping's code for a line. It usually throws a `LogError`, but may throw any error.
   func read(_ record: LogRecord, into event: inout RawEvent) throws {}
 }
 
-/// The interpreter of a mapping of the user's.
+/// The interpreter for a mapping that a user has written.
 @usableFromInline
 package final class MappedLog<Mapping: LogMapping>: LogInterpreter {
   @usableFromInline
   typealias Read = (inout Mapping, LogValue, inout LogEvent<Mapping.Spec>) throws -> Void
 
   @exclusivity(unchecked) private var mapping: Mapping
-  /// The mapping before the first line. While this copy lives, an array or dictionary that changes has to move.
+  /// A copy of the mapping before the first line. It forces copy-on-write, so an array or dictionary that changes gets
+  /// a new address, which changes the mapping's bytes.
   private var pristine: Mapping
-  @exclusivity(unchecked) private var beginning: [UInt8] = []
+  @exclusivity(unchecked) private var initialBytes: [UInt8] = []
   @exclusivity(unchecked) private var hasChanged = false
   @exclusivity(unchecked) private var event: LogEvent<Mapping.Spec>
   private let read: Read
@@ -47,7 +48,8 @@ package final class MappedLog<Mapping: LogMapping>: LogInterpreter {
 
   @usableFromInline
   init(_ mapping: Mapping, _ read: @escaping Read) {
-    (self.mapping, pristine) = (mapping, mapping)
+    self.mapping = mapping
+    pristine = mapping
     self.read = read
     event = LogEvent(LogContext())
     super.init()
@@ -65,8 +67,8 @@ package final class MappedLog<Mapping: LogMapping>: LogInterpreter {
   package override func begin(_ log: LogPreview) throws {
     try mapping.begin(log)
     pristine = mapping
-    // A copy need not have the same padding.
-    beginning = withUnsafeBytes(of: &mapping) { Array($0) }
+    // Take the bytes of the original, because a copy may have different padding.
+    initialBytes = withUnsafeBytes(of: &mapping) { Array($0) }
   }
 
   override var remembersLines: Bool { hasChanged }
@@ -75,8 +77,9 @@ package final class MappedLog<Mapping: LogMapping>: LogInterpreter {
     event.raw.removeAll()
     try read(&mapping, record.root, &event)
     swap(&raw, &event.raw)
-    if !beginning.isEmpty, !withUnsafeBytes(of: &mapping, { $0.elementsEqual(beginning) }) {
-      (hasChanged, beginning) = (true, [])
+    if !initialBytes.isEmpty, !withUnsafeBytes(of: &mapping, { $0.elementsEqual(initialBytes) }) {
+      hasChanged = true
+      initialBytes = []
     }
   }
 }

@@ -35,13 +35,13 @@ public protocol LogMapping {
   /// The specification with the constants that the system has. By default, these are the defaults of the constants.
   var specification: Spec { get }
 
-  /// The states that the log can begin in; nil, which is the default, for those of the specification.
+  /// The states in which the log can begin. The default, nil, means the initial states of the specification.
   var initial: [Spec.State]? { get }
 
   /// Steps that leave no line. None by default.
   var hidden: HiddenActions { get }
 
-  /// In which order lines of several processes happened. By default, that is their order in the file.
+  /// The order in which the lines of several processes happened. By default, that is their order in the file.
   var order: LogOrder { get }
 
   /// Whether the mapping knows identities only by names in the lines. False by default.
@@ -56,7 +56,7 @@ public protocol LogMapping {
 
   /// Says what a line means. A line about which nothing is said stands for one step of any action.
   ///
-  /// - Throws: `LogError` for what cannot be read; ``LogValue`` throws it by itself.
+  /// - Throws: `LogError` for a line that cannot be read. The accessors of ``LogValue`` throw it for you.
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws
 }
 
@@ -71,12 +71,15 @@ extension LogMapping {
   public mutating func begin(_ log: LogPreview) throws {}
 }
 
-/// Actions that can be taken between two lines without leaving one: `HiddenActions("Lose", "Timeout", atMost: 2)`.
+/// Actions that can be taken between two lines without being logged: `HiddenActions("Lose", "Timeout", atMost: 2)`.
 public struct HiddenActions: Sendable {
   var names: [String]
   var limit: Int
 
-  public init() { (names, limit) = ([], 0) }
+  public init() {
+    names = []
+    limit = 0
+  }
 
   /// - Parameter limit: How many such steps there can be between two lines.
   public init(_ names: String..., atMost limit: Int) {
@@ -85,23 +88,23 @@ public struct HiddenActions: Sendable {
   }
 }
 
-/// In which order the lines of a log happened.
+/// The order in which the lines of a log happened.
 public enum LogOrder: Sendable, Equatable {
-  /// As they stand in the file.
+  /// The lines happened in their order in the file.
   case file
   /// The lines of one process happened in their order. Lines of different processes can have happened in any order that
   /// the clocks, messages and times of the events allow.
   ///
-  /// - Parameter skew: How far apart the clocks of two processes can be, in the unit of ``LogEvent/time``; nil where times
-  ///   say nothing.
+  /// - Parameter skew: How far apart the clocks of two processes can be, in the unit of ``LogEvent/time``. If it is
+  ///   nil, times do not order the lines.
   case partial(skew: Double? = nil)
 }
 
 /// The configuration and the lines of a log, for a mapping to look at before the verification begins.
 public struct LogPreview {
-  /// The fields of the files that `--config` names, one after the other; of a field that is in several lines the first.
+  /// The fields of the files that `--config` names. If several lines have the same field, the first one counts.
   public let configuration: LogConfiguration
-  /// Whether all lines can be looked at beforehand. With `distcheck verify` they can, also those of a pipe.
+  /// Whether all lines can be read in advance. With `distcheck verify` they can, even from a pipe.
   public let isComplete: Bool
   let context: LogContext
   private let lines: (_ body: (LogValue) throws -> Bool) throws -> Void
@@ -116,10 +119,10 @@ public struct LogPreview {
     self.lines = lines
   }
 
-  /// Calls the body with each line of the log until it returns false. Of a pipe, it waits for the lines.
+  /// Calls the body with each line of the log until it returns false. If the log is a pipe, this waits for the lines.
   public func forEachLine(_ body: (LogValue) throws -> Bool) throws { try lines(body) }
 
-  /// The different names that a field has in the log, which is read for that from its beginning to its end.
+  /// Returns the distinct names that a field has in the log. This reads the whole log.
   public func distinct(_ field: (LogValue) throws -> LogValue?) throws -> [String] {
     guard isComplete else {
       throw LogError(

@@ -41,16 +41,16 @@ public final class LogMonitor<Mapping: LogMapping> {
 
   let follower: LogFollower
   private let record = LogRecord()
-  /// Events that were observed.
+  /// The number of events observed so far.
   public private(set) var eventCount = 0
-  /// The current verdict. Once it is anything but ``Verdict/fits(states:)``, it stays so.
+  /// The current verdict. Once it is anything but ``Verdict/fits(states:)``, it no longer changes.
   public private(set) var verdict: Verdict
-  /// Why the last event was rejected, in some lines of text; empty where it was not.
+  /// A few lines that explain why the last event was rejected. The text is empty if it was not rejected.
   public private(set) var explanation = ""
 
   /// - Parameter maxStates: How many states may be kept.
-  /// - Throws: `SpecificationError` where the specification cannot be checked as it stands; `LogError` where the mapping
-  ///   hides an action that there is not.
+  /// - Throws: `SpecificationError` if the specification is invalid, or `LogError` if the mapping hides an action that
+  ///   does not exist.
   @inlinable @inline(__always)
   public convenience init(_ mapping: Mapping, maxStates: Int = 10_000) throws {
     try self.init(MappedLog(mapping), try mapping.specification.lowered(), maxStates)

@@ -15,7 +15,8 @@ struct LogNaming {
 }
 
 extension TransitionSystem {
-  /// The same system, but that states and arguments are shown with the names of a log, or as logs without names write them.
+  /// Returns a copy of the system that shows identities in states and arguments by their names in a log, or by their
+  /// numbers if the log has no names.
   package func named(by names: LogNameTables = LogNameTables()) -> TransitionSystem {
     var system = self
     let naming = LogNaming(names: names)
@@ -48,7 +49,8 @@ extension Finite {
 }
 
 extension ActionTable {
-  /// Calls the body with what tells a parameter of an instance from others: eight bytes of ordinal for a finite type.
+  /// Calls the body with the bytes that identify a parameter of an action instance. For a finite type, these are the
+  /// eight bytes of its ordinal.
   fileprivate func withParameter(
     _ parameter: Int, of ordinal: Int, in state: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Void
   ) {

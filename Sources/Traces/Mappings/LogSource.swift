@@ -2,24 +2,27 @@ import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
 
-/// The lines of one log: those of a file, or of the files into which it was rotated. It counts what becomes of them.
+/// Reads the lines of one log, which is one file or a group of rotated files, and counts how many are matched, skipped
+/// and checked.
 package final class LogSource {
-  /// Reading was stopped by a signal or by the time.
+  /// Reading was stopped by a signal or a limit.
   package struct Stopped: Error {}
 
   final class File {
     let path: String
     let spool: Spool?
     @exclusivity(unchecked) var counts: VerificationReport.File
-    /// The first line that the mapping could make nothing of, and that was taken for other text.
+    /// The failure at the first line that the mapping could not read, and that was therefore treated as unrelated text.
     var firstDismissal: LogFailure?
-    /// Lines without fields: other text, and empty lines.
+    /// The number of lines without fields: unrelated text and empty lines.
     var passedOver = 0
-    /// Kept for its other text, if there is any.
+    /// The file's reader, which is kept only if some of the unrelated text may be an event.
     var reader: LogReader?
 
     init(path: String, spool: Spool?, _ counts: VerificationReport.File) {
-      (self.path, self.spool, self.counts) = (path, spool, counts)
+      self.path = path
+      self.spool = spool
+      self.counts = counts
     }
   }
 
@@ -33,7 +36,7 @@ package final class LogSource {
   var fieldsRead: () -> [String] = { [] }
   private var wasStopped = false
 
-  /// - Parameter keepsPipes: Whether the log may be read once more.
+  /// - Parameter keepsPipes: Whether the log may have to be read a second time.
   package static func all(of log: Request.Log, pattern: String?, keepsPipes: Bool, isStopped: @escaping () -> Bool)
     -> [LogSource]
   {
@@ -49,7 +52,9 @@ package final class LogSource {
   }
 
   private init(_ files: [File], pattern: String?, isStopped: @escaping () -> Bool) {
-    (self.files, self.pattern, self.isStopped) = (files, pattern, isStopped)
+    self.files = files
+    self.pattern = pattern
+    self.isStopped = isStopped
     file = files[0]
   }
 
@@ -58,7 +63,7 @@ package final class LogSource {
   /// The file of the line that was read last.
   @exclusivity(unchecked) private(set) var file: File
 
-  /// The counts of its files, up to now.
+  /// The current line counts of each file.
   var counts: [VerificationReport.File] {
     noteProgress()
     return files.map(\.counts)
@@ -68,7 +73,9 @@ package final class LogSource {
     guard let reader else { return }
     file.passedOver = reader.passedOver
     if !reader.suspects.isEmpty { file.reader = reader }
-    (file.counts.read, file.counts.format, file.counts.other) = (reader.line, reader.description, reader.otherLines)
+    file.counts.read = reader.line
+    file.counts.format = reader.description
+    file.counts.other = reader.otherLines
     file.counts.otherText = reader.otherText.map { .init(file: reader.name, line: $0.line, text: $0.text) }
   }
 
@@ -83,10 +90,12 @@ package final class LogSource {
         guard error.isCutOff else { throw error }
         file.counts.cutOff = .init(file: file.counts.name, line: error.line ?? 0, text: error.reason)
       }
+
       if wasStopped { throw Stopped() }
       noteProgress()
       let earlier = reader.take()
       guard index + 1 < files.count else { return false }
+
       index += 1
       file = files[index]
       let name = file.counts.name
@@ -106,7 +115,7 @@ package final class LogSource {
     }
   }
 
-  /// Whether a line is no event after all, now that the mapping has seen it.
+  /// Whether a doubtful line should be treated as no event, now that the mapping has tried to read it.
   private func dismisses(_ record: LogRecord, after failure: LogFailure?) -> Bool {
     guard let doubt = record.doubt, let reader else { return false }
     if doubt == .unfinished, let failure, file.counts.matched > 0 {
@@ -115,6 +124,7 @@ package final class LogSource {
       file.counts.cutOff = .init(file: record.file, line: record.line, text: reason)
       return true
     }
+
     let form = reader.description
     guard reader.dismisses(record, after: failure?.error) else { return false }
     if file.firstDismissal == nil, case .log(var error)? = failure {
@@ -124,7 +134,7 @@ package final class LogSource {
     return true
   }
 
-  /// Reads on to the next line with fields, and has the follower interpret it.
+  /// Advances to the next line with fields, and lets the follower interpret it.
   ///
   /// - Returns: False at the end of the log.
   func interpretNext(_ record: LogRecord, by follower: LogFollower) throws -> Bool {
@@ -157,22 +167,24 @@ package final class LogSource {
     return true
   }
 
-  /// An error for a line that was taken for other text, although it has fields that the mapping reads.
+  /// An error for a line that was treated as unrelated text, although it has fields that the mapping reads.
   func lostEvent() -> LogError? {
     noteProgress()
     return files.lazy.compactMap { $0.reader?.suspects.lostEvent() }.first
   }
 
-  /// Why it is an error that no line of this log was checked; nil if one was.
+  /// The error to report if no line of this log was checked, or nil if any line was.
   var uncheckedFailure: LogFailure? {
     let counts = counts
     guard counts.allSatisfy({ $0.checked == 0 }) else { return nil }
     func sum(_ count: (VerificationReport.File) -> Int) -> Int { counts.map(count).reduce(0, +) }
-    let (read, matched) = (sum(\.read), sum(\.matched))
+    let read = sum(\.read)
+    let matched = sum(\.matched)
     if matched == 0, let failure = files.lazy.compactMap(\.firstDismissal).first { return failure }
     if matched == 0, let cutOff = counts.lazy.compactMap(\.cutOff).first {
       return .log(LogError(cutOff.text, file: cutOff.file, line: cutOff.line))
     }
+
     let lines = "its \(grouped(matched > 0 ? matched : read)) lines"
     let reason =
       if matched > 0 {
@@ -189,7 +201,7 @@ package final class LogSource {
 }
 
 extension LogFailure {
-  /// As an error of the line.
+  /// The failure as a `LogError`.
   fileprivate var error: LogError {
     switch self {
     case .log(let error): error

@@ -3,13 +3,13 @@ import DistCheckLanguage
 import DistCheckLogs
 
 extension LogValue {
-  /// The value of a finite type.
+  /// Decodes the value as a finite type.
   ///
-  /// Identities are known by names, strings or integers: the first name that appears is the first identity, unless the
-  /// mapping says what the names are (``LogPreview/names(_:are:)``). Cases of enums are strings, or objects of one field
-  /// where they have a payload; structs are objects, sets and logs arrays, maps objects, `null` is `nil`.
+  /// The log names identities with strings or integers. The first name that appears is the first identity, unless the
+  /// mapping declares the names with
+  /// ``LogPreview/names(_:are:)``. An enum case is a string, or an object with one field if it has a payload. Structs and maps are objects, sets and logs are arrays, and `null` is `nil`.
   ///
-  /// - Throws: `LogError` where it is none, or missing.
+  /// - Throws: `LogError` if the value is missing or is not a value of the type.
   public func `as`<T: BitwiseCopyable>(_ type: T.Type) throws(LogError) -> T {
     let context = try logContext(for: type)
     let known: LogContext.KnownLayout
@@ -55,7 +55,7 @@ extension LogValue {
 
 // These operators are here because a mapping does not import the module of logs.
 extension LogValue {
-  /// Whether it is a string with this text; `switch` compares so, too.
+  /// Whether the value is a string with this text. A `switch` compares in the same way.
   public static func == (value: LogValue, text: String) -> Bool { value.isString(text) }
 
   public static func != (value: LogValue, text: String) -> Bool { !value.isString(text) }
@@ -64,9 +64,9 @@ extension LogValue {
 }
 
 extension LogPreview {
-  /// Says what the log calls the identities of a type, in their order; no other name is known then.
+  /// Declares the names that the log uses for the identities of a type, in order. Any other name is then an error.
   ///
-  /// - Throws: `LogError` where there are more names than identities. A name that is given twice counts once.
+  /// - Throws: `LogError` if there are more names than identities. A name that is given twice counts once.
   public func names<Kind, let size: Int>(_ type: ID<Kind, size>.Type, are names: [String]) throws(LogError) {
     let kind = ID<Kind, size>.kind
     try context.names.table(kind.type, name: kind.name, capacity: kind.count).declare(names)

@@ -14,10 +14,10 @@ package final class LogVerification {
   let sources: [LogSource]
   /// The report without its verdict. It is filled during the pass.
   var draft: VerificationReport
-  /// How many lines the mapping has said nothing of.
+  /// The number of lines about which the mapping has said nothing.
   @exclusivity(unchecked) var blankLines = 0
 
-  /// What the pass could not check.
+  /// The parts of the log that the pass could not check.
   var gaps: [(kind: Request.Verification.Gap, text: String)] = []
 
   var tracker: LogTracker { follower.tracker }
@@ -32,6 +32,7 @@ package final class LogVerification {
     let deadline = request.timeoutMilliseconds.map { start + .milliseconds($0) }
     var memoryGuard = MemoryGuard(limit: Bounds(memory: request.memory).memory)
     var isFull = false
+
     func pass(isWhole: Bool) throws -> VerificationReport {
       let verification = try LogVerification(system, mapping, request, specification, pattern, thresholds) {
         let now = ContinuousClock.now
@@ -40,11 +41,13 @@ package final class LogVerification {
       }
       return try verification.run(isWhole: isWhole)
     }
+
     var report: VerificationReport
     do { report = try pass(isWhole: false) } catch is NeedsWholeLog {
       mapping = try interpreter()
       report = try pass(isWhole: true)
     }
+
     if isFull, report.stopReason == "time" { report.stopReason = "memory" }
     report.seconds = ((ContinuousClock.now - start) / .microseconds(1)).rounded() / 1e6
     report.peakMemory = MachineMemory.peak
@@ -55,17 +58,20 @@ package final class LogVerification {
     _ system: TransitionSystem, _ interpreter: LogInterpreter, _ request: Request.Verification, _ specification: String,
     _ pattern: String?, _ thresholds: VerificationThresholds, isStopped: @escaping () -> Bool
   ) throws {
-    (self.request, self.thresholds) = (request, thresholds)
+    self.request = request
+    self.thresholds = thresholds
     let isPartial = interpreter.order != .file || request.log.paths.count > 1
     sources = LogSource.all(of: request.log, pattern: pattern, keepsPipes: isPartial, isStopped: isStopped)
     draft = VerificationReport(
       specification: specification, mapping: request.mapping, logs: request.log.names, verdict: .accepted,
       strategy: "breadth")
+
     var system = system
     if let states = interpreter.initialStates(system.layout) {
       system.initialStates = states.map { system.canonical($0) }
       draft.beginsAsSpecified = false
     }
+
     var options = LogTracker.Options()
     options.maxStates = request.maxStates ?? options.maxStates
     options.countsCoverage = request.countsCoverage
@@ -73,6 +79,7 @@ package final class LogVerification {
     options.isStopped = isStopped
     // With several processes, coverage is counted at the end, along the behaviour that was found.
     if isPartial && request.countsCoverage { options.historyLimit = 1 << 28 }
+
     follower = try LogFollower(system, interpreter, options)
     for source in sources { source.fieldsRead = { [use = follower.use] in use.found } }
   }
@@ -82,6 +89,7 @@ package final class LogVerification {
     do {
       if case .broken(let property) = try tracker.begin() { return broken(property, at: nil) }
     } catch { return failed(error, "the initial states", at: nil) }
+
     do {
       let record = LogRecord()
       let report: VerificationReport
@@ -94,6 +102,7 @@ package final class LogVerification {
       } else {
         report = try LineVerification(self, record).run()
       }
+
       if let error = sources.lazy.compactMap({ $0.lostEvent() }).first,
         report.files.contains(where: { $0.name == error.file && $0.read >= error.line ?? 0 })
       {
@@ -118,6 +127,7 @@ package final class LogVerification {
       gaps.append((.missingLines, "\(file.name) has text, but no event"))
     }
     report.notes += gaps.map(\.text)
+
     let kinds = gaps.map(\.kind) + (report.files.contains { $0.cutOff != nil } ? [.cutOff] : [])
     let open = kinds.withoutRepetitions.filter { !request.allowedGaps.contains($0) }
     guard report.verdict == .accepted, !open.isEmpty else { return report }
@@ -134,7 +144,7 @@ package final class LogVerification {
     if event.pointee.observation.alternatives.isEmpty, event.pointee.observation.isBlank { blankLines += 1 }
   }
 
-  /// Takes that back for lines that were read, but never reached.
+  /// Undoes `noteChecked(in:)` for lines that were read, but that the verification never reached.
   func noteUnchecked(_ lines: some Sequence<(file: String, observation: Observation)>) {
     let files = Dictionary(sources.flatMap(\.files).map { ($0.counts.name, $0) }) { first, _ in first }
     for line in lines where line.observation.saysSomething { files[line.file]?.counts.checked -= 1 }
@@ -151,12 +161,14 @@ package final class LogVerification {
       report.lines += file.counts.matched
       report.skippedLines += file.counts.skipped + file.passedOver
     }
+
     report.states = report.strategy == "depth" && verdict == .accepted ? 1 : tracker.stateCount
     report.mostStates = tracker.mostStates
     if request.mapping != nil {
       report.fieldsNotRead = follower.use.notRead
       report.fieldsNotFound = follower.use.notFound
     }
+
     report.names = follower.interpreter.context.names.all.map { .init(type: $0.type, names: $0.names) }
     report.notes += notesOnNames
     if blankLines > 0 {
@@ -164,8 +176,9 @@ package final class LogVerification {
         "the mapping says nothing of \(grouped(blankLines)) of the lines; each of them stands for one step of any action"
       )
     }
+
     if request.countsCoverage {
-      // One behaviour has its own end, which is counted with it.
+      // If a single behaviour was followed, its last state has already been counted with it.
       if report.strategy == "breadth" && report.ordering.means == [.lines] { tracker.noteLastStates() }
       report.goals = tracker.coverage.goals.map {
         .init(property: $0.property, kind: $0.kind.rawValue, states: $0.states)
@@ -174,6 +187,7 @@ package final class LogVerification {
         .init(name: $0.name, isOptional: $0.isOptional, taken: $0.taken, enabled: $0.enabled, disabled: $0.disabled)
       }
     }
+
     if verdict != .accepted && verdict != .inconclusive { report.trace = trace }
     return report
   }
@@ -204,7 +218,7 @@ package final class LogVerification {
     return report
   }
 
-  /// - Parameter place: Nil for the beginning.
+  /// - Parameter place: The offending line, or nil if an initial state breaks the property.
   func broken(_ property: Int, at place: VerificationReport.Place?) -> VerificationReport {
     var report = report(.violated)
     report.possiblyBroken = nil
@@ -220,13 +234,13 @@ package final class LogVerification {
 
   private var beginning: VerificationReport.Place { .init(file: request.log.names[0], line: 0, text: "") }
 
-  /// A step that fails ends a behaviour, which a larger range might have let go on.
+  /// Notes an evaluation error. A step that fails ends its behaviour, which might have continued with a larger range.
   func noteError(_ fault: EvaluationError, _ part: String, at place: (file: String, line: Int)) {
     draft.notes.append(
       "at \(place.file):\(place.line), \(part) fails: \(fault.message); no behaviour through that step was followed")
   }
 
-  /// Why a line fits in none of the tracker's states.
+  /// Explains why a line fits none of the tracker's states.
   func rejection(
     of observation: Observation, at place: VerificationReport.Place, hints: [Hint],
     placeOfLine: (Int) -> (file: String, line: Int)
@@ -242,6 +256,6 @@ package final class LogVerification {
     return rejection
   }
 
-  /// The most characters of a line that a report has.
+  /// The maximum number of characters of a line that a report quotes.
   static let longestText = 600
 }

@@ -7,24 +7,23 @@ import DistCheckReporting
 /// Reads logs in the form that `distcheck log` writes: `{"action": "RMPrepare", "args": [2], "changes": {"phase[2]":
 /// "prepared"}}`. Arguments and changes may be left out; what is left out is unknown.
 ///
-/// The first line may be the beginning, `{"initial": {"phase[0]": "working"}}`.
+/// The first line may describe the initial state: `{"initial": {"phase[0]": "working"}}`.
 package final class NativeLog: LogInterpreter {
   private let system: TransitionSystem
   private var numbers: [String: Int] = [:]
-  /// By action, for each parameter of a finite type, the ordinals of its values by their JSON.
+  /// For each finite parameter type, the ordinals of its values, keyed by their JSON text.
   private var ordinals: [ObjectIdentifier: [String: Int]] = [:]
   /// Paths of the parts of a state.
   private let paths: Set<String>
-  /// Those that are nil at first.
+  /// The path prefixes of the parts that are nil in the initial state.
   private let absent: [String]
 
   package init(_ system: TransitionSystem) {
     self.system = system
     for (index, action) in system.actions.enumerated() { numbers[action.name] = index }
     let parts = system.layout.value(at: system.initialStates[0]).parts()
-    (paths, absent) = (
-      Set(parts.map(\.path)), parts.filter { $0.value == .absent }.flatMap { [$0.path + ".", $0.path + "["] }
-    )
+    paths = Set(parts.map(\.path))
+    absent = parts.filter { $0.value == .absent }.flatMap { [$0.path + ".", $0.path + "["] }
   }
 
   private static let fields = ["action", "args", "changes", "initial", "mutation"]
@@ -35,6 +34,7 @@ package final class NativeLog: LogInterpreter {
     for (name, value) in try line.fields where !Self.fields.contains(name) {
       throw value.error("an event has the fields \(Self.fields.dropLast().joined(separator: ", "))")
     }
+
     if line["mutation"].isPresent || line["initial"].isPresent,
       Self.fields[..<3].contains(where: { line[$0].isPresent })
     {
@@ -45,6 +45,7 @@ package final class NativeLog: LogInterpreter {
       event.observation.alternatives = [[]]
       return try addChanges(line["initial"], isBefore: true, &event)
     }
+
     let name = try line["action"].string
     guard let number = numbers[name] else {
       throw line["action"].error("\"\(name)\" is not one of \(system.actionNames.joined(separator: ", "))")
@@ -60,17 +61,20 @@ package final class NativeLog: LogInterpreter {
   ) throws {
     let types = system.actions[number].parameterTypes
     let elements = try value.elements
-    // Behind the parameters it may say that a message stays in the network, and what was drawn.
+    // Extra arguments after the parameters may say that a message stays in the network, and which values were drawn.
     guard elements.count <= types.count + (system.hasChance ? 2 : 1) else {
       throw value.error("\(system.actions[number].name) has \(types.count) parameters")
     }
-    // The message that is lost, or that one stays.
+    // For a fault, the extra argument names the lost message, or says that a message stays in the network.
     if elements.count > types.count, system.actions[number].fault != nil, !system.hasChance {
-      let (arguments, last) = (system.actions[number].arguments, try elements[types.count].json)
+      let arguments = system.actions[number].arguments
+      let last = try elements[types.count].json
       pattern.admits = { arguments($0, $1.ordinal).dropFirst(types.count).map { JSON($0) } == [last] }
     }
+
     for (index, element) in elements.prefix(types.count).enumerated() {
-      let (json, type) = (try element.json, types[index])
+      let json = try element.json
+      let type = types[index]
       if let finite = type as? any Finite.Type {
         guard let ordinal = try table(finite)[json.description] else {
           throw element.error("\(json) is no value of parameter \(index + 1) of \(system.actions[number].name)")
@@ -125,7 +129,7 @@ extension Finite {
 }
 
 extension LogValue {
-  /// The value as a tree.
+  /// The value as a JSON tree.
   var json: JSON {
     get throws(LogError) {
       switch kind {

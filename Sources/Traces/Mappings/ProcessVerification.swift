@@ -8,14 +8,15 @@ final class ProcessVerification {
   private let pass: LogVerification
   private let tracker: LogTracker
   private let skew: Double?
-  /// Whether lines that are read now may still be followed.
+  /// Whether lines that are read from now on may still be followed.
   private var isFollowing = true
   private var hasSpans = false
   /// Lines of text that end their files without a line feed.
   private var unfinished: [(file: String, line: Int)] = []
 
   init(_ pass: LogVerification) {
-    (self.pass, tracker) = (pass, pass.tracker)
+    self.pass = pass
+    tracker = pass.tracker
     skew = if case .partial(let skew) = pass.follower.interpreter.order { skew } else { nil }
   }
 
@@ -24,14 +25,17 @@ final class ProcessVerification {
     if let skew, !(skew >= 0) {
       throw LogFailure.mapping("the skew of the mapping is \(skew); it cannot be negative", at: LogError(""))
     }
+
     let isBreadthFirst = pass.request.strategy == .breadth || pass.request.explains
     pass.draft.strategy = isBreadthFirst ? "breadth" : "depth"
-    (pass.draft.ordering.processes, pass.draft.ordering.means) = (pass.sources.count, [])
+    pass.draft.ordering.processes = pass.sources.count
+    pass.draft.ordering.means = []
     let events = try ConcurrentEvents(
       pass.sources.map { reader(of: $0, first: first) }, skew: skew,
       lookahead: isWhole ? nil : pass.thresholds.lookahead
     ) { [pass] in pass.follower.interpreter.remembersLines }
     if events.isComplete { pass.follower.mergeUnnamed() }
+
     let search = CutSearch(
       tracker, events, pass.thresholds, isBreadthFirst: isBreadthFirst, usesTrials: !pass.request.triesAllOrders)
     var outcome = CutSearch.Outcome.stopped
@@ -43,14 +47,17 @@ final class ProcessVerification {
     if impasse == nil { search.adoptBest() }
     pass.noteUnchecked(
       search.eventsLeft.lazy.filter { !$0.isSkipped && $0 !== impasse?.blamed }.map { ($0.file, $0.observation) })
-    // What is shown of the events has to be known before the rest of the log is read.
+
+    // Collect the events for the report now, before the rest of the log is read.
     let path = search.lastEvents()
     if pass.request.wantsTimeline { pass.draft.timeline = timeline(search, impasse) }
     if pass.request.explains { pass.draft.graph = search.drawing() }
+
     isFollowing = false
     do { if outcome == .stuck { try events.confirmRejection() } } catch is LogSource.Stopped { outcome = .stopped }
     noteOrder(of: events, isRejected: impasse != nil)
     if pass.request.countsCoverage { tracker.noteCoverageOfBehaviour() }
+
     guard outcome != .accepted else { return pass.report(.accepted) }
     guard var impasse else { return pass.stopped(outcome == .tooMany ? "states" : nil) }
     if outcome != .stuck { impasse.isConclusive = false }
@@ -59,7 +66,8 @@ final class ProcessVerification {
 
   /// A function that reads the next event of a log.
   private func reader(of source: LogSource, first: LogRecord?) -> () throws -> LoggedEvent? {
-    let (record, event) = (first ?? LogRecord(), pass.follower.current)
+    let record = first ?? LogRecord()
+    let event = pass.follower.current
     var isPending = first != nil
     var lastProcess: String?
     return { [unowned self] in
@@ -70,7 +78,8 @@ final class ProcessVerification {
         if isSkipped, event.pointee.sent.isEmpty, event.pointee.received.isEmpty { continue }
         if !isSkipped, isFollowing { pass.noteChecked(in: source) }
         if record.doubt == .unfinished { unfinished.append((record.file, record.line)) }
-        // A mapping may skip a line before it has said whose it is.
+
+        // A mapping may skip a line before it has set the line's process.
         let process = event.pointee.process ?? (isSkipped ? lastProcess : nil) ?? source.name
         lastProcess = process
         return LoggedEvent(
@@ -82,7 +91,7 @@ final class ProcessVerification {
     }
   }
 
-  /// Adds what OpenTelemetry says about an event, where the mapping says nothing.
+  /// Fills in the process, time and causes from OpenTelemetry, without overriding those that the mapping has set.
   private func complete(_ event: inout RawEvent, by origin: RecordOrigin) {
     event.process = event.process ?? origin.process
     if skew != nil { event.time = event.time ?? origin.time }
@@ -99,8 +108,10 @@ final class ProcessVerification {
     if events.hasClocks { means.append(.clocks) }
     if events.hasMessages { means.append(hasSpans ? .spans : .messages) }
     if skew != nil { means.append(.times) }
-    (pass.draft.ordering.processes, pass.draft.ordering.skew) = (events.processCount, skew)
+    pass.draft.ordering.processes = events.processCount
+    pass.draft.ordering.skew = skew
     pass.draft.ordering.means = events.processCount > 1 ? means : [.lines]
+
     var notes: [String] = []
     if events.hasTimes, skew == nil, events.processCount > 1 {
       pass.gaps.append(
@@ -114,6 +125,7 @@ final class ProcessVerification {
           + (pass.follower.interpreter.remembersLines
             ? ", but the mapping has state, and has read them as they stand" : ""))
     }
+
     guard events.isComplete else { return }
     if isRejected { notes += events.clockGaps.prefix(5).map { "\($0), so a line may be lost or skipped there" } }
     if !events.unknownClockKeys.isEmpty {
@@ -122,11 +134,13 @@ final class ProcessVerification {
       let processes = events.unmentionedProcesses.prefix(8).joined(separator: ", ")
       if !processes.isEmpty { notes.append("processes that no other clock names: \(processes)") }
     }
+
     func examples(_ all: [(id: String, file: String, line: Int)]) -> String {
       let first = all.prefix(3).map { "\($0.id) at \($0.file):\($0.line)" } + (all.count > 3 ? ["…"] : [])
       return all.isEmpty ? "" : ": " + first.joined(separator: ", ")
     }
-    let (unsent, unreceived) = (events.unsentMessages, events.unreceivedMessages)
+    let unsent = events.unsentMessages
+    let unreceived = events.unreceivedMessages
     if !unsent.isEmpty {
       let text = "no line sends \(grouped(unsent.count)) of the messages that are received, so they order nothing"
       pass.gaps.append((.missingLines, text + examples(unsent)))
@@ -149,20 +163,24 @@ final class ProcessVerification {
       pass.draft.notes.append(
         "line \(impasse.blamed.line) ends its file without a line feed; if it is cut off, remove it")
     }
+
     switch impasse.cause {
     case .breaks(let property, let event) where impasse.isConclusive: return pass.broken(property, at: event?.place)
     case .fails(let fault, let part) where impasse.isConclusive:
       return pass.failed(fault, part, at: impasse.blamed.place)
     default: break
     }
+
     if let (fault, part, event) = search.firstError { pass.noteError(fault, part, at: (event.file, event.line)) }
     if let (property, event) = search.firstBroken {
       pass.draft.possiblyBroken = .init(property: pass.follower.system.properties[property].name, place: event.place)
     }
+
     var report = pass.report(.rejected)
     if !impasse.isConclusive {
       let hasRoom = outcome != .tooMany && !search.isTruncated
-      report = pass.stopped(outcome == .stopped ? nil : hasRoom ? "orders" : "states")
+      let reason: String? = if outcome == .stopped { nil } else if hasRoom { "orders" } else { "states" }
+      report = pass.stopped(reason)
       let order =
         skew == nil ? "order the events by times, clocks or messages" : "use a smaller skew if the clocks allow it"
       report.notes.append("to settle it, \(order), or \(hasRoom ? "give --all-orders" : "raise --max-states")")
@@ -171,6 +189,7 @@ final class ProcessVerification {
           "the best order breaks \"\(pass.follower.system.properties[property].name)\" at \(event.file):\(event.line)")
       }
     }
+
     if case .breaks = impasse.cause { return report }
     report.rejection = rejection(impasse, total: total, path: path)
     return report
@@ -186,6 +205,7 @@ final class ProcessVerification {
     if impasse.fitsWithoutTimes {
       rejection.hints.insert("It would fit with a larger skew: the clocks may differ by more", at: 0)
     }
+
     for (name, standing) in impasse.processes {
       switch standing {
       case .finished: rejection.processes.append(.init(name: name, standing: .finished))
@@ -203,16 +223,25 @@ final class ProcessVerification {
 
   private func timeline(_ search: CutSearch, _ impasse: Impasse?) -> [VerificationReport.Moment] {
     let titles = Dictionary(tracker.lastTitles(2_000).map { ($0.line, $0.title) }) { $1 }
-    var (blamed, stuck) = (impasse?.blamed, [LoggedEvent]())
+    var blamed = impasse?.blamed
+    var stuck: [LoggedEvent] = []
     if case .breaks(_, let event)? = impasse?.cause {
       blamed = event
     } else {
       for case (_, .stuck(let event)) in impasse?.processes ?? [] { stuck.append(event) }
     }
+
     return search.timeline(eventsPerProcess: 5).map { event, level, isPassed, causes in
       let kind: VerificationReport.Moment.Kind =
-        event === blamed
-        ? .blamed : stuck.contains { $0 === event } ? .stuck : !isPassed ? .waits : event.isSkipped ? .skipped : .fits
+        if event === blamed {
+          .blamed
+        } else if stuck.contains(where: { $0 === event }) {
+          .stuck
+        } else if !isPassed {
+          .waits
+        } else {
+          event.isSkipped ? .skipped : .fits
+        }
       let action = event.observation.alternatives.first?.first?.action.map { pass.follower.system.actions[$0].name }
       return .init(
         process: event.processName, place: event.place, title: level.flatMap { titles[$0] } ?? action, kind: kind,
