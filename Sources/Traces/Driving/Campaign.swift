@@ -8,7 +8,8 @@ import DistCheckStateSpace
 import DistCheckSystem
 import Synchronization
 
-/// All runs with which a specification tests some code: written ones, a tour and walks, until one fails.
+/// Model-based testing of one implementation. It runs the scenarios and counterexamples, a tour and random walks, until
+/// a run fails.
 package final class Campaign {
   /// A scenario, or a model that must fail.
   package struct Source {
@@ -18,7 +19,9 @@ package final class Campaign {
     var plan: (Duration) -> Plan?
 
     package init(name: String, isScenario: Bool, plan: @escaping (Duration) -> Plan?) {
-      (self.name, self.isScenario, self.plan) = (name, isScenario, plan)
+      self.name = name
+      self.isScenario = isScenario
+      self.plan = plan
     }
   }
 
@@ -42,15 +45,17 @@ package final class Campaign {
   private var lastShown: ContinuousClock.Instant = .now
 
   package init(_ given: TransitionSystem, _ options: DriveOptions, isInterrupted: @escaping () -> Bool) {
-    (system, self.options, self.isInterrupted, report) = (
-      given.withGrowingCounters, options, isInterrupted, DriveReport(seed: options.seed)
-    )
+    system = given.withGrowingCounters
+    self.options = options
+    self.isInterrupted = isInterrupted
+    report = DriveReport(seed: options.seed)
     deadline = options.timeoutMilliseconds.map { start + .milliseconds($0) }
   }
 
   package func isStopped() -> Bool { isStopped(grace: .zero) }
 
-  /// A request that is open when the time is up may still be answered, or turn out to hang.
+  /// Whether to stop waiting for a reply. A request that is pending when the time is up gets a grace period, in which
+  /// it is answered or turns out to hang.
   package func givesUpWaiting() -> Bool { isStopped(grace: .milliseconds(5500)) }
 
   private func isStopped(grace: Duration) -> Bool {
@@ -59,22 +64,31 @@ package final class Campaign {
 
   package func run(_ connections: [any DriverConnection]) throws(Event.Failure) -> DriveReport {
     defer { for connection in connections { connection.close() } }
-    let (ticks, tracking) = (clock(), try trackerOptions())
+    let ticks = clock()
+    let tracking = try trackerOptions()
     sessions = connections.map { DriverSession($0, system, tracking, mapping: mapping) }
+
     if let text = options.replay { replay(text) } else { try explore() }
     report.add(sessions, of: system, graph, isMapped: mapping != nil, isReplay: options.replay != nil)
+
     if failure == nil, options.replay == nil, !isInterrupted() { repeatAWalk() }
     if failure == nil { finishDrivers() }
+
     if case .failed(let error)? = failure?.halt { throw error }
     if report.agrees, failure == nil, options.replay == nil {
       try requireWeighted(among: sessions.flatMap(\.coverage.actions).map(\.name))
     }
+
     if let (halt, session, origin) = failure, case .found(let finding) = halt {
       for other in sessions where other !== session { other.connection.close() }
-      (report.verdict, report.stopReason, report.finding) = (.differs, nil, investigate(finding, in: session))
+      report.verdict = .differs
+      report.stopReason = nil
+      report.finding = investigate(finding, in: session)
       report.finding?.origin = origin
     }
-    (report.seconds, report.ownSeconds) = ((ContinuousClock.now - start) / .seconds(1), Double(clock() - ticks) / 1e6)
+
+    report.seconds = (ContinuousClock.now - start) / .seconds(1)
+    report.ownSeconds = Double(clock() - ticks) / 1e6
     return report
   }
 
@@ -87,9 +101,9 @@ package final class Campaign {
 
   private func trackerOptions() throws(Event.Failure) -> LogTracker.Options {
     var tracking = LogTracker.Options()
-    (tracking.maxStates, tracking.historyLimit, tracking.isStopped) = (
-      100_000, 1 << 18, { [unowned self] in isStopped() }
-    )
+    tracking.maxStates = 100_000
+    tracking.historyLimit = 1 << 18
+    tracking.isStopped = { [unowned self] in isStopped() }
     for name in options.hidden {
       guard let action = system.actions.firstIndex(where: { $0.name == name }) else {
         throw .init(
@@ -103,7 +117,7 @@ package final class Campaign {
 
   /// Makes one run, and records a failure or an early end.
   ///
-  /// - Returns: Whether the work goes on.
+  /// - Returns: Whether the campaign should continue.
   @discardableResult
   private func attempt(_ origin: @autoclosure () -> String, in session: DriverSession, _ run: () throws(Halt) -> Void)
     -> Bool
@@ -135,7 +149,7 @@ package final class Campaign {
     }
   }
 
-  // MARK: The order of work
+  // MARK: Phases
 
   private func replay(_ text: String) {
     let session = sessions[0]
@@ -146,6 +160,7 @@ package final class Campaign {
       try session.follow(plan, isSaved: true)
     }
     guard isWhole else { return noteStop(during: "the replay") }
+
     guard
       let index = plan.steps.indices.first(where: {
         $0 >= session.run.steps.count || session.run.steps[$0] !== plan.steps[$0]
@@ -171,11 +186,12 @@ package final class Campaign {
         noteStop(during: "the first reset")
       }
     }
+
     guard report.stopReason == nil else { return }
     if let judge = sessions[0].judge as? ModelJudge {
       try requireWeighted(among: system.actions.map(\.name))
       guard followSources() else { return noteStop(during: "the scenarios and counterexamples") }
-      // The walks keep a quarter of the time.
+      // Reserve a quarter of the time for the walks.
       let whole = deadline
       if options.walks != 0 { deadline = whole.map { $0 - ($0 - .now) / 4 } }
       findGraph()
@@ -185,6 +201,7 @@ package final class Campaign {
       }
       deadline = whole
     }
+
     let count = options.walks ?? (deadline == nil ? 1000 : .max)
     pool.run { worker in
       let session = sessions[worker]
@@ -203,18 +220,18 @@ package final class Campaign {
   }
 
   private func followSources() -> Bool {
-    var (time, missed, partial) = (
-      min(.seconds(5), deadline.map { ($0 - .now) / 4 } ?? .seconds(5)), [String](), [String]()
-    )
+    var time: Duration = min(.seconds(5), deadline.map { ($0 - .now) / 4 } ?? .seconds(5))
+    var missed: [String] = []
+    var partial: [String] = []
     for source in sources.filter(\.isScenario) + sources.filter({ !$0.isScenario }) {
-      let (before, plan) = (
-        ContinuousClock.now, source.isScenario || time > .milliseconds(10) ? source.plan(time / 2) : nil
-      )
+      let before = ContinuousClock.now
+      let plan = source.isScenario || time > .milliseconds(10) ? source.plan(time / 2) : nil
       time -= .now - before
       guard let plan else {
         missed.append(source.name)
         continue
       }
+
       let origin = source.isScenario ? "the scenario" : "the counterexample of"
       guard
         attempt("\(origin) \"\(source.name)\"", in: sessions[0], { () throws(Halt) in try sessions[0].follow(plan) })
@@ -222,6 +239,7 @@ package final class Campaign {
       if sessions[0].run.steps.count < plan.steps.count { partial.append(source.name) }
       if source.isScenario { report.scenarios += 1 } else { report.counterexamples += 1 }
     }
+
     for (names, text) in [
       (missed, "no execution was found in time for"),
       (partial, "steps that this model does not enable were left out of"),
@@ -245,6 +263,7 @@ package final class Campaign {
       if case .stopped = error { return noteStop(during: "the exploration of the model") }
       if case .fault(let fault) = error { attempt("", in: sessions[0]) { () throws(Halt) in throw .evaluation(fault) } }
     }
+
     graph = nil
     report.notes.append(
       "no tour, since the model has more than \(counted(options.maxStates, "state")) or 4 GB; see --max-states")
@@ -268,18 +287,20 @@ package final class Campaign {
     }
   }
 
-  /// Code that agrees may still be nondeterministic, and a later failure would then be hard to repeat.
+  /// Repeats the last run and compares the replies. Code that agrees with the model may still be nondeterministic,
+  /// which would make a later failure hard to reproduce.
   private func repeatAWalk() {
     let session = sessions[0]
     guard report.stopReason == nil, session.judge != nil else { return }
     deadline = deadline.map { $0 + .seconds(1) }
-    let (plan, replies) = (session.run, session.replies)
+    let plan = session.run
+    let replies = session.replies
     if attempt("the repetition of a run", in: session, { () throws(Halt) in try session.follow(plan) }) {
       report.nondeterminism = session.firstDifference(from: replies)
     }
   }
 
-  /// A race detector or a sanitizer reports by the exit status.
+  /// Ends the drivers and checks their exit statuses, which is how a race detector or a sanitizer reports a problem.
   private func finishDrivers() {
     let whole = deadline.take()
     WorkerPool(count: sessions.count).run { number in
@@ -306,6 +327,7 @@ package final class Campaign {
     isOver.store(false, ordering: .relaxed)
     let end = min(.now + .seconds(30), deadline.map { $0 + .seconds(5) } ?? .now + .seconds(30))
     deadline = end
+
     var first = first
     if session.endsEachRun {
       guard options.replay != nil || (try? session.repeatRun(thatEndsWith: first)) == true else {
@@ -314,10 +336,15 @@ package final class Campaign {
       }
       first.trace = session.judge.trace(then: nil)
     }
-    var (plan, finding, replies) = (session.run, first, session.replies)
-    let (count, (errors, surplus)) = (plan.steps.count, session.connection.close())
+
+    var plan = session.run
+    var finding = first
+    var replies = session.replies
+    let count = plan.steps.count
+    let (errors, surplus) = session.connection.close()
     if let surplus, first.kind != .malformed { finding = Finding(malformed: surplus) }
     if !session.endsEachRun { finding.standardError = errors }
+
     var shortcut: Plan?
     if let judge = session.judge as? ModelJudge, let graph, let last = plan.steps.last,
       let node = graph.states.index(of: judge.source)
@@ -325,6 +352,7 @@ package final class Campaign {
       shortcut = Plan(graph.path(to: node), of: system, for: system, seed: plan.seed)
       shortcut?.steps.append(last)
     }
+
     /// Runs a plan in a new process.
     func repeated(_ plan: Plan) -> Finding? {
       var found = try? session.finding { () throws(Halt) in try session.follow(plan) }
@@ -335,10 +363,12 @@ package final class Campaign {
       replies = session.replies
       return found
     }
+
     session.isImpatient = first.kind == .hangs
+
     func shrink() {
       let shrinker = Shrinker(session, plan, finding)
-      // The repetitions keep a fifth of the time.
+      // Reserve a fifth of the time for repeating the shrunk run.
       deadline = end - (end - .now) / 5
       session.isStopped = { [unowned self, weak shrinker] in
         show("shrinking \(count) steps: \(shrinker?.plan.steps.count ?? count)")
@@ -346,10 +376,13 @@ package final class Campaign {
       }
       let isDone = (try? shrinker.shrink(shortcut: shortcut)) != nil
       session.connection.close()
-      (deadline, replies) = (end, [])
+
+      deadline = end
+      replies = []
       let results = (0..<3).compactMap { _ in repeated(shrinker.plan) }
       if let found = results.first ?? (isStopped() || report.nondeterminism != nil ? shrinker.finding : nil) {
-        (plan, finding) = (shrinker.plan, found)
+        plan = shrinker.plan
+        finding = found
       }
       if first.kind == .hangs { finding.message = first.message }
       if !isDone { finding.details.append("shrinking was cut short") }
@@ -357,6 +390,7 @@ package final class Campaign {
         report.nondeterminism = report.nondeterminism ?? "the shrunk run fails in \(results.count) of 3 new processes"
       }
     }
+
     if options.replay == nil, surplus == nil, count > 0 || first.kind == .difference || first.kind == .violation {
       if repeated(plan) ?? repeated(plan) ?? repeated(plan) != nil {
         shrink()
@@ -365,14 +399,16 @@ package final class Campaign {
         finding.details.append("three new processes do not repeat the failure; does reset clear everything?")
       }
     }
-    (finding.requests, finding.originalSteps) = (plan.requests(in: system), count)
+
+    finding.requests = plan.requests(in: system)
+    finding.originalSteps = count
     finding.trace?.token = ""
     return finding
   }
 }
 
 extension TransitionSystem {
-  /// Real code does not renumber its counters.
+  /// A copy of the system whose counters keep growing, because real code does not renumber its counters.
   package var withGrowingCounters: TransitionSystem {
     var system = self
     guard renumber != nil else { return system }

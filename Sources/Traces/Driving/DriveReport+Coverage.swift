@@ -4,26 +4,30 @@ import DistCheckReporting
 import DistCheckStateSpace
 
 extension DriveReport {
-  /// Adds up what the drivers have exercised, and gives the verdict for the case that nothing has failed.
+  /// Adds up the coverage of all drivers, and sets the verdict that applies if no run has failed.
   mutating func add(
     _ sessions: [DriverSession], of system: TransitionSystem, _ graph: StateGraph?, isMapped: Bool, isReplay: Bool
   ) {
-    let (all, judge) = (sessions.map(\.coverage), sessions[0].judge as? ModelJudge)
+    let all = sessions.map(\.coverage)
+    let judge = sessions[0].judge as? ModelJudge
     let hidden = zip(system.actions, judge?.isHidden ?? []).filter(\.1).map(\.0.name)
-    (isThin, steps) = (sessions[0].judge is ThinJudge, all.map(\.steps).reduce(0, +))
+    isThin = sessions[0].judge is ThinJudge
+    steps = all.map(\.steps).reduce(0, +)
     for (name, same) in all.flatMap(\.actions).groups(by: \.name) where !hidden.contains(name) {
       var sum = Action(name: name)
-      (sum.taken, sum.refused) = (same.map(\.taken).reduce(0, +), same.map(\.refused).reduce(0, +))
+      sum.taken = same.map(\.taken).reduce(0, +)
+      sum.refused = same.map(\.refused).reduce(0, +)
       if sum.taken > 0 || !system.actions.contains(where: { $0.name == name && $0.isOptional }) { actions.append(sum) }
     }
+
     if let graph, let judge {
       let wanted = graph.edges.indices.lazy.filter { !judge.isHidden[graph.edges[$0].choice.action] }
-      (transitions, transitionsTaken) = (
-        wanted.count, wanted.count { edge in all.contains { edge < $0.isTaken.count && $0.isTaken[edge] } }
-      )
+      transitions = wanted.count
+      transitionsTaken = wanted.count { edge in all.contains { edge < $0.isTaken.count && $0.isTaken[edge] } }
     } else {
       for word in all[0].seen.indices { transitionsTaken += all.reduce(0) { $0 | $1.seen[word] }.nonzeroBitCount }
     }
+
     fieldsCompared = all.flatMap(\.fields).map(\.name).withoutRepetitions
     resultsCompared = all.map(\.results).reduce(0, +)
     if !isMapped {
@@ -36,6 +40,7 @@ extension DriveReport {
       let fields = system.plainInitial(0).members.filter { $0.value != .object([JSON.Member]()) }
       fieldsNotCompared = fields.map(\.key).filter { !fieldsCompared.contains($0) }
     }
+
     addNotes(all, system, judge, isReplay: isReplay)
     if !hidden.isEmpty { notes.append("hidden, and never asked: \(hidden.joined(separator: ", "))") }
     stopReason = stopReason ?? all.lazy.compactMap(\.unchecked).first
@@ -43,6 +48,7 @@ extension DriveReport {
       stopReason = stopReason ?? "the mapping reads the replies, so Returns was not checked"
     }
     guard stopReason == nil else { return }
+
     if steps == 0 && !isReplay {
       stopReason = "no step could be asked"
     } else if fieldsCompared.isEmpty, resultsCompared == 0, actions.allSatisfy({ $0.refused == 0 }),
@@ -64,6 +70,7 @@ extension DriveReport {
       let names = system.properties.enumerated().filter(isListed).map { "\"\($1.name)\"" }
       if !names.isEmpty { notes.append("\(title): \(names.joined(separator: ", "))") }
     }
+
     for (reason, same) in all.flatMap({ $0.endings.sorted { $0 < $1 } }).groups(by: \.key) {
       notes.append("\(counted(same.map(\.value).reduce(0, +), "run")) ended early: \(reason)")
     }
@@ -73,6 +80,7 @@ extension DriveReport {
     if isThin, !system.isThin {
       notes.append("the driver lists its steps, so the actions of the specification were not used")
     }
+
     guard !isReplay else { return }
     if judge?.isRefusable.contains(true) == false {
       notes.append("no forbidden step was asked; a driver can allow that with \"refuses\"")

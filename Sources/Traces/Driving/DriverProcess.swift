@@ -10,7 +10,7 @@ package protocol DriverConnection: AnyObject {
   ///
   /// - Returns: The last lines of the driver's standard error, and a complaint about any unrequested output.
   @discardableResult func close() -> (errors: [String], surplus: String?)
-  /// Ends the driver after runs that have passed, and waits for its last word.
+  /// Ends the driver after successful runs, and checks its final output and exit status.
   func finish() -> DriverEnding
 }
 
@@ -19,14 +19,16 @@ package enum DriverEnding {
   case failed(Finding)
 }
 
-/// A driver in a process group of its own, behind pipes.
+/// A driver that runs in its own process group, and is connected by pipes.
 package final class DriverProcess: DriverConnection {
   private final class Running {
     let process: SystemProcess
     var input: Descriptor?
-    let (output, errors): (Descriptor, Descriptor)
-    /// The guardian kills the driver's group when the lifeline closes, which happens even if this process is killed.
-    let (guardian, lifeline): (SystemProcess?, Descriptor)
+    let output: Descriptor
+    let errors: Descriptor
+    /// Kills the driver's process group when `lifeline` closes, which happens even if this process is killed.
+    let guardian: SystemProcess?
+    let lifeline: Descriptor
 
     init(_ command: [String], number: Int) throws(SystemError) {
       let pipes = (
@@ -39,14 +41,18 @@ package final class DriverProcess: DriverConnection {
       guardian = try? SystemProcess(
         "/bin/sh", ["-c", "read line; kill -s KILL -- -\(process.id)"], input: .connected(pipes.3.read), output: .null,
         errors: .null, isolation: .ownGroup)
-      (input, output, errors, lifeline) = (pipes.0.write, pipes.1.read, pipes.2.read, pipes.3.write)
+      input = pipes.0.write
+      output = pipes.1.read
+      errors = pipes.2.read
+      lifeline = pipes.3.write
       for own in [pipes.0.write, output, errors] { _ = fcntl(own.number, F_SETFL, O_NONBLOCK) }
     }
   }
 
   private static let longestReply: Int = 16 << 20
 
-  private let (command, number): ([String], Int)
+  private let command: [String]
+  private let number: Int
   private let limit: Duration?
   private let isStopped: () -> Bool
   @exclusivity(unchecked) private var running: Running?
@@ -59,9 +65,12 @@ package final class DriverProcess: DriverConnection {
   private var errorTail: [UInt8] = []
   private var lastOutput: [UInt8] = []
 
-  /// - Parameter limit: The time for a reply; nil for the default.
+  /// - Parameter limit: The timeout for a reply, or nil for the default.
   package init(_ command: [String], number: Int, limit: Duration?, isStopped: @escaping () -> Bool) {
-    (self.command, self.number, self.limit, self.isStopped) = (command, number, limit, isStopped)
+    self.command = command
+    self.number = number
+    self.limit = limit
+    self.isStopped = isStopped
   }
 
   deinit {
@@ -78,19 +87,23 @@ package final class DriverProcess: DriverConnection {
     for (index, own) in [running!.output, running!.errors, running!.input!].enumerated() {
       watched[index] = pollfd(fd: own.number, events: Int16(index < 2 ? POLLIN : POLLOUT), revents: 0)
     }
-    (hasAnswered, errorTail) = (false, [])
+    hasAnswered = false
+    errorTail = []
   }
 
-  /// - Parameter isImpatient: Whether a reply that is much slower than all before it counts as none.
+  /// - Parameter isImpatient: Whether to time out early if the reply is much slower than all earlier ones.
   package func exchange(_ request: [UInt8], isImpatient: Bool) throws(Halt) -> UnsafeRawBufferPointer {
     if running == nil { try start() }
-    var (sent, count, since) = (0, 0, ContinuousClock.Instant?.none)
+    var sent = 0
+    var count = 0
+    var since: ContinuousClock.Instant?
     while true {
       if sent < request.count {
         let written = request.withUnsafeBytes { write(watched[2].fd, $0.baseAddress! + sent, $0.count - sent) }
         // A driver that has closed its input is dying. The end of its output reports the death below.
         sent = written < 0 && errno == EPIPE ? request.count : sent + max(0, written)
       }
+
       let isReady = wait(toWrite: sent < request.count)
       if isReady, watched[1].revents != 0 { readErrors() }
       if isReady, watched[0].revents != 0,
@@ -108,6 +121,7 @@ package final class DriverProcess: DriverConnection {
           throw fail(.malformed("it floods its output: 16 MB without a line feed"))
         }
       }
+
       since = since ?? .now
       if isStopped() { throw fail(.stopped) }
       // A child of the driver may keep its pipes open.
@@ -116,8 +130,13 @@ package final class DriverProcess: DriverConnection {
       if isImpatient, hasAnswered { patience = min(patience, .milliseconds(300) + slowest * 10) }
       guard .now - since! > patience else { continue }
       let advice =
-        count > 0
-        ? "end each reply with a line feed" : hasAnswered ? "see --reply-timeout" : "does it flush its output?"
+        if count > 0 {
+          "end each reply with a line feed"
+        } else if hasAnswered {
+          "see --reply-timeout"
+        } else {
+          "does it flush its output?"
+        }
       throw fail(
         .found(
           Finding(.hangs, "the driver hangs: no reply within \(formatted(seconds: patience / .seconds(1))); \(advice)"))
@@ -125,7 +144,8 @@ package final class DriverProcess: DriverConnection {
     }
   }
 
-  /// Sleeping costs more than a fast driver's step, so a wait spins first. After a vain spin, 30 waits do not spin.
+  /// Waits until a pipe is ready. Sleeping costs more than a step of a fast driver, so it spins first. After an
+  /// unsuccessful spin, the next 30 waits do not spin.
   private func wait(toWrite: Bool) -> Bool {
     sleeps -= 1
     if sleeps < 0 {
@@ -176,7 +196,7 @@ package final class DriverProcess: DriverConnection {
     return halt
   }
 
-  /// - Returns: How the driver has ended; nil if it had to be killed.
+  /// - Returns: How the driver ended, or nil if it had to be killed.
   private func end(grace: Duration, isPatient: Bool = false) -> SystemProcess.Termination? {
     guard let running = running.take() else { return nil }
     running.input = nil
@@ -194,6 +214,7 @@ package final class DriverProcess: DriverConnection {
     lastOutput = []
     // Go's race detector sleeps for a second before it sets the status.
     let ending = end(grace: max(limit ?? .zero, .seconds(5)), isPatient: true)
+
     var finding: Finding
     if let ending, ending != .exited(0) {
       finding = Finding(.died, "the driver ends with \(ending.text) when its input is closed, and not with 0")
@@ -202,12 +223,13 @@ package final class DriverProcess: DriverConnection {
     } else {
       return ending == nil ? .killed : .clean
     }
+
     finding.details = Self.lastLines(40, of: lastOutput)
     finding.standardError = Self.lastLines(40, of: errorTail)
     return .failed(finding)
   }
 
-  /// Other last words, such as the `PASS` of a test runner, claim nothing.
+  /// Whether a line of the final output is a reply. Other output, such as the `PASS` of a test runner, is harmless.
   private static func isReply(_ line: ArraySlice<UInt8>) -> Bool {
     let reply = Reply()
     return line.withUnsafeBytes { (try? reply.read($0)) != nil }
@@ -217,7 +239,8 @@ package final class DriverProcess: DriverConnection {
   @discardableResult package func close() -> (errors: [String], surplus: String?) {
     let count = running != nil && poll(watched, 1, 5) > 0 ? read(watched[0].fd, buffer, 120) : 0
     if running != nil { readErrors() }
-    // The lines are taken first, since the driver's complaints about its closed input would explain nothing.
+    // Take the lines before closing the input, since the driver's complaints about a closed input would explain
+    // nothing.
     let lines = Self.lastLines(12, of: errorTail)
     _ = end(grace: .seconds(1))
     return (lines, count > 0 ? Self.surplus(buffer, count) : nil)

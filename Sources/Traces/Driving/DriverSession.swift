@@ -16,7 +16,7 @@ final class DriverSession {
   /// Nil until the first reply, which decides between `ThinJudge` and `ModelJudge`.
   @exclusivity(unchecked) private(set) var judge: (any Judge)!
   @exclusivity(unchecked) private(set) var run: Plan = Plan(seed: 0, initial: 0)
-  /// The replies of the run, each with a line feed, up to a limit.
+  /// The replies of the current run, up to a size limit. Each ends with a line feed.
   @exclusivity(unchecked) private(set) var replies: [UInt8] = []
   @exclusivity(unchecked) private(set) var options: [Step] = []
   @exclusivity(unchecked) var isImpatient = false
@@ -33,21 +33,26 @@ final class DriverSession {
     mapping: (() throws(Halt) -> LogInterpreter)?
   ) {
     coverage = Coverage(PlainDecoder(system.layout))
-    (self.connection, self.system, self.tracking, self.mapping, isStopped) = (
-      connection, system.copy(), tracking, mapping, tracking.isStopped
-    )
+    self.connection = connection
+    self.system = system.copy()
+    self.tracking = tracking
+    self.mapping = mapping
+    isStopped = tracking.isStopped
   }
 
   var hasReportedState: Bool { reply.fields.state != nil }
 
   func reset(seed: Int, initial: Int) throws(Halt) {
     if judge != nil, coverage.steps + earlierRuns.count < 2_000_000 { earlierRuns.append(run) }
-    (run.seed, run.initial) = (seed, initial)
+    run.seed = seed
+    run.initial = initial
     run.steps.removeAll(keepingCapacity: true)
     replies.removeAll(keepingCapacity: true)
     if initials[initial] == nil { initials[initial] = system.plainInitial(initial).description }
+
     try exchange(Array(run.reset(to: initials[initial]!).utf8) + [10], "reset")
     if reply.fields.refused != nil { throw .found(Finding(.refused, "the driver refuses the reset")) }
+
     if judge == nil {
       let isThin = system.isThin || reply.fields.steps != nil
       if isThin, mapping != nil || tracking.hidden.limit > 0 {
@@ -60,6 +65,7 @@ final class DriverSession {
         try isThin
         ? ThinJudge(system, reply, coverage) : ModelJudge(system, reply, coverage, tracking, mapping: mapping)
     }
+
     try judge.begin(initial: initial)
   }
 
@@ -88,12 +94,14 @@ final class DriverSession {
       replies.append(10)
     }
     try reply.read(line)
+
     if let error = reply.fields.error {
       let lines = reply.string(error).split(separator: "\n").map { String($0.prefix(300)) }
       var finding = Finding(.error, "the code fails at \(title())" + (lines.count == 1 ? ": \(lines[0])" : ""))
       if lines.count > 1 { finding.details = lines.suffix(20) }
       throw .found(finding)
     }
+
     guard mapping == nil else { return }
     if let key = reply.fields.other ?? reply.fields.lines.map({ $0 - 1 }) {
       throw .malformed(
@@ -103,16 +111,16 @@ final class DriverSession {
     if reply.fields.state.map(reply.kind) ?? .object != .object { throw .malformed("its \"state\" is no object") }
   }
 
-  /// Asks those steps of a plan that can be asked.
+  /// Resets the driver and requests the steps of a plan, skipping those that cannot be requested.
   func follow(_ plan: Plan, isSaved: Bool = false) throws(Halt) {
     try reset(seed: plan.seed, initial: plan.initial)
     (judge as? ModelJudge)?.trustsSteps = isSaved
     for step in plan.steps where try judge.canAsk(step) { try ask(step) }
   }
 
-  /// Makes a run.
+  /// Executes a run.
   ///
-  /// - Returns: How it fails.
+  /// - Returns: The run's failure, or nil if it passes.
   /// - Throws: Only `Halt.stopped`.
   func finding(in run: () throws(Halt) -> Void) throws(Halt) -> Finding? {
     do { try run() } catch {
@@ -127,9 +135,10 @@ final class DriverSession {
     return finding
   }
 
-  /// Looks for a run after which the driver ends in this way, in batches that double and then by bisection.
+  /// Searches the earlier runs for one after which the driver ends with the wanted failure. It tries batches of
+  /// doubling size, and then bisects the failing batch.
   ///
-  /// - Returns: Whether the last run is now such a run.
+  /// - Returns: Whether such a run was found. It is then the session's last run.
   func repeatRun(thatEndsWith wanted: Finding) throws(Halt) -> Bool {
     func search(_ plans: ArraySlice<Plan>) throws(Halt) -> Bool {
       let found = try finding { () throws(Halt) in
@@ -139,6 +148,7 @@ final class DriverSession {
       if plans.count == 1 { return true }
       return try search(plans.prefix(plans.count / 2)) ? true : search(plans.dropFirst(plans.count / 2))
     }
+
     var rest = (earlierRuns + [run])[...]
     while !rest.isEmpty {
       let batch = rest.prefix(rest.startIndex + 1)
@@ -159,6 +169,7 @@ final class DriverSession {
     try reset(seed: random.below(1 << 31), initial: random.below(system.initialStates.count))
     try findOptions()
     var weights = SwarmWeights(&random, given: settings.weights, firstSteps: options)
+
     for position in 0..<settings.depth {
       if position > 0 { try findOptions() }
       if random.below(4) == 0 || options.isEmpty, case let probes = judge.probes, !probes.isEmpty {
@@ -166,14 +177,17 @@ final class DriverSession {
         if settings.weights[probe.action] != 0 { try ask(probe) }
         try findOptions()
       }
+
       let state = judge.stateHash
-      var (total, chosen) = (0.0, 0)
+      var total = 0.0
+      var chosen = 0
       for (index, step) in options.enumerated() {
         var weight = weights.weight(of: step, at: position)
         if coverage.hasSeen(mix(state, step.hash)) { weight /= 3 }
         total += weight
         if random.fraction() * total < weight { chosen = index }
       }
+
       guard total > 0 else { return }
       try ask(options[chosen])
     }
@@ -188,9 +202,10 @@ final class DriverSession {
       }
       return describe(one[key], other[key], Value.path(path, key, 0))
     }
+
     for (index, (old, new)) in zip(earlier.split(separator: 10), replies.split(separator: 10)).enumerated()
     where old != new {
-      // The text of an error or a note may have an address in it, and the elements of a set have no order.
+      // Ignore the texts of errors and notes, which may contain addresses, and the order of arrays, which may be sets.
       let both = [old, new].map {
         (JSON(parsing: String(decoding: $0, as: UTF8.self)) ?? .null).replacing("error", by: true).without("note")
       }

@@ -3,18 +3,18 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// A judge follows one run after another, and says which steps can be asked and whether the replies are right.
+/// Follows one run at a time. It decides which steps can be requested, and whether the driver's replies are right.
 protocol Judge: AnyObject {
   func begin(initial: Int) throws(Halt)
   func willAsk()
   func follow(_ step: Step) throws(Halt)
   func canAsk(_ step: Step) throws(Halt) -> Bool
-  /// The steps that can happen now.
+  /// Appends the steps that are enabled now.
   func options(into steps: inout [Step]) throws(Halt)
-  /// Steps that the code has to refuse wherever they cannot happen.
+  /// Steps that the code must refuse whenever they are not enabled.
   var probes: [Step] { get }
   var stateHash: UInt64 { get }
-  /// The run so far, and a step whose reply was not followed.
+  /// The trace of the run so far, optionally ending with a step whose reply was not followed.
   func trace(then step: Step?) -> Report.Trace?
 }
 
@@ -46,7 +46,7 @@ extension Reply {
 }
 
 extension Report.Trace {
-  /// - Parameter notes: Those of the last steps.
+  /// - Parameter notes: The notes for the last steps of the trace.
   init(_ trace: DistCheckKernel.Trace, notes: [[String]]) {
     self.init(trace)
     for (index, own) in zip(steps.indices.reversed(), notes.reversed()) { steps[index].notes = own }
@@ -54,7 +54,7 @@ extension Report.Trace {
 }
 
 extension Trace {
-  /// Appends a step that need not be one of the specification.
+  /// Appends a step, which need not be a step of the specification.
   mutating func append(_ step: DistCheckDriving.Step, to state: Value? = nil) {
     let before = steps.last!.state!
     let arguments: [Value] = step.arguments.map { $0.integer.map(Value.integer) ?? .name($0.string ?? $0.brief) }
@@ -71,17 +71,17 @@ final class Coverage {
   @exclusivity(unchecked) var actions: [DriveReport.Action] = []
   /// Whether each edge of the state graph was taken; empty without a graph.
   @exclusivity(unchecked) var isTaken: [Bool] = []
-  /// A bit for each hash of a state and a step.
+  /// A bit set of the transitions taken, indexed by the hash of a state and a step.
   @exclusivity(unchecked) private(set) var seen: [UInt64] = Array(repeating: 0, count: 1 << 18)
-  /// The fields of the state that the reply to some step had.
+  /// The state fields that have appeared in a reply to a step.
   @exclusivity(unchecked) var fields: [(hash: UInt64, name: String)] = []
   let leaves: LeafCoverage
-  /// How many results were compared.
+  /// The number of results that were compared.
   var results: Int = 0
-  /// Something that the driver has said, and that nothing has checked.
+  /// Describes something that the driver reported, but that nothing checked.
   var unchecked: String?
   var reachedGoals: Set<Int> = []
-  /// How many runs have ended for each reason.
+  /// The number of runs that ended early, for each reason.
   var endings: [String: Int] = [:]
   @exclusivity(unchecked) var mostStates = 1
 

@@ -1,11 +1,11 @@
 import DistCheckJSON
 
-/// Which leaves of the state the replies have had. Structs and maps are no leaves, and everything else is one.
-/// The fields of a collection's elements, and of a payload, are further leaves.
+/// Records which leaves of the state have appeared in replies. Every value except a struct or a map is a leaf. The
+/// fields of a collection's elements, and of a payload, are further leaves.
 final class LeafCoverage {
   private let decoder: PlainDecoder
   private let isLeaf: Bool
-  /// As in the decoder, but only those that have leaves.
+  /// The coverage of each of the decoder's parts, or nil for a part without leaves.
   private let parts: [LeafCoverage?]
   let count: Int
   @exclusivity(unchecked) private var isSeen: Bool = false
@@ -23,6 +23,7 @@ final class LeafCoverage {
   func note(_ value: Int, of reply: Reply) {
     guard seen < count else { return }
     if isLeaf, !isSeen { isSeen = reply.saysSomething(value) }
+
     switch decoder.form {
     case .record, .map:
       let isArray = reply.kind(value) == .array
@@ -41,6 +42,7 @@ final class LeafCoverage {
       part.note(payload, of: reply)
     default: break
     }
+
     recount()
   }
 
@@ -60,10 +62,10 @@ final class LeafCoverage {
 
   private func recount() { seen = parts.reduce(isSeen ? 1 : 0) { $0 + ($1?.seen ?? 0) } }
 
-  /// The fields with a leaf that was seen.
+  /// The fields in which at least one leaf was seen.
   var seenFields: [String] { zip(decoder.names, parts).filter { $1?.seen ?? 0 > 0 }.map(\.0) }
 
-  /// The paths of the largest parts without a leaf that was seen: `.node[*].vote`.
+  /// The paths of the largest parts in which no leaf was seen, such as `.node[*].vote`.
   var unseen: [String] {
     let all: [[String]] = parts.map { part in
       part.map { $0.seen == 0 && !decoder.isOptional ? [""] : $0.unseen } ?? []

@@ -7,10 +7,11 @@ import DistCheckReporting
 import DistCheckRuntime
 import DistCheckStateSpace
 
-/// Keeps all states of a specification that fit the replies, as `verify` does for the lines of a log.
+/// Tracks all states of a specification that fit the driver's replies, as `verify` does for the lines of a log.
 final class ModelJudge: Judge {
   private let system: TransitionSystem
-  private let (reply, coverage): (Reply, Coverage)
+  private let reply: Reply
+  private let coverage: Coverage
   private let mapping: (() throws(Halt) -> LogInterpreter)?
   let table: StepTable
   @exclusivity(unchecked) private var tracker: LogTracker
@@ -19,17 +20,19 @@ final class ModelJudge: Judge {
   /// Whether each action is hidden, and whether the driver can refuse the action.
   @exclusivity(unchecked) private(set) var isHidden: [Bool] = []
   @exclusivity(unchecked) private(set) var isRefusable: [Bool] = []
-  /// Whether a refusable step may be asked although no run has met it. That is so for the steps of a saved run.
+  /// Whether a refusable step may be requested even if no run has met it. This is true for the steps of a saved run.
   var trustsSteps: Bool = false
   private let decoder: PlainDecoder
   private let results: ResultCheck
   private var initial: Int = 0
-  /// The notes of the replies, by the tracker's lines.
+  /// The notes of the replies, keyed by the tracker's line numbers.
   @exclusivity(unchecked) private var notes: [Int: [String]] = [:]
   private var refuses: JSON = .null
-  private let (scratch, words): (UnsafeMutablePointer<UInt64>, Int)
+  private let scratch: UnsafeMutablePointer<UInt64>
+  private let words: Int
 
-  /// The step that is being followed. `usual` reads this property and the reply, and so is built only once.
+  /// The step that is being followed. The closures in `usual` read this property and the reply, so they are built only
+  /// once.
   @exclusivity(unchecked) private var asked: Step = Step("", [])
   /// For each action, the observation that the asked step leads to the reported state.
   @exclusivity(unchecked) private var usual: [Observation] = []
@@ -38,7 +41,7 @@ final class ModelJudge: Judge {
   @exclusivity(unchecked) private var lastCounted: [Int] = []
   /// A state in which the last step was asked.
   @exclusivity(unchecked) private(set) var source: [UInt64]
-  /// Hashes of a state and a reply that agrees with it. Runs pass the same states again and again.
+  /// A cache of hashes of a state and a reply that agree. Runs visit the same states many times.
   @exclusivity(unchecked) private var agreed: [UInt64] = Array(repeating: 0, count: 1 << 16)
   private var knownProbes: (steps: [Step], count: Int) = ([], 0)
 
@@ -47,16 +50,24 @@ final class ModelJudge: Judge {
     mapping: (() throws(Halt) -> LogInterpreter)?
   ) throws(Halt) {
     results = try ResultCheck(system, reply, coverage)
-    (self.system, self.reply, self.coverage, self.mapping) = (system, reply, coverage, mapping)
+    self.system = system
+    self.reply = reply
+    self.coverage = coverage
+    self.mapping = mapping
     table = StepTable(system)
     tracker = LogTracker(system, options: options)
     decoder = PlainDecoder(system.layout, hasDefaults: true)
-    (words, scratch, source) = (system.layout.words, .allocate(capacity: system.layout.words), system.initialStates[0])
-    (coverage.actions, lastCounted) = (system.actions.map { .init(name: $0.name) }, system.actions.map { _ in -1 })
+    words = system.layout.words
+    scratch = .allocate(capacity: system.layout.words)
+    source = system.initialStates[0]
+    coverage.actions = system.actions.map { .init(name: $0.name) }
+    lastCounted = system.actions.map { _ in -1 }
+
     stateAlone.alternatives = [[]]
     stateAlone.fields = [Self.field { [unowned self] in agrees($0) }]
     usual = system.actions.indices.map { action in
-      var (observation, pattern) = (stateAlone, StepPattern(action: action))
+      var observation = stateAlone
+      var pattern = StepPattern(action: action)
       pattern.admits = { [unowned self] in table.step($1, in: $0).hash == asked.hash }
       observation.alternatives = [[pattern]]
       return observation
@@ -107,7 +118,7 @@ final class ModelJudge: Judge {
   var stateHash: UInt64 { hash(tracker.current[0], width: words) }
   private var hasHidden: Bool { isHidden.contains(true) }
 
-  /// The node of the first state that fits.
+  /// The graph node of the first state that fits.
   var node: Int? { graph?.states.index(of: tracker.current[0]) }
   func isOnly(_ state: UnsafePointer<UInt64>) -> Bool {
     tracker.stateCount == 1 && equal(tracker.current[0], state, width: words)
@@ -180,10 +191,12 @@ final class ModelJudge: Judge {
       tracker = follower!.tracker
     }
     if tracker.onStep == nil { tracker.onStep = { [unowned self] in note($1, in: $0) } }
+
     if isHidden.isEmpty { try learnActions() }
     try refuseLateSettings()
     self.initial = initial
     notes = [:]
+
     let outcome: LogTracker.Outcome
     do { outcome = try tracker.begin(in: initial..<initial + 1) } catch { throw .evaluation(error) }
     reported = nil
@@ -204,7 +217,7 @@ final class ModelJudge: Judge {
     }
   }
 
-  /// Only the first reply decides what is asked.
+  /// Rejects a reply that changes the settings, since only the first reply decides which steps are requested.
   private func refuseLateSettings() throws(Halt) {
     if mapping == nil, reply.fields.steps != nil { throw .malformed("it lists \"steps\", and its first reply did not") }
     if let later = reply.fields.refuses, reply.json(later).sorted(arrays: true) != refuses.sorted(arrays: true) {
@@ -223,8 +236,10 @@ final class ModelJudge: Judge {
 
   func follow(_ step: Step) throws(Halt) {
     let action = table.action(of: step)!
-    (asked, reported) = (step, nil)
+    asked = step
+    reported = nil
     try refuseLateSettings()
+
     if let reason = reply.fields.refused {
       var disabled = stateAlone
       disabled.fields = [Self.field { [table] in !table.isEnabled(step, in: $0) }]
@@ -242,8 +257,10 @@ final class ModelJudge: Judge {
     } else {
       try followStep(action, named: reply.step(insteadOf: step))
     }
+
     if mapping == nil { coverage.noteFields(of: reply) }
     coverage.mostStates = max(coverage.mostStates, tracker.stateCount)
+
     var isWithin = false
     try evaluate { [self] in
       isWithin = (0..<tracker.stateCount).contains { system.isWithinConstraint(tracker.current[$0]) }
@@ -256,6 +273,7 @@ final class ModelJudge: Judge {
     let taken = named ?? asked
     let hasResult = try results.expect(taken, asked: asked)
     if named == nil, !hasHidden, !hasResult, try advance(usual[action]) { return }
+
     var bare = Observation()
     bare.alternatives = named == nil ? usual[action].alternatives : try patterns(of: taken)
     var returning = bare
@@ -265,6 +283,7 @@ final class ModelJudge: Judge {
         return .agrees(results.agrees(before, after))
       }
     ]
+
     guard try advance(hasResult ? returning : bare) else {
       if hasResult, try advance(bare) { throw results.difference(after: taken, trace: trace(of: 0)) }
       var finding = Finding(.forbidden, "the code takes \(taken.title), which the specification does not enable")
@@ -290,18 +309,21 @@ final class ModelJudge: Judge {
     if reply.fields.lines != nil, reply.fields.state != nil {
       coverage.unchecked = "the mapping reads only \"lines\", and not the \"state\" beside them"
     }
+
     let record = LogRecord()
     for line in reply.fields.lines.map({ Array(reply.children($0)) }) ?? [0] {
       do {
         try record.read(
           reply.json(line).string.map { Array($0.utf8) } ?? Array(reply.source(line)), file: "reply", line: 1)
       } catch { throw .malformed(error.reason) }
+
       var read: Observation?
       do { read = try follower.read(record)?.observation } catch {
         // A refusal need not have the fields of a step.
         if case .log = error, line == 0, reply.fields.refused != nil, reply.fields.state == nil { return }
         throw Self.halt(error)
       }
+
       guard var observation = read ?? (line == 0 ? Observation() : nil) else { continue }
       if line == 0, observation.alternatives.isEmpty || reply.fields.refused != nil {
         observation.alternatives = pattern
@@ -310,6 +332,7 @@ final class ModelJudge: Judge {
         coverage.note(field: fnv1a(name.utf8), name)
       }
       if try advance(observation) { continue }
+
       var finding = Finding(.difference, "the code differs after \(asked.title)")
       if line == 0, observation.alternatives.first?.first?.admits != nil {
         observation.alternatives[0][0].arguments = arguments(of: asked)
@@ -351,7 +374,7 @@ final class ModelJudge: Judge {
   }
 
   private func isFitting(_ outcome: LogTracker.Outcome) throws(Halt) -> Bool {
-    // Recovery from an evaluation error would try other instances than the one that was asked.
+    // Recovering from an evaluation error would try instances other than the requested one.
     if let failure = tracker.lastError, !hasHidden { throw halt(failure.0) }
     switch outcome {
     case .fits: return true
@@ -365,23 +388,24 @@ final class ModelJudge: Judge {
         return true
       }
       var finding = Finding(violating: system.properties[property].name)
-      (finding.trace, finding.details) = (
-        trace(of: 0), ["the specification allows these steps, so the model violates the property too"]
-      )
+      finding.trace = trace(of: 0)
+      finding.details = ["the specification allows these steps, so the model violates the property too"]
       throw .found(finding)
     }
   }
 
   // MARK: Findings
 
-  /// Compares the reply with the state that comes nearest.
+  /// Reports how the reply differs from the closest of the possible states.
   private func difference(after title: String, then step: Step? = nil) -> Halt {
     var finding = Finding(.difference, "the code differs after \(title)")
     let all = (0..<min(1000, tracker.stateCount)).map { differences(tracker.current[$0]) }
     let nearest = all.indices.min { all[$0].count < all[$1].count }!
-    (finding.differences, finding.trace) = (Array(all[nearest].prefix(20)), trace(of: nearest, then: step))
+    finding.differences = Array(all[nearest].prefix(20))
+    finding.trace = trace(of: nearest, then: step)
     finding.message +=
       " in " + all[nearest].prefix(3).map(\.path).joined(separator: ", ") + (all[nearest].count > 3 ? ", …" : "")
+
     if tracker.stateCount > 1 {
       finding.details = ["this is the nearest of \(grouped(tracker.stateCount)) states that were possible"]
     }
@@ -400,7 +424,8 @@ final class ModelJudge: Judge {
   func trace(then step: Step?) -> Report.Trace? {
     guard let step else { return trace(of: 0) }
     var observation = Observation()
-    (asked, observation.alternatives) = (step, usual[table.action(of: step)!].alternatives)
+    asked = step
+    observation.alternatives = usual[table.action(of: step)!].alternatives
     return trace(of: 0, then: track(observation) == .rejected ? step : nil)
   }
 

@@ -1,9 +1,9 @@
 import DistCheckJSON
 import DistCheckSystem
 
-// What a reply says by leaving something out.
+// The meaning of parts that a reply leaves out.
 extension PlainDecoder {
-  /// The keys that the JSON of a map lacks, where that says something.
+  /// The keys that are missing from the JSON of a map, if their absence implies a value.
   func impliedKeys(in value: Int, of reply: Reply) -> [Int] {
     guard form == .map, isImplied, reply.fields.partial == nil, reply.kind(value) != .array else { return [] }
     let present = Set(reply.children(value).lazy.compactMap { self.index(of: $0, reply) })
@@ -16,6 +16,7 @@ extension PlainDecoder {
     if form == .hidden {
       return parts[0]!.lostKey(in: value, of: reply, current + offsets[0], initial: initial + offsets[0])
     }
+
     let isArray = reply.kind(value) == .array
     var present: [Int] = []
     for child in reply.children(value) {
@@ -25,6 +26,7 @@ extension PlainDecoder {
         in: isArray ? child : child + 1, of: reply, current + offsets[index], initial: initial + offsets[index])
       if let inner { return (form == .map ? "[\(names[index])]" : ".\(names[index])") + inner }
     }
+
     guard form == .map, present.count < parts.count, !canBeEmpty, !isStruct else { return nil }
     let lost = parts.indices.first {
       !present.contains($0) && memcmp(current + offsets[$0], initial + offsets[$0], parts[$0]!.size) != 0
@@ -35,8 +37,9 @@ extension PlainDecoder {
   /// Spells out what JSON only implies: the keys that a map lacks, and an empty collection for `null`.
   ///
   /// - Parameters:
-  ///   - initial: This part of the initial state; null within a collection, where a plain value begins as 0 or false.
-  ///   - isPartial: Whether maps leave out keys at will.
+  ///   - initial: This part of the initial state. It is null inside a collection, where a plain value defaults to 0 or
+  ///     false.
+  ///   - isPartial: Whether the reply is marked as partial, so that a missing key implies nothing.
   func completed(_ json: JSON, initial: JSON = .null, isPartial: Bool) -> JSON {
     func complete(_ index: Int, _ json: JSON, _ initial: JSON = .null) -> JSON {
       parts[index]?.completed(json, initial: initial, isPartial: isPartial) ?? json
@@ -72,6 +75,8 @@ extension PlainDecoder {
   }
 
   private func implied(initial: JSON) -> JSON {
-    canBeEmpty || form == .map ? .null : !initial.isNull ? initial : names == ["false", "true"] ? false : 0
+    if canBeEmpty || form == .map { return .null }
+    if !initial.isNull { return initial }
+    return names == ["false", "true"] ? false : 0
   }
 }

@@ -3,8 +3,8 @@ import DistCheckKernel
 import DistCheckReporting
 import DistCheckRuntime
 
-/// Writes plain JSON over a value of one layout. A key that a map lacks is nil or empty. All other parts that the JSON
-/// leaves out keep their values.
+/// Decodes plain JSON on top of an existing value of one layout. A key that is missing from a map becomes nil or empty.
+/// All other parts that the JSON leaves out keep their values.
 final class PlainDecoder {
   struct Failure: Error {
     var path: String = ""
@@ -16,27 +16,37 @@ final class PlainDecoder {
   enum Form { case integer, ordinal, enumeration, record, subset, map, list, hidden }
 
   private let layout: Layout
-  let (form, size): (Form, Int)
-  /// Fields, keys, cases or the names of ordinals, with their hashes.
-  let (names, hashes): ([String], [UInt64])
+  let form: Form
+  let size: Int
+  /// The names of the fields, keys, cases or ordinals.
+  let names: [String]
+  /// The hash of each name.
+  let hashes: [UInt64]
   /// A decoder for each field of a record, key of a map or case of an enum. Other containers have one decoder.
-  let (parts, offsets): ([PlainDecoder?], [Int])
+  let parts: [PlainDecoder?]
+  let offsets: [Int]
   /// The values of an integer, or of ordinals that stand for numbers.
   private let range: ClosedRange<Int>?
   private let isBoolean: Bool
   let isOptional: Bool
-  /// Whether a plain value that a map lacks counts as its initial one. `completed(_:initial:)` supplies that value.
+  /// Whether a plain value that is missing from a map counts as its initial value, which
+  /// `completed(_:initial:isPartial:)` supplies.
   let hasDefaults: Bool
 
   init(_ layout: Layout, hasDefaults: Bool = false) {
     func part(_ layout: Layout) -> PlainDecoder { PlainDecoder(layout, hasDefaults: hasDefaults) }
     self.hasDefaults = hasDefaults
     isOptional = if case .enumeration(let enumeration) = layout.kind { enumeration.isOptional } else { false }
-    var (names, parts, offsets, range): ([String], [PlainDecoder?], [Int], ClosedRange<Int>?) = ([], [], [], nil)
+    var names: [String] = []
+    var parts: [PlainDecoder?] = []
+    var offsets: [Int] = []
+    var range: ClosedRange<Int>?
+
     switch layout.kind {
     case .integer(let isSigned):
       let most = Int.max >> max(0, 64 - 8 * layout.size - (isSigned ? 0 : 1))
-      (form, range) = (.integer, (isSigned ? -most - 1 : 0)...most)
+      form = .integer
+      range = (isSigned ? -most - 1 : 0)...most
     case .ordinal(let values):
       form = .ordinal
       if let first = values.first.flatMap({ JSON($0).integer }),
@@ -47,27 +57,43 @@ final class PlainDecoder {
         names = values.map(\.plainKey)
       }
     case .enumeration(let enumeration):
-      (form, names, parts) = (
-        .enumeration, enumeration.cases.map(\.name), enumeration.cases.map { $0.payload.map(part) }
-      )
+      form = .enumeration
+      names = enumeration.cases.map(\.name)
+      parts = enumeration.cases.map { $0.payload.map(part) }
     case .record, .packet:
       let fields = layout.storedFields
       names =
         if case .packet = layout.kind { ["from", "to", "body"] } else {
           fields.indices.map { Value.path("", fields[$0].name, $0) }
         }
-      (form, parts, offsets) = (.record, fields.map { part($0.layout) }, fields.map(\.offset))
-    case .subset: (form, parts) = (.subset, [layout.domain.map { PlainDecoder($0.layout) }])
+      form = .record
+      parts = fields.map { part($0.layout) }
+      offsets = fields.map(\.offset)
+    case .subset:
+      form = .subset
+      parts = [layout.domain.map { PlainDecoder($0.layout) }]
     case .map(let keys, let value):
-      (form, names, offsets) = (.map, keys.map(\.plainKey), keys.indices.map { $0 * value.stride })
+      form = .map
+      names = keys.map(\.plainKey)
+      offsets = keys.indices.map { $0 * value.stride }
       parts = Array(repeating: part(value), count: keys.count)
-    case .list(let list): (form, parts) = (.list, [part(list.element)])
-    case .hidden(_, let shown): (form, parts, offsets) = (.hidden, [part(shown.layout)], [shown.offset])
+    case .list(let list):
+      form = .list
+      parts = [part(list.element)]
+    case .hidden(_, let shown):
+      form = .hidden
+      parts = [part(shown.layout)]
+      offsets = [shown.offset]
     }
-    (self.layout, size, self.names, hashes) = (layout, layout.size, names, names.map { fnv1a($0.utf8) })
-    (self.parts, self.offsets, self.range, isBoolean) = (
-      parts, offsets, range, form == .ordinal && names == ["false", "true"]
-    )
+
+    self.layout = layout
+    size = layout.size
+    self.names = names
+    hashes = names.map { fnv1a($0.utf8) }
+    self.parts = parts
+    self.offsets = offsets
+    self.range = range
+    isBoolean = form == .ordinal && names == ["false", "true"]
   }
 
   /// Whether the type has a value that is nil or empty.
@@ -75,7 +101,8 @@ final class PlainDecoder {
     form == .map || form == .hidden ? parts.first??.canBeEmpty ?? true : isOptional || form == .list || form == .subset
   }
 
-  /// Whether a map says something of such a value by lacking it. Drivers leave out the structs of idle processes.
+  /// Whether a missing map entry of this type implies a value. A missing struct does not, because drivers leave out the
+  /// structs of idle processes.
   var isImplied: Bool { canBeEmpty || hasDefaults && !isStruct }
 
   var isStruct: Bool { form == .map || form == .hidden ? parts.first??.isStruct ?? false : form == .record }
@@ -96,7 +123,7 @@ final class PlainDecoder {
     }
   }
 
-  /// - Parameter isNew: Whether there is no earlier value, so that nothing may be left out.
+  /// - Parameter isNew: Whether there is no earlier value, in which case the JSON must be complete.
   func decode(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool = false) throws(Failure) {
     if reply.kind(value) == .null, form == .list || form == .subset { return empty(target) }
     switch form {
@@ -109,7 +136,7 @@ final class PlainDecoder {
     case .list: try decodeList(value, of: reply, to: target)
     case .subset:
       guard reply.kind(value) == .array, let part = parts[0], part.size <= 8, let domain = layout.domain else {
-        throw unfit(value, reply)
+        throw typeMismatch(value, reply)
       }
       var bits: UInt64 = 0
       for element in reply.children(value) {
@@ -123,7 +150,7 @@ final class PlainDecoder {
     }
   }
 
-  private func unfit(_ value: Int, _ reply: Reply) -> Failure {
+  private func typeMismatch(_ value: Int, _ reply: Reply) -> Failure {
     Failure(reason: "\(reply.json(value).description.prefix(80)) is no \(layout.typeName)")
   }
 
@@ -142,13 +169,13 @@ final class PlainDecoder {
   private func number(_ value: Int, of reply: Reply) throws(Failure) -> Int {
     guard let range else {
       guard isBoolean == (reply.kind(value) == .boolean), let index = bareCase(value, of: reply) else {
-        throw unfit(value, reply)
+        throw typeMismatch(value, reply)
       }
       return index
     }
     guard let number = reply.integer(value) else {
       guard range == 0...Int.max, let large = UInt(reply.string(value)), large > Int.max else {
-        throw Failure(reason: unfit(value, reply).reason, isTooLarge: reply.isLarge(value))
+        throw Failure(reason: typeMismatch(value, reply).reason, isTooLarge: reply.isLarge(value))
       }
       return Int(bitPattern: large)
     }
@@ -164,14 +191,16 @@ final class PlainDecoder {
   ) throws(Failure) {
     let isArray = form == .map && reply.kind(value) == .array
     guard isArray || reply.kind(value) == .object || form == .map && reply.kind(value) == .null else {
-      throw unfit(value, reply)
+      throw typeMismatch(value, reply)
     }
+
     var count = 0
     for key in impliedKeys(in: value, of: reply) {
       guard canBeEmpty else { throw Failure(reason: "it lacks the key \(names[key])") }
       parts[key]!.empty(target + offsets[key])
       count += 1
     }
+
     for child in reply.children(value) where !isPayload || !reply.isText(child, "case") {
       // A serializer may write the fields of the other cases as null.
       if isPayload, reply.kind(child + 1) == .null, index(of: child, reply) == nil { continue }
@@ -190,6 +219,7 @@ final class PlainDecoder {
       }
       count += 1
     }
+
     if isNew || isArray, count < parts.count {
       throw Failure(reason: "it needs all of \(names.joined(separator: ", "))")
     }
@@ -202,8 +232,9 @@ final class PlainDecoder {
       ? parts.firstIndex { ($0 == nil) == (reply.kind(value) == .null) }
       : index(of: reply.member("case", of: value) ?? value, reply)
     guard let tag, parts[tag] != nil || isOptional || bareCase(value, of: reply) != nil else {
-      throw unfit(value, reply)
+      throw typeMismatch(value, reply)
     }
+
     target.initializeMemory(as: UInt8.self, repeating: 0, count: size)
     if let payload = parts[tag] {
       if payload.form == .record, !enumeration.isOptional {
@@ -214,7 +245,7 @@ final class PlainDecoder {
             || reply.children(value).allSatisfy({
               $0 + 1 == own || reply.isText($0, "case") || reply.kind($0 + 1) == .null
             })
-        else { throw unfit(value, reply) }
+        else { throw typeMismatch(value, reply) }
         try payload.decode(own, of: reply, to: target, isNew: true)
       }
     }
@@ -223,12 +254,14 @@ final class PlainDecoder {
 
   private func decodeList(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer) throws(Failure) {
     guard case .list(let list) = layout.kind, let part = parts[0], reply.kind(value) == .array else {
-      throw unfit(value, reply)
+      throw typeMismatch(value, reply)
     }
-    let (first, stride) = (target + list.elementsOffset, list.element.stride)
+    let first = target + list.elementsOffset
+    let stride = list.element.stride
     func bytes(_ slot: Int) -> UnsafeMutableRawBufferPointer { .init(start: first + slot * stride, count: part.size) }
     empty(target)
     let links = list.links.flatMap { $0.keepsOrder(target) ? $0 : nil }
+
     var count = 0
     for element in reply.children(value) {
       guard count < list.capacity else {
@@ -246,6 +279,7 @@ final class PlainDecoder {
       }
       count += 1
     }
+
     target.storeBytes(of: UInt16(count), toByteOffset: list.countOffset, as: UInt16.self)
   }
 }

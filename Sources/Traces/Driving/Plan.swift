@@ -7,15 +7,17 @@ import DistCheckRuntime
 package final class Step: Sendable {
   let action: String
   let arguments: [JSON]
-  /// The line that the driver gets, with its line feed.
+  /// The line that is sent to the driver, including its line feed.
   let request: [UInt8]
-  let (hash, actionHash): (UInt64, UInt64)
+  let hash: UInt64
+  let actionHash: UInt64
   let isFault: Bool
 
   /// - Parameter verbatim: The text of the arguments, if `JSON` cannot hold their numbers.
   init(_ action: String, _ arguments: [JSON], isFault: Bool = false, verbatim: String? = nil) {
     self.isFault = isFault
-    (self.action, self.arguments) = (action, arguments)
+    self.action = action
+    self.arguments = arguments
     request = Array(
       #"{"action":\#(JSON.string(action)),"args":\#(verbatim ?? JSON.array(arguments).description)}\#n"#.utf8)
     actionHash = fnv1a(action.utf8)
@@ -61,7 +63,8 @@ package struct Plan {
 }
 
 extension Plan {
-  /// Turns an execution of `own` into a plan for `system`, from the same initial state if `system` has that state.
+  /// Converts an execution of `own` into a plan for `system`. The plan begins in the same initial state if `system` has
+  /// that state.
   package init?(_ path: Path, of own: TransitionSystem, for system: TransitionSystem, seed: Int) {
     let steps = unlessFailing {
       (try? path.states(in: own)).map { zip(path.choices, $0).map { Step($0, in: $1, of: own) } }
@@ -75,6 +78,7 @@ extension Plan {
     func refusal(_ line: Int, _ reason: String) -> Halt {
       .failed(.init(code: Status.notASpecification.rawValue, message: "--replay: line \(line + 1) \(reason)"))
     }
+
     let lines = text.drop { $0 == "\u{FEFF}" }.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
       .enumerated()
       .filter { !$1.allSatisfy(\.isWhitespace) }.map { (number: $0, text: String($1)) }
@@ -87,6 +91,7 @@ extension Plan {
     guard let initial = system.index(ofInitial: first["reset"]["initial"]) else {
       throw refusal(number, "has no initial state of this model; see --model and -D")
     }
+
     self.init(seed: seed, initial: initial)
     let reply = Reply()
     for (number, line) in lines.dropFirst() {
@@ -106,11 +111,13 @@ extension TransitionSystem {
     initialStates.firstIndex { layout.value(at: $0).agrees(with: json) }
   }
 
-  /// The initial state, and a request for each action as a few random walks find it.
+  /// The initial state and example arguments for each action, which a few random walks collect.
   package var exampleRequests: JSON {
-    var (found, random) = ([String: JSON](), RandomSource(seed: 0, walk: 0))
+    var found: [String: JSON] = [:]
+    var random = RandomSource(seed: 0, walk: 0)
     let scan = SuccessorScan(self)
     defer { scan.deallocate() }
+
     for _ in 0..<30 {
       ignoringTraps {
         var state = initialStates[0]
@@ -123,6 +130,7 @@ extension TransitionSystem {
         }
       }
     }
+
     let names = isThin ? [] : actions.map(\.name)
     return .object([
       "state": plainInitial(0), "actions": .object(names.map { .init(key: $0, value: found[$0] ?? .null) }),

@@ -10,18 +10,18 @@ package typealias Finding = DriveReport.Finding
 /// Why a run ends before its last step.
 package enum Halt: Error {
   case found(Finding)
-  /// The run has left what the specification can follow.
+  /// The run has left the bounds within which the specification can follow it.
   case outOfBounds(String)
-  /// The same, but the last reply could not be compared.
+  /// The specification cannot follow the run any further, and the last reply could not be compared.
   case unchecked(String)
   case stopped
-  /// All work has to end.
+  /// An error that ends the whole campaign.
   case failed(Event.Failure)
 
   static func malformed(_ reason: String) -> Halt { .found(Finding(malformed: reason)) }
 }
 
-/// The last line that a driver has written, as tokens. A value is the index of its token.
+/// The driver's last line, parsed into tokens. A JSON value is represented by the index of its token.
 final class Reply {
   @exclusivity(unchecked) private var bytes: UnsafeRawBufferPointer = .init(start: nil, count: 0)
   @exclusivity(unchecked) private var text: JSONText = JSONText()
@@ -29,24 +29,28 @@ final class Reply {
 
   /// The note and the result, as a trace shows them.
   @exclusivity(unchecked) var notes: [String] = []
-  /// Which of `error` and `refused` the first reply had. A serializer writes them empty in every reply.
+  /// Whether the first reply had the keys `error` and `refused`. If so, a serializer writes them in every reply, even
+  /// when they are empty.
   @exclusivity(unchecked) private var usualKeys: (error: Bool, refused: Bool)?
 
-  /// The tokens of the reply's members; nil if absent, or a serializer's zero value. `other` is the key of an unknown member.
+  /// The token of each member of the reply, or nil if the member is absent or has a serializer's zero value. `other` is
+  /// the key of an unknown member.
   struct Fields {
     var state, steps, refused, error, action, args, refuses, lines, result, note, partial, other: Int?
-    /// Also true if the list is empty.
+    /// Whether the reply has the key `steps`, even if the list is empty.
     var hasSteps: Bool = false
   }
 
   /// - Parameter line: Bytes that have to stay valid until the next call.
   func read(_ line: UnsafeRawBufferPointer) throws(Halt) {
-    (bytes, fields) = (line, Fields())
+    bytes = line
+    fields = Fields()
     guard (try? text.parse(line)) != nil, kind(0) == .object else {
       throw .malformed(
         "\(JSON.string(String(decoding: line.prefix(120), as: UTF8.self))) is no JSON object; print other text to standard error"
       )
     }
+
     let usual = usualKeys ?? (member("error", of: 0) != nil, member("refused", of: 0) != nil)
     usualKeys = usual
     for key in children(0) {
@@ -71,6 +75,7 @@ final class Reply {
       default: fields.other = key
       }
     }
+
     if let note = fields.note { notes.append(String(string(note).prefix(300)).visible()) }
     if let result = fields.result { notes.append("returns \(json(result).brief)") }
   }
@@ -93,7 +98,7 @@ final class Reply {
   var hash: UInt64 { fnv1a(bytes) }
 
   func kind(_ value: Int) -> JSONText.Kind { text.tokens[value].kind }
-  /// The token behind a value and its contents.
+  /// The index of the first token after a value and its contents.
   func next(_ value: Int) -> Int { Int(text.tokens[value].next) }
 
   /// The bytes of a value, without the quotes of a string.
@@ -110,7 +115,7 @@ final class Reply {
     kind(value) == .escapedString ? unescaped(source(value)) : String(decoding: source(value), as: UTF8.self)
   }
 
-  /// A large integer becomes a string, which keeps its digits.
+  /// Converts a value to a JSON tree. An integer that is too large for `Int` becomes a string, which keeps its digits.
   func json(_ value: Int) -> JSON {
     switch kind(value) {
     case .array: .array(children(value).map(json))
@@ -129,11 +134,13 @@ final class Reply {
     }
   }
 
-  /// Some languages write 1 as 1.0.
+  /// The value as an integer. It accepts 1.0, because some languages write 1 that way.
   func integer(_ value: Int) -> Int? {
-    kind(value) == .integer
-      ? decimalInteger(source(value))
-      : kind(value) == .number && !isLarge(value) ? Double(string(value)).flatMap { Int(exactly: $0) } : nil
+    switch kind(value) {
+    case .integer: return decimalInteger(source(value))
+    case .number where !isLarge(value): return Double(string(value)).flatMap { Int(exactly: $0) }
+    default: return nil
+    }
   }
 
   /// The elements of an array, or the keys of an object. The value of a key is the next token.
@@ -144,7 +151,8 @@ final class Reply {
   struct Children: Sequence, IteratorProtocol {
     let reply: Reply
     var current: Int
-    let (end, gap): (Int, Int)
+    let end: Int
+    let gap: Int
 
     mutating func next() -> Int? {
       guard current < end else { return nil }

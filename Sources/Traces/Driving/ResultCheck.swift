@@ -56,6 +56,7 @@ final class ResultCheck {
     guard step.arguments.count >= decoders.count else {
       throw Self.mistake(result, "\(step.title) has too few arguments")
     }
+
     for argument in arguments { argument.deallocate() }
     arguments = decoders.map { .allocate(byteCount: $0.size, alignment: 16) }
     try step.request.withUnsafeBufferPointer { line throws(Halt) in
@@ -70,13 +71,14 @@ final class ResultCheck {
         }
       }
     }
+
     evaluate = result.value
     reported = reply.fields.result.map(reply.json) ?? .null
     coverage.results += 1
     return true
   }
 
-  /// Runs code of the specification, which may trap.
+  /// Whether the reported result is the specified one. This runs code of the specification, which may trap.
   func agrees(_ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool {
     let expected = evaluate!(before, after, arguments.map { UnsafeRawPointer($0) })
     let found = expected.differences(from: reported, at: "result", isWhole: true)

@@ -4,7 +4,8 @@ import DistCheckRuntime
 /// Makes a failing run shorter. Each candidate runs on the real code, and has to fail in the same way.
 ///
 /// Shrinking begins with delta debugging (Zeller and Hildebrandt 2002). In a protocol, a step can often be removed only
-/// with other steps, or if another step takes its place. Random changes therefore follow, which may keep the length.
+/// together with other steps, or if another step takes its place. So a second phase tries random changes, including
+/// some that keep the length.
 final class Shrinker {
   private let session: DriverSession
   private(set) var plan: Plan
@@ -13,19 +14,24 @@ final class Shrinker {
   private var random: RandomSource
 
   init(_ session: DriverSession, _ plan: Plan, _ finding: Finding) {
-    (self.session, self.plan, self.finding, random) = (session, plan, finding, RandomSource(seed: plan.seed, walk: 0))
+    self.session = session
+    self.plan = plan
+    self.finding = finding
+    random = RandomSource(seed: plan.seed, walk: 0)
   }
 
   /// - Parameter shortcut: The model's shortest path to the failing step.
   /// - Throws: Only `Halt.stopped`. `plan` then holds the shortest failing run so far.
   func shrink(shortcut: Plan?) throws(Halt) {
     if let shortcut { try attempt(shortcut.steps, initial: shortcut.initial) }
-    // A run that fails by its exit status goes on after the step that is to blame.
+
+    // A run that fails by its exit status continues after the step that is to blame, so try its prefixes first.
     if session.endsEachRun {
       for length in [0] + sequence(first: 1, next: { 2 * $0 }).prefix(18) where length < plan.steps.count {
         try attempt(Array(plan.steps.prefix(length)))
       }
     }
+
     try removeSteps()
     var idle = 0
     while idle < min(600, 4 * plan.steps.count * plan.steps.count), plan.steps.count > 1 {
@@ -56,7 +62,8 @@ final class Shrinker {
 
   private func change() throws(Halt) {
     var steps = plan.steps
-    let (one, other) = (random.below(steps.count), random.below(steps.count - 1))
+    let one = random.below(steps.count)
+    let other = random.below(steps.count - 1)
     switch random.below(8) {
     case 0, 1: steps.remove(at: one)
     case 2:
@@ -74,7 +81,8 @@ final class Shrinker {
       // Swapping two processes in the later steps can make the steps that gave one process its role unnecessary.
       let values = steps.flatMap(\.arguments)
       guard !values.isEmpty else { return }
-      let (a, b) = (values[random.below(values.count)], values[random.below(values.count)])
+      let a = values[random.below(values.count)]
+      let b = values[random.below(values.count)]
       steps =
         steps[..<(random.below(2) * min(one, other))]
         + steps[max(one, other)...].map { Step($0.action, $0.arguments.map { $0 == a ? b : $0 == b ? a : $0 }) }
@@ -106,7 +114,10 @@ final class Shrinker {
   private func judge(_ run: () throws(Halt) -> Void) throws(Halt) {
     guard let found = try session.finding(in: run) else { return }
     if found.kind == .malformed { session.connection.close() }
-    if found.isLike(finding), session.run.steps.count <= plan.steps.count { (plan, finding) = (session.run, found) }
+    if found.isLike(finding), session.run.steps.count <= plan.steps.count {
+      plan = session.run
+      finding = found
+    }
   }
 }
 

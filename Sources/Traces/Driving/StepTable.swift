@@ -7,9 +7,9 @@ final class StepTable {
   private let system: TransitionSystem
   private let scan: SuccessorScan
   private let actionHashes: [UInt64]
-  /// The steps by action and ordinal, for actions whose ordinals have the same arguments in all states.
+  /// The steps, indexed by action and ordinal, for actions whose ordinals mean the same arguments in all states.
   @exclusivity(unchecked) private var fixed: [[Step?]]
-  /// The steps that are not in `fixed`, by `key(of:in:)`.
+  /// The steps that are not in `fixed`, keyed by `key(of:in:)`.
   @exclusivity(unchecked) private var varying: [UInt64: Step] = [:]
   /// The first few thousand different steps, in the order in which they were met.
   @exclusivity(unchecked) private(set) var met: [Step] = []
@@ -19,11 +19,14 @@ final class StepTable {
   private let scratch: UnsafeMutableRawPointer
 
   init(_ system: TransitionSystem) {
-    (self.system, scan, actionHashes) = (system, SuccessorScan(system), system.actions.map { fnv1a($0.name.utf8) })
+    self.system = system
+    scan = SuccessorScan(system)
+    actionHashes = system.actions.map { fnv1a($0.name.utf8) }
     identities = system.actions.map { action in
       let hasOnlyParameters = action.identity.parameterCount > 0 || system.hasOneInstance(action)
       return hasOnlyParameters && action.messageOffset == nil ? action.identity : nil
     }
+
     var limit = 8
     fixed = identities.map { identity in
       if case .bytes(_, let bytes, _)? = identity { limit = max(limit, bytes) }
@@ -31,6 +34,7 @@ final class StepTable {
       return Array(repeating: nil, count: parameters == 0 ? 1 : min(1 << 16, counts().reduce(1, *)))
     }
     scratch = .allocate(byteCount: limit, alignment: 16)
+
     for action in fixed.indices {
       for ordinal in fixed[action].indices.prefix(256) {
         _ = step(Path.Choice(action: action, ordinal: ordinal), in: system.initialStates[0])

@@ -3,17 +3,19 @@ import DistCheckSystem
 
 /// The weights of steps in one walk (Groce et al., Swarm Testing, 2012).
 ///
-/// A deep bug needs a system that makes progress between its disturbances, and nobody knows the right mixture. So each
-/// walk draws its own. Faults are rare in most walks. Time-outs and requests disturb too, but nothing marks them.
-/// They need no cause, so the actions that can begin a run stand for them, and are rare in half of the walks.
+/// A deep bug needs a system that makes progress between disturbances, and the right mixture is unknown, so each walk
+/// draws its own. Faults are rare in most walks. Timeouts and requests are disturbances too, but the specification does
+/// not mark them. Since they need no cause, we approximate them by the actions that can begin a run, and make those
+/// rare in half of the walks.
 struct SwarmWeights {
   private let salt: UInt64
   private let given: [String: Double]
-  /// Over how many powers of ten the weights of the actions are spread.
+  /// The number of powers of ten over which the weights of the actions are spread.
   private let spread: Double
   private let sparesFaults: Bool
   private let rareActions: Set<UInt64>
-  /// For how many steps the walk holds back a third of the steps, as a slow link does; nil if it does not.
+  /// The walk holds back a third of the steps, like a slow link, and chooses another third after this many steps. Nil
+  /// means that no steps are held back.
   private let period: Int?
   private var known: [(key: UInt64, weight: Double)] = []
 

@@ -3,10 +3,11 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// The driver lists the steps and reports the states, and the specification has only properties.
+/// The judge for a thin specification, which has only properties. The driver lists the steps and reports the states.
 final class ThinJudge: Judge {
   private let system: TransitionSystem
-  private let (reply, coverage): (Reply, Coverage)
+  private let reply: Reply
+  private let coverage: Coverage
   private let decoder: PlainDecoder
   private let results: ResultCheck
   private var initialState: [UInt64] = []
@@ -24,7 +25,10 @@ final class ThinJudge: Judge {
 
   init(_ system: TransitionSystem, _ reply: Reply, _ coverage: Coverage) throws(Halt) {
     results = try ResultCheck(system, reply, coverage)
-    (self.system, self.reply, self.coverage, words) = (system, reply, coverage, system.layout.words)
+    self.system = system
+    self.reply = reply
+    self.coverage = coverage
+    words = system.layout.words
     decoder = PlainDecoder(system.layout)
     predicates = system.properties.map { $0.refinement.map { .step($0.allows) } ?? $0.writtenPredicate ?? $0.predicate }
   }
@@ -36,7 +40,8 @@ final class ThinJudge: Judge {
   func options(into steps: inout [Step]) { steps += offered }
 
   func begin(initial: Int) throws(Halt) {
-    (states, taken) = (system.initialStates[initial], [])
+    states = system.initialStates[initial]
+    taken = []
     initialState = states
     notes = [reply.notes]
     try read()
@@ -56,11 +61,13 @@ final class ThinJudge: Judge {
       coverage.unchecked =
         "a reply names \(actual.action), which the driver has not listed, so its Returns is not known"
     }
+
     for _ in 0..<words { states.append(states[states.count - words]) }
     do { try read() } catch {
       states.removeLast(words)
       throw error
     }
+
     taken.append(actual)
     notes.append(reply.notes)
     coverage.actions[actionHashes.firstIndex(of: step.actionHash)!].taken += 1
@@ -73,11 +80,13 @@ final class ThinJudge: Judge {
       throw .malformed("with a thin specification, each reply needs the array \"steps\"")
     }
     if reply.fields.refuses != nil { coverage.unchecked = "the driver lists its steps, so \"refuses\" has no meaning" }
+
     if known.count > 100_000 { known = [:] }
     offered.removeAll(keepingCapacity: true)
     if let steps = reply.fields.steps { for value in reply.children(steps) { offered.append(try step(value)) } }
-    // The order of a driver's list may be that of a hash table.
+    // Sort the steps, because a driver may list them in the order of a hash table.
     offered.sort { $0.hash < $1.hash }
+
     guard let state = reply.fields.state else { return }
     do throws(PlainDecoder.Failure) {
       try states.withUnsafeMutableBufferPointer { all throws(PlainDecoder.Failure) in
@@ -115,9 +124,11 @@ final class ThinJudge: Judge {
   private func check(resultOf step: Step? = nil) throws(Halt) {
     var isRight = true
     var isStuck = false
-    var (broken, isWithin): (Int?, Bool) = (nil, true)
+    var broken: Int?
+    var isWithin: Bool = true
     let failure: EvaluationError? = states.withUnsafeBufferPointer { all in
-      let (state, isFirst) = (all.baseAddress! + all.count - words, all.count == words)
+      let state = all.baseAddress! + all.count - words
+      let isFirst = all.count == words
       do throws(EvaluationError) {
         try catchingTraps { [self] in
           broken = evaluating { predicates.indices.first { !holds($0, in: state, isFirst: isFirst) } }
@@ -128,9 +139,10 @@ final class ThinJudge: Judge {
       } catch { return error }
       return nil
     }
+
     if let broken { throw violation(of: system.properties[broken]) }
     if let failure {
-      // The code has made this state, so the user needs to see the code's steps.
+      // The code produced this state, so the user needs to see the code's steps.
       var finding = Finding(.violation, "the properties cannot be evaluated in the code's state: \(failure.message)")
       finding.trace = trace(then: nil)
       throw .found(finding)
@@ -169,7 +181,8 @@ final class ThinJudge: Judge {
 
   func trace(then step: Step?) -> Report.Trace? {
     var begun = system
-    (begun.initialStates, begun.growth) = ([Array(states[..<words])], nil)
+    begun.initialStates = [Array(states[..<words])]
+    begun.growth = nil
     guard var trace = try? Trace(Path(initial: 0, choices: []), of: begun) else { return nil }
     for (index, step) in taken.enumerated() {
       trace.append(step, to: system.shownValue(of: Array(states[((index + 1) * words)...].prefix(words))))

@@ -2,25 +2,34 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckStateSpace
 
-/// Takes runs of a tour with one driver, and plans again where the code chooses another way.
+/// Executes runs of a tour with one driver, and replans when the code takes a different path.
 final class TourRunner {
-  private let (tour, graph): (Tour, StateGraph)
-  private let (session, judge): (DriverSession, ModelJudge)
+  private let tour: Tour
+  private let graph: StateGraph
+  private let session: DriverSession
+  private let judge: ModelJudge
   /// Several drivers share the tour.
   private let lock: ConditionVariable
-  /// Whether each state's forbidden steps were asked.
+  /// For each state, whether its forbidden steps have been requested.
   @exclusivity(unchecked) private var isProbed: [Bool]
   private static let mostProbes: Int = 32
 
   init(_ tour: Tour, _ graph: StateGraph, _ session: DriverSession, _ judge: ModelJudge, _ lock: ConditionVariable) {
-    (self.tour, self.graph, self.session, self.judge, self.lock) = (tour, graph, session, judge, lock)
+    self.tour = tour
+    self.graph = graph
+    self.session = session
+    self.judge = judge
+    self.lock = lock
     isProbed = Array(repeating: !judge.isRefusable.contains(true), count: graph.count)
-    (judge.graph, session.coverage.isTaken) = (graph, Array(repeating: false, count: graph.edges.count))
+    judge.graph = graph
+    session.coverage.isTaken = Array(repeating: false, count: graph.edges.count)
   }
 
   func run(from start: Int, _ planned: [Int], seed: Int) throws(Halt) {
     try session.reset(seed: seed, initial: graph.path(to: start).initial)
-    var (state, edges, detours) = (start, planned[...], 0)
+    var state = start
+    var edges = planned[...]
+    var detours = 0
     while true {
       let isSure = judge.isOnly(graph.states[state])
       if isSure, !isProbed[state] { try probe(state) }
@@ -33,7 +42,9 @@ final class TourRunner {
           guard detours < 20, let actual = judge.node, actual != state else { return }
           var rest: [Int] = []
           lock.withLock { tour.extend(&rest, from: actual) }
-          (state, edges, detours) = (actual, rest[...], detours + 1)
+          state = actual
+          edges = rest[...]
+          detours += 1
           continue
         }
         try session.ask(step)

@@ -24,6 +24,7 @@ extension Value {
           ]
       }
     }
+
     switch (self, json) {
     case (.record(let fields), .object):
       return members(
@@ -66,7 +67,8 @@ extension Value {
         return place(element, &tried)
       }
     case (.links(let links), .array(let all)):
-      // A partial message may fit the head of several links. Each way counts the messages matched on each link.
+      // A partial message may match the head of several links. Each element of `ways` is one possible assignment, and
+      // counts the messages matched on each link.
       let ways = all.reduce(Set([links.map { _ in 0 }])) { ways, message in
         Set(
           ways.flatMap { way in
