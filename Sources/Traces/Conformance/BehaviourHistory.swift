@@ -1,35 +1,35 @@
 import DistCheckKernel
 
-/// How the states of a set were reached: a tree of steps, of which only the branches that lead to live states are kept.
+/// Records how states were reached, as a tree of steps. Only the branches that lead to live states are kept.
 ///
-/// A log can be endless, so there is a limit to the nodes. When it is reached, dead branches are dropped; if that is not
-/// enough, the oldest steps are forgotten, and then there is no path from an initial state any more.
+/// A log can be endless, so the number of nodes is limited. At the limit, dead branches are dropped. If that is not
+/// enough, the oldest steps are forgotten, and paths no longer begin in an initial state.
 ///
 /// Adding a step takes constant time, amortised.
 final class BehaviourHistory {
   struct Node {
-    /// -1 for none: an initial state, or what was before it is forgotten.
+    /// The previous node, or -1 for an initial state or if the earlier steps have been forgotten.
     var parent: Int32
-    /// -1 for an initial state.
+    /// The index of the action, or -1 for an initial state.
     var action: Int32
     var ordinal: UInt32
-    /// How many lines were read when the step was taken: it belongs to this one, or to those hidden before it.
+    /// The number of lines read when the step was taken. The step belongs to that line, or is hidden before it.
     var line: UInt32
-    /// Whether it left no line.
+    /// Whether the step was taken without being logged.
     var isHidden: Bool
-    /// Among the events of several processes, the number of the one that it belongs to.
+    /// The number of the step's event, if the log has several processes.
     var event: UInt32 = 0
 
     var choice: Path.Choice { Path.Choice(action: Int(action), ordinal: Int(ordinal)) }
   }
 
-  /// Another way to a state that had been reached before.
+  /// An additional edge into a state that had already been reached.
   typealias Edge = (child: Int32, parent: Int32)
 
   @exclusivity(unchecked) private(set) var nodes: [Node] = []
   /// The `event` of the nodes that are added next.
   @exclusivity(unchecked) var event: UInt32 = 0
-  /// Kept where all behaviours are to be drawn.
+  /// The additional edges, which are recorded only if all behaviours are to be drawn.
   private(set) var edges: [Edge] = []
   private let limit: Int
 
@@ -56,7 +56,7 @@ final class BehaviourHistory {
 
   var isFull: Bool { nodes.count >= limit }
 
-  /// Keeps what leads to the states of some sets, and gives their nodes new numbers.
+  /// Removes the nodes that do not lead to a state in `sets`, and renumbers the remaining nodes.
   func collect(_ sets: [StateSet]) {
     var isLive = [Bool](repeating: false, count: nodes.count)
     for set in sets {
@@ -68,7 +68,9 @@ final class BehaviourHistory {
         }
       }
     }
-    // Dropping dead nodes may not free enough. Children lie behind their parents, so the oldest come first.
+
+    // Dropping dead nodes may not free enough. Children come after their parents, so the oldest nodes are dropped
+    // first.
     let live = isLive.count { $0 }
     var excess = max(0, live - limit / 2)
     var numbers = [Int32](repeating: -1, count: nodes.count)
@@ -85,6 +87,7 @@ final class BehaviourHistory {
       kept.append(node)
     }
     nodes = kept
+
     edges = edges.map { (numbers[Int($0.child)], numbers[Int($0.parent)]) }
     edges.removeAll { $0.child < 0 || $0.parent < 0 }
     for set in sets {
@@ -95,7 +98,7 @@ final class BehaviourHistory {
     }
   }
 
-  /// The steps that lead to a node, the first one first.
+  /// The steps that lead to a node, in the order in which they were taken.
   func steps(to node: Int32, last count: Int = .max) -> [Node] {
     var steps: [Node] = []
     var node = node

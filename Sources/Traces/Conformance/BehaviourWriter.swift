@@ -2,23 +2,23 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckStateSpace
 
-/// Writes behaviours of a specification down, step by step: random ones, and a set of them that takes every transition of a
+/// Writes behaviours of a specification step by step: either random ones, or a set that takes every transition of a
 /// small model.
 public final class BehaviourWriter {
   public struct Step {
-    /// nil for the beginning.
+    /// The name of the action, or nil for the initial state.
     public var action: String?
     public var arguments: [Value]
-    /// Parts of the state that are others than before, and what they are then; at the beginning all parts.
+    /// The parts of the state that the step changes, with their new values. For the initial state, these are all parts.
     public var changes: [(path: String, text: String)]
   }
 
   private let system: TransitionSystem
   private var random: RandomSource
-  /// By action and ordinal, the arguments that are the same in all states.
+  /// A cache of the arguments that are the same in all states, keyed by action and ordinal.
   private var fixedArguments: [Int: [Value]] = [:]
 
-  /// - Parameter seed: The same seed makes the same behaviours.
+  /// - Parameter seed: The random seed. The same seed gives the same behaviours.
   public init(_ system: TransitionSystem, seed: Int) {
     self.system = system
     random = RandomSource(seed: seed, walk: 0)
@@ -33,7 +33,7 @@ public final class BehaviourWriter {
   private func parts(_ state: UnsafePointer<UInt64>) -> Parts { system.layout.value(at: state).parts() }
 
   private func step(_ choice: Path.Choice, in state: UnsafePointer<UInt64>, _ old: Parts, _ new: Parts) -> Step {
-    // An optional struct has other parts once it is not nil.
+    // An optional struct has different parts once it is not nil, so the indices may not match.
     let changes = new.indices.compactMap { index -> (path: String, text: String)? in
       let (path, value) = new[index]
       let earlier = index < old.count && old[index].path == path ? old[index] : old.first { $0.path == path }
@@ -59,7 +59,8 @@ public final class BehaviourWriter {
 
   // MARK: Random behaviours
 
-  /// A random behaviour of so many steps, or fewer where it comes to an end. It stays within the state constraint.
+  /// Returns a random behaviour of `length` steps, or fewer if it reaches a dead end. It stays within the state
+  /// constraint.
   public func walk(length: Int) throws(EvaluationError) -> [Step] {
     let walk = PlainWalk(system, random: random)
     defer { random = walk.random }
@@ -72,13 +73,13 @@ public final class BehaviourWriter {
     return steps
   }
 
-  /// A random number below a count.
+  /// Returns a random number in `0..<count`.
   public func below(_ count: Int) -> Int { random.below(count) }
 
   // MARK: Tours
 
-  /// Behaviours that together take every transition that can be reached at least once; nil where there are more states than
-  /// the limit.
+  /// Returns behaviours that together take every reachable transition at least once, or nil if the model has more
+  /// states than `limit`.
   public func tour(limit: Int) throws(EvaluationError) -> [[Step]]? {
     let graph: StateGraph
     do throws(StateGraph.Obstacle) { graph = try StateGraph(system, limit: limit) } catch {
@@ -93,26 +94,29 @@ public final class BehaviourWriter {
     return runs
   }
 
-  /// Calls the body with each run of a `Tour`, until it returns false. Steps that recur are mostly converted once.
+  /// Calls the body with each run of a `Tour`, until it returns false. A cache saves most repeated conversions of a
+  /// step.
   package func forEachRun<Form>(of graph: StateGraph, as form: (Step) -> Form, _ body: ([Form]) -> Bool) {
     let tour = Tour(graph)
-    var (forms, parts): ([Int: Form], [Int: Parts]) = ([:], [:])
+    var forms: [Int: Form] = [:]
+    var parts: [Int: Parts] = [:]
     func known<Result>(_ key: Int, in cache: inout [Int: Result], _ make: () -> Result) -> Result {
       if let known = cache[key] { return known }
       if cache.count > 100_000 { cache = [:] }
       cache[key] = make()
       return cache[key]!
     }
+
     while let (start, edges) = tour.nextRun() {
-      var (run, state) = ([known(-1 - start, in: &forms) { form(beginning(graph.states.state(start))) }], start)
+      var run = [known(-1 - start, in: &forms) { form(beginning(graph.states.state(start))) }]
+      var state = start
       for edge in edges {
-        let (choice, target) = (graph.edges[edge].choice, graph.target(ofEdge: edge))
+        let choice = graph.edges[edge].choice
+        let target = graph.target(ofEdge: edge)
         run.append(
           known(edge, in: &forms) {
-            let (old, new) = (
-              known(state, in: &parts) { self.parts(graph.states[state]) },
-              known(target, in: &parts) { self.parts(graph.states[target]) }
-            )
+            let old = known(state, in: &parts) { self.parts(graph.states[state]) }
+            let new = known(target, in: &parts) { self.parts(graph.states[target]) }
             return form(step(choice, in: graph.states[state], old, new))
           })
         state = target

@@ -1,29 +1,31 @@
 import DistCheckKernel
 
-/// Follows a log depth-first: one behaviour at a time, with a memory of all pairs of a position in the log and a state that were
-/// tried, so that none is tried twice.
+/// Follows a log depth-first, one behaviour at a time. It remembers each pair of a log position and a state that it has
+/// tried, so that no pair is tried twice.
 ///
-/// Where many states fit each line, a behaviour that fits to the end is found without knowing all the others. To reject a log
-/// every pair has to be tried, as breadth-first; then the pairs that came furthest are all that there are.
+/// If many states fit each line, this finds one behaviour that fits the whole log without enumerating the others. To
+/// reject a log, it has to try every pair, as a breadth-first search does. It then knows all states at the furthest
+/// position.
 ///
-/// Complexity: time and memory in proportion to the pairs that are tried, at most lines times states that fit each.
+/// Time and memory are proportional to the pairs tried, which are at most the number of lines times the states that fit
+/// each line.
 public final class DepthFirstVerification {
   public enum Outcome: Equatable {
     case accepted
-    /// No behaviour goes further than these positions.
+    /// No behaviour gets beyond the positions in `furthest`.
     case rejected
     /// A behaviour that fits breaks a property or has an evaluation error. The log has to be followed breadth-first.
     case unsettled
     case tooMany
     case stopped
-    /// It was to try no more states.
+    /// The search has used up its budget of states.
     case gaveUp
   }
 
   private struct Task {
     var position: Int
     var index: Int
-    /// How many successors it is to have at most; it is tried again for more.
+    /// The maximum number of successors to generate. If there are more, the task is repeated with a higher limit.
     var limit: Int
   }
 
@@ -32,10 +34,10 @@ public final class DepthFirstVerification {
     var position: Int32
     var index: Int32
     var event: Int32
-    /// The steps, in a list of all.
+    /// The index of the first step in `steps`. The origin has `count` consecutive steps.
     var first: Int32
     var count: Int32
-    /// How many of them left no line.
+    /// The number of those steps that are hidden.
     var hidden: Int32 = 0
   }
 
@@ -46,22 +48,22 @@ public final class DepthFirstVerification {
   private var origins: [Int: [Origin]] = [:]
   private var steps: [Path.Choice] = []
   private var tasks: [Task] = []
-  /// How many pairs of a position and a state were reached.
+  /// The number of pairs of a position and a state that were reached.
   public private(set) var pairCount = 0
   private var isUnsettled = false
-  /// The positions that came furthest.
+  /// The furthest positions that the search has reached.
   public private(set) var furthest: [Int] = [0]
-  /// How many events come before those positions.
+  /// The number of events before the furthest positions.
   public private(set) var followedCount = 0
   private var end: (position: Int, index: Int)?
 
-  /// How many states it expands at most.
+  /// The maximum number of states to expand.
   private let budget: Int
 
   /// - Parameters:
-  ///   - tracker: It has the states in which the log begins.
-  ///   - budget: How many states it expands at most.
-  ///   - isReversed: Whether instances are tried from the last one on.
+  ///   - tracker: A tracker that holds the states in which the log begins.
+  ///   - budget: The maximum number of states to expand.
+  ///   - isReversed: Whether action instances are tried in reverse order.
   public init(
     _ tracker: LogTracker, _ observations: [Observation], order: any EventOrder, budget: Int = .max,
     isReversed: Bool = false
@@ -71,10 +73,11 @@ public final class DepthFirstVerification {
     self.tracker = tracker
     self.order = order
     self.observations = observations
+
     let set = tracker.emptySet()
     var first: [Origin] = []
     for index in 0..<tracker.current.count {
-      // A behaviour that has broken something may go further than all others.
+      // A behaviour that has broken a property may get further than all others.
       guard tracker.current.note(index).broken < 0 else {
         isUnsettled = true
         continue
@@ -82,6 +85,7 @@ public final class DepthFirstVerification {
       let (_, isNew) = tracker.insert(tracker.current[index], into: set, broken: -1)
       if isNew { first.append(Origin(position: -1, index: Int32(index), event: -1, first: 0, count: 0)) }
     }
+
     reached[0] = set
     origins[0] = first
     for index in (0..<set.count).reversed() { tasks.append(Task(position: 0, index: index, limit: 16)) }
@@ -108,6 +112,7 @@ public final class DepthFirstVerification {
     var found: [Task] = []
     var room = task.limit
     var isCut = false
+
     for (event, position) in next {
       guard room > 0 else {
         isCut = true
@@ -125,19 +130,22 @@ public final class DepthFirstVerification {
             count: Int32(trail.count), hidden: Int32(hidden)))
         steps += trail
       }
+
       if result.isBroken { isUnsettled = true }
       if result.isCut { isCut = true }
       room -= set.count - first
       pairCount += set.count - first
       for index in first..<set.count { found.append(Task(position: position, index: index, limit: 16)) }
       if set.count > first { note(position) }
-      // One state for each line is no sign that many fit.
+
+      // Every line needs one state, so only the states beyond that count against the limit.
       if pairCount - followedCount > tracker.options.maxStates
         || pairCount * (set.words * 8 + 64) > tracker.options.memory
       {
         return .tooMany
       }
     }
+
     if isCut { tasks.append(Task(position: task.position, index: task.index, limit: min(task.limit * 4, 1 << 30))) }
     tasks += found.reversed()
     return nil
@@ -146,7 +154,8 @@ public final class DepthFirstVerification {
   private func note(_ position: Int) {
     let count = order.count(before: position)
     if count > followedCount {
-      (followedCount, furthest) = (count, [position])
+      followedCount = count
+      furthest = [position]
     } else if count == followedCount,
       !furthest.contains(position), furthest.count < 16
     {
@@ -162,23 +171,25 @@ public final class DepthFirstVerification {
   /// Events that can come next at a position.
   public func next(at position: Int) -> [Int] { order.next(at: position).map(\.event) }
 
-  /// The events before a state of a position, in the order in which they were followed; those of the end where there is one.
+  /// The events that lead to a state at a position, in the order in which they were followed.
   public func events(to position: Int, _ index: Int = 0) -> [Int] { origins(to: position, index).map { Int($0.event) } }
 
   private func origins(to position: Int, _ index: Int) -> [Origin] {
     var found: [Origin] = []
-    var (position, index) = (position, index)
+    var position = position
+    var index = index
     while let origin = origins[position]?[index], origin.position >= 0 {
       found.append(origin)
-      (position, index) = (Int(origin.position), Int(origin.index))
+      position = Int(origin.position)
+      index = Int(origin.index)
     }
     return found.reversed()
   }
 
   typealias Line = (choices: ArraySlice<Path.Choice>, hidden: Int)
 
-  /// The behaviour that leads to a state of a position: the index of the tracker's state in which it begins, and for
-  /// each line its steps, of which the first few are hidden.
+  /// Returns the behaviour that leads to a state at a position: the index of the tracker's state in which it begins,
+  /// and the steps of each line, of which the first `hidden` are hidden.
   func behaviour(to position: Int, _ index: Int) -> (start: Int, lines: [Line])? {
     let all = origins(to: position, index)
     let first = all.first.map { (Int($0.position), Int($0.index)) } ?? (position, index)
@@ -187,14 +198,14 @@ public final class DepthFirstVerification {
     return (Int(start.index), lines)
   }
 
-  /// Counts what the behaviour that fits to the end exercises.
+  /// Counts the coverage of the behaviour that fits the whole log.
   public func noteCoverage(from beginning: (Int) -> [UInt64]?) {
     guard let end, let (start, lines) = behaviour(to: end.position, end.index), var state = beginning(start)
     else { return }
     let scan = SuccessorScan(tracker.system)
     defer { scan.deallocate() }
     for (number, line) in lines.enumerated() {
-      // A guard can fail that the log has nothing to do with.
+      // A guard that is unrelated to the log may trap, which is no error here.
       ignoringTraps { [tracker, state] in tracker.coverage.noteEnabled(in: state) }
       let choices = Array(line.choices)
       tracker.coverage.noteTaken(choices, line: tracker.lineCount + number + 1)
@@ -203,7 +214,7 @@ public final class DepthFirstVerification {
     ignoringTraps { [tracker, state] in tracker.coverage.noteGoals(in: state) }
   }
 
-  /// Counts the coverage of that behaviour, which begins in one of the tracker's states.
+  /// Counts the coverage of the behaviour that fits the whole log. It begins in one of the tracker's states.
   public func noteCoverage() {
     guard tracker.options.countsCoverage else { return }
     noteCoverage { $0 < tracker.current.count ? tracker.current.state($0) : nil }

@@ -1,14 +1,15 @@
-/// In which orders the events of a log can have happened: the positions that a reader can be in, and which events can come next.
+/// The orders in which the events of a log may have happened, as a graph of positions with the events that can come
+/// next at each.
 ///
 /// A position is a number; position 0 is the beginning.
 public protocol EventOrder: AnyObject {
-  /// The events that can come next, each with the position after it (`place`); those to be tried first come first.
+  /// The events that can come next, each with the position after it (`place`), in the order in which to try them.
   func next(at position: Int) -> [(event: Int, place: Int)]
   /// How many events come before a position.
   func count(before position: Int) -> Int
 }
 
-/// One event after the other, as they stand.
+/// The events in exactly the order of the log.
 public final class TotalOrder: EventOrder {
   private let count: Int
 
@@ -20,11 +21,11 @@ public final class TotalOrder: EventOrder {
   public func count(before position: Int) -> Int { position }
 }
 
-/// Events of several processes: each process's own come as they stand, and an event comes after those that it knows of. A position
-/// is a consistent cut (Mattern 1989): how many events of each process are before it.
+/// The events of several processes. The events of one process keep their order, and each event comes after the events
+/// that it knows of. A position is a consistent cut (Mattern 1989), which counts the preceding events of each process.
 ///
-/// Cuts are made when they are met, and each is met once, in whatever order its events came: what is explored are the cuts
-/// and not the interleavings, of which there can be many more.
+/// Cuts are created on demand, and each is created once, whatever the order of its events. So a search explores cuts
+/// rather than interleavings, of which there can be many more.
 public final class PartialOrder: EventOrder {
   public struct Event {
     public var process: Int
@@ -41,7 +42,7 @@ public final class PartialOrder: EventOrder {
   }
 
   private let events: [Event]
-  /// By process, its events.
+  /// The indices of each process's events.
   private let own: [[Int]]
   private var cuts: [[Int32]]
   private var numbers: [[Int32]: Int]

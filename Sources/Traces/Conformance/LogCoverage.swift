@@ -1,22 +1,22 @@
 import DistCheckKernel
 
-/// The parts of a specification that logs have exercised: the actions taken, the guards seen true and seen false, what
-/// `sometimes` properties ask for, and what other properties hinge on.
+/// Records the parts of a specification that logs have exercised: the actions taken, the guards seen true and seen
+/// false, the conditions of `sometimes` properties, and the triggers of temporal properties.
 ///
-/// A class, so that no mutation of it is in progress when an evaluation error leaves the specification by a jump.
+/// This is a class, so that no mutating access is in progress when an evaluation error jumps out of the specification.
 public final class LogCoverage {
   public struct Action {
     public var name: String
     public var isOptional: Bool
-    /// Lines that it may have been, or before which it may have been hidden.
+    /// The number of lines that may have been this action, or before which it may have been a hidden step.
     public var taken = 0
-    /// In how many states an instance was enabled, and in how many none.
+    /// The number of states in which an instance was enabled. `disabled` counts the states in which none was.
     public var enabled = 0
     public var disabled = 0
     package var isImplicit = false
   }
 
-  /// Something that a property is about, and that a log may never come to.
+  /// A condition that a property depends on, and that a log may never reach.
   public struct Goal {
     public enum Kind: String {
       /// The condition of a `sometimes` property.
@@ -26,17 +26,17 @@ public final class LogCoverage {
     }
     public var property: String
     public var kind: Kind
-    /// In how many states it was so.
+    /// The number of states in which the condition was true.
     public var states = 0
     fileprivate var holds: (UnsafeRawPointer) -> Bool
   }
 
   public private(set) var actions: [Action]
   public private(set) var goals: [Goal]
-  /// By action, the line that was counted last.
+  /// For each action, the last line at which it was counted as taken.
   private var lastLines: [Int]
   private let expansions: [ActionTable.Expand]
-  /// Room for one successor, which nobody reads.
+  /// Room for one successor, which is written but never read.
   private let probe: SuccessorBuffer
 
   init(_ system: TransitionSystem) {
@@ -61,7 +61,7 @@ public final class LogCoverage {
     probe.ordinals.deallocate()
   }
 
-  /// Counts what is true of a state that the log may have been in.
+  /// Counts the goals that are true in a state that the system may have been in.
   func noteGoals(in state: UnsafePointer<UInt64>) {
     for index in goals.indices {
       let holds = goals[index].holds
@@ -70,7 +70,7 @@ public final class LogCoverage {
     }
   }
 
-  /// Counts a state before a line: which guards are true in it, and which goals.
+  /// Counts the guards and goals that are true in a state before a line.
   func noteEnabled(in state: UnsafePointer<UInt64>) {
     noteGoals(in: state)
     for index in actions.indices {

@@ -2,10 +2,10 @@ import DistCheckKernel
 
 // The operations that `DepthFirstVerification` needs of a tracker.
 extension LogTracker {
-  /// Adds the states after a line, from one state, to a set: those that break nothing, and at most so many.
+  /// Follows a line from one state, and adds to `target` up to `limit` resulting states that break no property.
   ///
-  /// - Parameter body: Called with the steps to each that is new.
-  /// - Returns: Whether something that fits breaks a property, or fails; and whether there may be more.
+  /// - Parameter body: Called with the steps that lead to each new state.
+  /// - Returns: Whether a step that fits breaks a property or fails, and whether there may be more states.
   func follow(
     _ observation: Observation, from state: [UInt64], into target: StateSet, limit: Int,
     _ body: @escaping (_ steps: [Path.Choice], _ hidden: Int) -> Void
@@ -19,6 +19,7 @@ extension LogTracker {
       let (isDone, fault) = addHidden(to: sources)
       if !isDone || fault != nil { isBroken = true }
     }
+
     for index in 0..<sources.count {
       guard sources.note(index).broken < 0 else {
         isBroken = true
@@ -44,18 +45,20 @@ extension LogTracker {
     return (isBroken, room == 0)
   }
 
-  /// Goes on in the states that a depth-first search reached at a position, for ``explain(_:)`` and ``hints(_:before:following:)``.
+  /// Moves the tracker to the states that a depth-first search reached at a position, for
+  /// ``explain(_:)`` and ``hints(_:before:following:)``.
   public func adopt(_ search: DepthFirstVerification, at position: Int, lineCount: Int) {
     let firstLine = lineCount - search.followedCount + 1
     for (number, event) in search.events(to: position).enumerated() {
       noteActor(search.observations[event], line: firstLine + number)
     }
+
     let beginnings = (0..<current.count).map { steps(to: $0) }
     let states = search.states(at: position)
     let set = emptySet()
     for index in 0..<states.count {
       let (added, isNew) = insert(states[index], into: set, broken: -1)
-      // Only the first few are shown.
+      // Only the first few behaviours are shown, so only these need a history.
       guard isNew, added < 3, let (start, lines) = search.behaviour(to: position, index),
         let first = beginnings[start].first, first.action < 0
       else { continue }

@@ -4,10 +4,10 @@ extension LogTracker {
   private static let mostDrawnLines = 30
   private static let mostDrawnNodes = 200
 
-  /// The behaviours that fit the log, as a graph in lines of text: for each of the last lines the steps that it may have
-  /// been, each with the numbers of the steps that it can follow.
+  /// Draws the behaviours that fit the log as a graph in text. For each of the last lines, it lists the steps that the
+  /// line may stand for, each with the numbers of the steps that it can follow.
   ///
-  /// - Parameter lineNumber: Where a line stands in its file.
+  /// - Parameter lineNumber: Converts the number of a followed line to its line number in the file.
   public func drawing(_ lineNumber: (Int) -> Int) -> [String] {
     drawing { (step: BehaviourHistory.Node) in "line \(lineNumber(Int(step.line)))" }
   }
@@ -23,12 +23,14 @@ extension LogTracker {
       pending.append(history.nodes[Int(node)].parent)
       pending += parents[node, default: []].map(\.parent)
     }
+
     let drawn = isLive.sorted()
     let numbers = Dictionary(uniqueKeysWithValues: drawn.enumerated().map { ($1, $0 + 1) })
     var lines: [String] = []
     var last: String?
     let width = max(10, (drawn.suffix(Self.mostDrawnNodes).map { place(history.nodes[Int($0)]).count }.max() ?? 0) + 1)
     func padded(_ head: String) -> String { head + String(repeating: " ", count: width - head.count) }
+
     var states: [Int32: [UInt64]] = [:]
     for node in drawn.suffix(Self.mostDrawnNodes) {
       let step = history.nodes[Int(node)]
@@ -49,15 +51,17 @@ extension LogTracker {
         ?? system.actions[Int(step.action)].name
       lines.append("\(padded(head))\(numbers[node] ?? 0). \(title)\(from)")
     }
+
     let dropped = drawn.count - Self.mostDrawnNodes
     return dropped > 0 ? ["… \(dropped) steps before these"] + lines : lines
   }
 
-  /// Nil where the beginning is forgotten.
+  /// Reconstructs the state at a node. It returns nil if the beginning of the behaviour has been forgotten.
   ///
-  /// - Parameter known: States that were asked for before. They spare the steps from the beginning.
+  /// - Parameter known: A cache of reconstructed states, which saves replaying from the beginning.
   private func state(of node: Int32, _ known: inout [Int32: [UInt64]]) -> [UInt64]? {
-    var (open, node) = ([Int32](), node)
+    var open: [Int32] = []
+    var node = node
     while node >= 0, known[node] == nil, history.nodes[Int(node)].action >= 0 {
       open.append(node)
       node = history.nodes[Int(node)].parent

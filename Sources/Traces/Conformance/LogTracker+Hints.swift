@@ -1,14 +1,14 @@
 import DistCheckKernel
 
 extension LogTracker {
-  /// Looks for changes that let the rejected line pass, and all lines behind it that are known.
+  /// Looks for changes to the log that would let the rejected line pass, along with all known lines after it.
   ///
   /// - Parameters:
   ///   - observation: The line that was rejected.
   ///   - before: The line before it, if there is one.
-  ///   - following: Lines behind it.
-  /// - Returns: The changes after which most lines can be followed: none where that are none of those behind it, if there
-  ///   are any.
+  ///   - following: The lines after it.
+  /// - Returns: The changes after which all given lines can be followed. Removing the rejected line is suggested only
+  ///   if at least one line follows it.
   public func hints(_ observation: Observation, before: Observation?, following: [Observation]) -> [Hint] {
     refreshShown()
     var hints: [Hint] = []
@@ -16,6 +16,7 @@ extension LogTracker {
     func note(_ kind: Hint.Kind, _ lines: Int, outOf total: Int) {
       if lines == total { hints.append(Hint(kind: kind, lines: lines)) }
     }
+
     note(.withoutLine, survived(from: current, following), outOf: max(1, rest))
     if let next = following.first {
       note(
@@ -24,6 +25,7 @@ extension LogTracker {
     if let before, previous.count > 0 {
       note(.swappedWithPrevious, survived(from: previous, [observation, before] + following), outOf: rest + 2)
     }
+
     let changes = changes(of: observation, lines: rest + 1) { [self] states, changed in
       survived(from: states, [changed] + following) == rest + 1
     }
@@ -31,12 +33,13 @@ extension LogTracker {
     return steps + hints + changes.dropFirst(steps.count)
   }
 
-  /// A step before a line, and other fields or arguments of the line, after which the log fits.
+  /// Looks for an extra step before a line, or for different fields or arguments of the line, that make the log fit.
   ///
-  /// - Parameter fits: Whether a changed line fits in some states, and the lines behind it do.
+  /// - Parameter fits: Whether a changed line, and the lines after it, can be followed from the given states.
   func changes(of observation: Observation, lines: Int, fits: (StateSet, Observation) -> Bool) -> [Hint] {
     refreshShown()
     var kinds = hiddenStep(observation, fits).map { [Hint.Kind.hiddenStep($0)] } ?? []
+
     for index in observation.fields.indices {
       var relaxed = observation
       let field = relaxed.fields.remove(at: index)
@@ -44,6 +47,7 @@ extension LogTracker {
       else { continue }
       kinds.append(.otherField(name: field.name, logged: field.logged(), specified: specified))
     }
+
     for index in observation.parameters.indices {
       var relaxed = observation
       let field = relaxed.parameters.remove(at: index)
@@ -51,6 +55,7 @@ extension LogTracker {
         kinds.append(.otherField(name: field.name, logged: field.logged(), specified: "another"))
       }
     }
+
     for index in observation.alternatives.indices where observation.alternatives[index].count == 1 {
       guard !observation.alternatives[index][0].arguments.isEmpty else { continue }
       var relaxed = observation
@@ -61,12 +66,13 @@ extension LogTracker {
       }
       if let step { kinds.append(.otherArguments(step: step)) }
     }
+
     return kinds.map { Hint(kind: $0, lines: lines) }
   }
 
   private static let mostTrials = 200
 
-  /// A step more, of any action, before the line.
+  /// Looks for one extra step of any action before the line that makes the log fit, and returns its title.
   private func hiddenStep(_ observation: Observation, _ fits: (StateSet, Observation) -> Bool) -> String? {
     var trials = 0
     for number in system.actions.indices {
@@ -93,7 +99,8 @@ extension LogTracker {
     return nil
   }
 
-  /// The first text that a function gives for the states before and after a step that fits a line.
+  /// Calls `text` with the states before and after each step that fits a line, and returns the first result that is not
+  /// nil.
   private func firstText(
     fitting observation: Observation, _ text: @escaping ([UInt64], UnsafePointer<UInt64>) -> String?
   ) -> String? {
@@ -108,7 +115,7 @@ extension LogTracker {
     }
   }
 
-  /// How many of some lines can be followed from the states of a set.
+  /// The number of `observations` that can be followed from the states of a set.
   private func survived(from set: StateSet, _ observations: [Observation]) -> Int {
     guard set.count <= 1000 else { return 0 }
     var options = options

@@ -2,7 +2,7 @@ import DistCheckKernel
 
 // The behaviours that have led to the tracker's states.
 extension LogTracker {
-  /// How many of the last steps of a behaviour a report looks at.
+  /// The number of steps at the end of a behaviour that a report considers.
   static let shownSteps = 2_000
   /// A longer trace would take more time and memory than the verification.
   private var mostTracedSteps: Int { min(100_000, (32 << 20) / (8 * system.layout.words)) }
@@ -13,9 +13,9 @@ extension LogTracker {
     return history.steps(to: current.note(index).node)
   }
 
-  /// Takes steps from their initial state on, and calls the body with each and the state before it.
+  /// Replays steps from their initial state, and calls the body with the index of each step and the state before it.
   ///
-  /// - Returns: The last state; nil where the beginning is forgotten.
+  /// - Returns: The last state, or nil if the beginning has been forgotten.
   @discardableResult
   func replay(_ steps: [BehaviourHistory.Node], _ body: (_ index: Int, _ before: [UInt64]) -> Void) -> [UInt64]? {
     guard let first = steps.first, first.action < 0 else { return nil }
@@ -37,12 +37,13 @@ extension LogTracker {
     return found
   }
 
-  /// By line, what the last steps that led to the first state are called, and who acted.
+  /// The titles and actors of the last steps that led to the first state, grouped by line.
   package func lastTitles(_ count: Int) -> [(line: Int, title: String, actor: String?)] {
     refreshShown()
     var found: [(line: Int, title: String, actor: String?)] = []
     for (step, before) in lastSteps().suffix(count) where !step.isHidden {
-      let (line, title) = (Int(step.line), shown.title(of: step.choice, in: before))
+      let line = Int(step.line)
+      let title = shown.title(of: step.choice, in: before)
       if found.last?.line == line {
         found[found.count - 1].title += ", " + title
       } else {
@@ -57,7 +58,7 @@ extension LogTracker {
     steps(to: index).map { $0.isHidden || $0.action < 0 ? nil : Int($0.line) }
   }
 
-  /// Ends the behaviour that leads to the first state with the steps of a line.
+  /// Truncates the behaviour that leads to the first state, so that it ends with the steps of `line`.
   func forgetSteps(behind line: Int) {
     var node = current.note(0).node
     while node >= 0, history.nodes[Int(node)].line > line { node = history.nodes[Int(node)].parent }
@@ -65,7 +66,7 @@ extension LogTracker {
     replaceCurrent(by: current, lineCount: line)
   }
 
-  /// Counts what the behaviour that leads to the first state exercises.
+  /// Counts the coverage of the behaviour that leads to the first state.
   package func noteCoverageOfBehaviour() {
     let steps = steps(to: 0)
     let last = replay(steps) { index, before in
@@ -77,16 +78,17 @@ extension LogTracker {
     if let last { ignoringTraps { [coverage] in coverage.noteGoals(in: last) } }
   }
 
-  /// A behaviour that leads to a state of the set; nil where its beginning is forgotten.
+  /// Returns a behaviour that leads to a current state, or nil if its beginning has been forgotten.
   ///
-  /// - Parameter isWhole: Whether all its steps are wanted, which takes time and memory for each state. Without, and of
-  ///   more than 100,000 steps or 32 MB of states, there is the last one, and the token.
+  /// - Parameter isWhole: Whether to include all steps, which takes time and memory for each state. Otherwise, or above
+  ///   100,000 steps or 32 MB of states, the trace has only the last step and the replay token.
   public func trace(of index: Int, isWhole: Bool = true) -> Trace? {
     refreshShown()
     let steps = steps(to: index)
     guard let first = steps.first, first.action < 0 else { return nil }
     let path = Path(initial: Int(first.ordinal), choices: steps.dropFirst().map(\.choice))
     if isWhole, steps.count <= mostTracedSteps { return try? Trace(path, of: shown) }
+
     var before: [UInt64] = []
     guard let last = replay(steps, { before = $1 }) else { return nil }
     let after = shown.layout.value(at: last)

@@ -1,55 +1,56 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Follows a log through a specification: after each line it has the set of all states that the specification can be in.
+/// Follows a log through a specification, keeping the set of all states that the specification can be in after each
+/// line.
 ///
-/// The log is rejected by the line after which that set is empty. A state is left out of it only when no step that the
-/// specification allows leads to it, so whatever is rejected is no behaviour of the specification as long as the mapping
-/// says no more than the log does; and whatever is accepted is one.
+/// The log is rejected at the line after which that set is empty. A state is left out only if no allowed step leads to
+/// it. So a rejected log is not a behaviour of the specification, provided that the mapping says no more than the log
+/// does. An accepted log is always a behaviour.
 ///
-/// The state constraint bounds a search, and is not asked. Invariants and properties of steps are evaluated in every state
-/// and for every step. A behaviour that breaks one is followed further, but told from those that break none; once there are
-/// none of these, the log breaks the property.
+/// The state constraint only bounds a search, so it is ignored here. Invariants and step properties are evaluated in
+/// every state and for every step. A behaviour that breaks one is marked and followed further. The log breaks the
+/// property once only marked behaviours remain.
 ///
-/// Memory is proportional to the set; see `BehaviourHistory` for what is kept of the past. Time for each line is
-/// proportional to the instances that it may stand for, in every state of the set.
+/// Memory is proportional to the set; see `BehaviourHistory` for how much of the past is kept. The time for a line is
+/// proportional to the number of states times the action instances that the line may stand for.
 public final class LogTracker {
   public struct Options {
-    /// No more states are kept at a time.
+    /// The maximum number of states to keep at a time.
     public var maxStates = 1_000_000
-    /// Bytes that the set of states may take.
+    /// The maximum size of the set of states, in bytes.
     public var memory = 2 << 30
     public var hidden = HiddenSteps()
-    /// Whether it is counted what the log exercises.
+    /// Whether to count which parts of the specification the log exercises.
     public var countsCoverage = false
     public var historyLimit = 1 << 20
-    /// Whether every path to a state is kept, for ``drawing(_:)``, and not the first alone.
+    /// Whether to keep every path to a state, for ``drawing(_:)``, rather than only the first.
     public var keepsAllWays = false
-    /// Asked now and then; true stops the line at work.
+    /// Polled periodically. Returning true abandons the current line.
     public var isStopped: () -> Bool = { false }
 
     public init() {}
   }
 
   public enum Outcome: Equatable {
-    /// So many states are left.
+    /// The line fits, and leaves this number of states.
     case fits(Int)
     case rejected
-    /// Every behaviour that is left has broken a property, by its index.
+    /// Every remaining behaviour has broken a property. The payload is the index of one such property.
     case broken(property: Int)
-    /// There are more states than may be kept.
+    /// The set of states has exceeded its limit.
     case tooMany
     case stopped
-    /// The specification fails wherever it could go on.
+    /// Every step that could continue the log ends in an evaluation error.
     case fails(EvaluationError, place: String)
   }
 
   let system: TransitionSystem
-  /// The same system as a person is to see it: with the names that a log has for identities.
+  /// The system as reports show it, with the log's names for identities.
   public private(set) var shown: TransitionSystem
-  /// Makes it what it is to be now, before a person is told something.
+  /// Computes an up-to-date `shown`. It is called before anything is reported.
   public var naming: (() -> TransitionSystem)?
-  /// Is told of each step that fits a line, with the state before it.
+  /// Called with each step that fits a line, and with the state before that step.
   @exclusivity(unchecked) package var onStep: ((UnsafePointer<UInt64>, Path.Choice) -> Void)?
   package let options: Options
   let matcher: StepMatcher
@@ -64,41 +65,41 @@ public final class LogTracker {
 
   /// The states before the line that is read next, or before the one that was rejected.
   @exclusivity(unchecked) package private(set) var current: StateSet
-  /// Those before the line before that.
+  /// The states one line earlier than `current`.
   @exclusivity(unchecked) private(set) var previous: StateSet
   @exclusivity(unchecked) private var next: StateSet
   /// The states before a line, with those that hidden steps lead to. They are kept apart from `current`, so that a line
   /// that is tried again gets no more hidden steps than the first time.
   private var withHidden: StateSet
-  /// Set while a line is only tried out: then nothing is recorded of it.
+  /// True during a trial of a line, which records neither history nor coverage.
   @exclusivity(unchecked) private var isTrial = false
   @exclusivity(unchecked) private var stopPolls = 0
-  /// Whether coverage is counted in all states that fit, and not along one behaviour at the end.
+  /// Whether coverage is counted in all states that fit, rather than along one behaviour at the end.
   @exclusivity(unchecked) private var countsCoverage: Bool
-  /// Where a step has first failed although the line fitted by other steps.
+  /// The first evaluation error in a line that other steps still fitted.
   package private(set) var firstError: (fault: EvaluationError, part: String, line: Int)?
-  /// Of the last explanation, by title, the instances that were not enabled, each with a state in which it was not.
+  /// The disabled instances in the last explanation, keyed by title, each with a state in which it was disabled.
   package private(set) var disabledInstances: [String: (state: [UInt64], choice: Path.Choice)] = [:]
   let workerState: UnsafeMutablePointer<WorkerState> = .copying([WorkerState()])
   @exclusivity(unchecked) private var actors: [(line: Int, actor: (() -> Value)?)] = []
   /// The indices of the states in a set that hidden steps have changed.
   @exclusivity(unchecked) private var changed: [Int] = []
 
-  /// A line that takes more than so many instances is given up as one with too many states.
+  /// The maximum number of instances to try for one line. Beyond it, the outcome is `tooMany`.
   @exclusivity(unchecked) public var lineWorkLimit = Int.max
 
-  /// How many lines were followed.
+  /// The number of lines followed so far.
   @exclusivity(unchecked) public private(set) var lineCount = 0
-  /// The most states that there were after a line.
+  /// The largest number of states after any line.
   @exclusivity(unchecked) public private(set) var mostStates = 0
-  /// Steps that broke a property though another behaviour of the same log does not.
+  /// The first property that any behaviour broke, and the line. Other behaviours of the same log may not break it.
   public private(set) var firstBroken: (property: Int, line: Int)?
   public let coverage: LogCoverage
 
-  /// An evaluation error, and the part of the specification that has it.
+  /// An evaluation error, and the part of the specification in which it occurred.
   package typealias Fault = (EvaluationError, String)
 
-  /// The values that have to survive the jump of an evaluation error.
+  /// The values that have to survive when an evaluation error jumps out of the specification.
   struct WorkerState {
     var parent: Int32 = -1
     var broken: Int32 = -1
@@ -114,15 +115,18 @@ public final class LogTracker {
     hiddenLimit = options.hidden.limit
     matcher = StepMatcher(system)
     history = BehaviourHistory(limit: options.historyLimit)
+
     let words = system.layout.words
     current = StateSet(words: words)
     previous = StateSet(words: words)
     next = StateSet(words: words)
     withHidden = StateSet(words: words)
+
     countsCoverage = options.countsCoverage
     coverage = LogCoverage(system)
     let checks = PropertyChecks(system)
-    (invariants, stepProperties) = (checks.invariants, checks.steps)
+    invariants = checks.invariants
+    stepProperties = checks.steps
     hasProperties = !checks.invariants.isEmpty || !checks.steps.isEmpty
   }
 
@@ -130,12 +134,12 @@ public final class LogTracker {
     workerState.deallocate()
   }
 
-  /// Begins in the states of a set, whatever led to them.
+  /// Begins in the states of a set, without their history.
   func adopt(_ set: StateSet) {
     for index in 0..<set.count { _ = insert(set[index], into: current, broken: set.note(index).broken) }
   }
 
-  /// A tracker in the same states, which goes its own way.
+  /// Returns an independent tracker in the same states.
   public func copy() -> LogTracker {
     let other = LogTracker(system, options: options)
     other.naming = naming
@@ -143,13 +147,14 @@ public final class LogTracker {
     return other
   }
 
-  /// One of the states; nil where there is none.
+  /// One of the current states, or nil if there is none.
   public var firstState: Value? {
     refreshShown()
     return current.count > 0 ? shown.layout.value(at: current[0]) : nil
   }
 
-  /// The steps that are enabled in at least one of the first states, each once, up to a limit. An action that fails has none.
+  /// Returns the distinct steps that are enabled in any of the first `states` states, up to a limit. An action that
+  /// fails contributes no steps.
   public func enabledSteps(limit: Int, ofFirst states: Int = .max) -> [(action: String, arguments: [Value])] {
     refreshShown()
     let scan = SuccessorScan(system)
@@ -172,11 +177,11 @@ public final class LogTracker {
     return found
   }
 
-  /// From now on new sets keep one of the states that differ only in an exchange of identities of these kinds, but of those
-  /// that are named, whose bits are set.
+  /// Makes new sets merge the states that differ only by a permutation of identities of these kinds. Identities whose
+  /// bits are set in `named` are never permuted.
   ///
-  /// That is lawful where no line that is still to be followed tells such identities apart: then it fits one such state
-  /// exactly if it fits the other. It is the specification that says which kinds are interchangeable.
+  /// This is sound if no remaining line distinguishes the unnamed identities, since a line then fits one such state
+  /// exactly if it fits the other. The specification declares which kinds are interchangeable.
   public func mergeStates(upTo kinds: [(kind: Layout.IdentityKind, named: UInt64)]) {
     merging = StateMerging(system.layout, kinds) ?? merging
   }
@@ -195,28 +200,28 @@ public final class LogTracker {
     return set.insert(state, key: merging.key(of: state), broken: broken)
   }
 
-  /// How many states there are.
+  /// The number of current states.
   public var stateCount: Int { current.count }
 
   func refreshShown() { if let naming { shown = naming() } }
 
-  /// Whether whoever asked for it wants it to stop.
+  /// Whether the caller has asked the tracker to stop.
   public var isStopped: Bool { options.isStopped() }
 
-  /// `isStopped` for an inner loop: it asks only now and then.
+  /// A cheap `isStopped` for inner loops, which polls only on every 256th call.
   var isStoppedSeldom: Bool {
     stopPolls &+= 1
     return stopPolls & 255 == 0 && isStopped
   }
 
-  /// How many instances of actions were tried, about.
+  /// The approximate number of action instances tried so far.
   public var work: Int { matcher.work }
 
   // MARK: Beginning
 
   /// Begins in the initial states.
   ///
-  /// - Throws: `EvaluationError` where a property cannot be evaluated in one.
+  /// - Throws: `EvaluationError` if a property cannot be evaluated in an initial state.
   public func begin() throws(EvaluationError) -> Outcome { try begin(in: system.initialStates.indices) }
 
   /// Forgets all lines, and begins in some of the initial states.
@@ -237,15 +242,17 @@ public final class LogTracker {
 
   // MARK: Lines
 
-  /// Follows a line. Where it cannot be followed the states before it stay, for ``explain(_:)``.
+  /// Follows a line. If the line cannot be followed, the tracker keeps the states before it, for ``explain(_:)``.
   public func advance(_ observation: Observation) -> Outcome {
     if history.isFull { history.collect([previous, current]) }
     lineCount += 1
     noteActor(observation, line: lineCount)
+
     if let stop = step(observation, from: current, into: next) {
       lineCount -= 1
       return stop
     }
+
     if next.count == 0 { return lastError.map { .fails($0, place: $1) } ?? .rejected }
     if let fault = lastError, firstError == nil { firstError = (fault.0, fault.1, lineCount) }
     swap(&previous, &current)
@@ -253,7 +260,7 @@ public final class LogTracker {
     return outcome(of: current)
   }
 
-  /// Why the line that ``advance(_:)`` has just rejected cannot be followed.
+  /// Explains why the line that ``advance(_:)`` has just rejected cannot be followed.
   public func explain(_ observation: Observation) -> Rejection {
     refreshShown()
     let analysis = RejectionAnalysis(self, observation)
@@ -261,7 +268,7 @@ public final class LogTracker {
     return afterHiddenSteps(analysis.rejection)
   }
 
-  /// Counts what is true of the states at the end of a log, which no line follows.
+  /// Counts the goals that are true in the states at the end of the log, which no line has counted.
   public func noteLastStates() {
     guard options.countsCoverage else { return }
     for index in 0..<current.count {
@@ -271,33 +278,37 @@ public final class LogTracker {
 
   private static let rememberedActors = 512
 
-  /// Who acted in one of the last lines.
+  /// Records the actor of a line. Only the most recent lines are remembered.
   func noteActor(_ observation: Observation, line: Int) {
     if actors.isEmpty && observation.actor == nil { return }
     if actors.isEmpty { actors = Array(repeating: (-1, nil), count: Self.rememberedActors) }
     actors[line % Self.rememberedActors] = (line, observation.actor)
   }
 
-  /// Who acted, as far as that was said and is remembered.
+  /// The actor of a line, if the mapping named one and it is still remembered.
   func actor(ofLine line: Int) -> Value? {
     guard !actors.isEmpty, line >= 0, actors[line % Self.rememberedActors].line == line else { return nil }
     return actors[line % Self.rememberedActors].actor?()
   }
 
-  /// Replaces a set by the states after hidden steps and a line.
+  /// Fills `target` with the states that hidden steps and then a line lead to from `source`.
   ///
-  /// - Returns: Why that was not done to its end, if it was not. `lastError` says what has failed.
+  /// - Returns: The reason if it stopped early, and otherwise nil. Evaluation errors are left in `lastError`.
   private func step(_ observation: Observation, from source: StateSet, into target: StateSet) -> Outcome? {
     var source = source
     target.removeAll()
     if lastError != nil { lastError = nil }
+
     if hiddenLimit > 0 {
       let (closed, isDone, failure) = addingHidden(to: source)
       if !isDone { return options.isStopped() ? .stopped : .tooMany }
-      (source, lastError) = (closed, failure)
+      source = closed
+      lastError = failure
       if !isTrial { mostStates = max(mostStates, source.count) }
     }
-    let (work, instance) = (matcher.work, matcher.onlyInstance(of: observation))
+
+    let work = matcher.work
+    let instance = matcher.onlyInstance(of: observation)
     for index in 0..<source.count {
       if index & 63 == 63 && options.isStopped() { return .stopped }
       if matcher.work &- work > lineWorkLimit { return .tooMany }
@@ -311,22 +322,24 @@ public final class LogTracker {
     return nil
   }
 
-  /// A guard can fail that the line has nothing to do with.
+  /// Counts the enabled actions. It ignores traps, since a guard that is unrelated to the line may fail.
   private func noteEnabled(in state: UnsafePointer<UInt64>) {
     ignoringTraps { [coverage] in coverage.noteEnabled(in: state) }
   }
 
-  /// Replaces a set by the states after one of the events of several processes.
+  /// Fills `target` with the states after one event of a log with several processes.
   ///
-  /// - Parameter number: How many events there are up to this one.
+  /// - Parameter number: The number of events up to and including this one.
   func step(_ event: LoggedEvent, number: Int, from source: StateSet, into target: StateSet) -> Outcome? {
     let before = lineCount
-    (lineCount, history.event, countsCoverage) = (number, UInt32(truncatingIfNeeded: event.number), false)
+    lineCount = number
+    history.event = UInt32(truncatingIfNeeded: event.number)
+    countsCoverage = false
     defer { lineCount = before }
     return step(event.observation, from: source, into: target)
   }
 
-  /// Replaces a set by the states after a line, and records neither history nor coverage.
+  /// Fills `target` with the states after a line, without recording history or coverage.
   func tryOut(_ observation: Observation, from source: StateSet, into target: StateSet) -> StateSet {
     isTrial = true
     defer { isTrial = false }
@@ -334,7 +347,7 @@ public final class LogTracker {
     return target
   }
 
-  /// A line in one state. It holds no references, since it is made for each of them.
+  /// The work of following a line from one state. It retains no references, since one is created for every state.
   private struct Job {
     let tracker: Unmanaged<LogTracker>
     let observation: UnsafePointer<Observation>
@@ -358,7 +371,8 @@ public final class LogTracker {
     }
   }
 
-  /// Adds the states after a line in one state to a set, and says whether an evaluation error has ended that early.
+  /// Adds to `target` the states that a line leads to from one state. Returns true if an evaluation error ended that
+  /// early.
   private func fails(
     _ observation: borrowing Observation, _ instance: Path.Choice?, from origin: UnsafePointer<UInt64>,
     into target: StateSet
@@ -373,7 +387,7 @@ public final class LogTracker {
     }
   }
 
-  /// Takes note of a state that a line, or a hidden step, leads to.
+  /// Records a state that a line or a hidden step leads to.
   func reach(_ state: UnsafePointer<UInt64>, from origin: UnsafePointer<UInt64>, _ target: StateSet) {
     matcher.packing.pointee.clearPadding(UnsafeMutablePointer(mutating: state))
     let inherited = workerState.pointee.broken
@@ -384,12 +398,14 @@ public final class LogTracker {
       workerState.pointee.isTooMany = true
     }
     if isTrial { return }
+
     if let onStep, !workerState.pointee.isHidden {
       for step in matcher.trail.indices {
         onStep(step == 0 ? origin : matcher.intermediate(step - 1), matcher.trail[step])
       }
     }
     if countsCoverage { coverage.noteTaken(matcher.trail, line: lineCount) }
+
     if isNew {
       if broken >= 0 && inherited < 0 && firstBroken == nil { firstBroken = (Int(broken), lineCount) }
       var node = workerState.pointee.parent
@@ -413,8 +429,8 @@ public final class LogTracker {
     return -1
   }
 
-  /// The property that the steps of the trail break first, or a state that they lead to; -1 where there is none. Without a step
-  /// there is nothing that was not looked at before.
+  /// The index of the first property that the steps of the trail or their states break, or -1 if there is none. An
+  /// empty trail breaks nothing, since its state has been checked before.
   func brokenOnTheWay(_ origin: UnsafePointer<UInt64>, _ state: UnsafePointer<UInt64>) -> Int32 {
     let count = matcher.trail.count
     var before = origin
@@ -453,31 +469,36 @@ public final class LogTracker {
     return (withHidden, isDone, fault)
   }
 
-  /// Runs the body in the states in which a line can happen: the current ones, and those that hidden steps lead to.
+  /// Runs the body with `current` extended to all states in which a line can happen, including those after hidden
+  /// steps.
   package func afterHiddenSteps<Result>(_ body: () -> Result) -> Result {
     guard options.hidden.limit > 0 else { return body() }
-    let (plain, counted) = (current, countsCoverage)
+    let plain = current
+    let counted = countsCoverage
     countsCoverage = false
     current = addingHidden(to: plain).0
-    defer { (current, countsCoverage) = (plain, counted) }
+    defer {
+      current = plain
+      countsCoverage = counted
+    }
     return body()
   }
 
-  /// Adds what hidden steps lead to, level by level.
+  /// Adds the states that hidden steps lead to, level by level.
   ///
-  /// - Returns: False where there are too many states, or where it was stopped; and what fails.
+  /// - Returns: Whether it finished, rather than being stopped or finding too many states, and any evaluation error.
   func addHidden(to set: StateSet) -> (Bool, Fault?) {
     var fault: Fault?
     // The states that the last level has added, or has reached again without breaking a property.
     var level = Array(0..<set.count)
     for _ in 0..<options.hidden.limit where !level.isEmpty {
       changed.removeAll(keepingCapacity: true)
-      // As they are now: what this level changes counts for the next one.
+      // Copy the notes now, since changes made during this level count only for the next one.
       let sources = level.map { (index: $0, note: set.note($0)) }
       for (number, source) in sources.enumerated() {
         if number & 63 == 63 && options.isStopped() { return (false, fault) }
         workerState.pointee = WorkerState(parent: source.note.node, broken: source.note.broken, isHidden: true)
-        // The set may move while it grows.
+        // Copy the state, since the set's storage may move as it grows.
         let origin = set.state(source.index)
         do {
           try catchingEvaluationErrors { [self] in
@@ -497,6 +518,6 @@ public final class LogTracker {
     return (true, fault)
   }
 
-  /// A set of the same kind, empty.
+  /// An empty set for this system's states, with keys if states are merged.
   func emptySet() -> StateSet { StateSet(words: system.layout.words, keyWords: merging?.width ?? 0) }
 }

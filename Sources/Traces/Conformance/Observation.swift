@@ -3,22 +3,23 @@ import DistCheckKernel
 /// The meaning of one line of a log, with its types erased: which steps it may stand for, and what it shows of the
 /// states before and after them. Whatever it does not say is unknown.
 public struct Observation {
-  /// Each a sequence of steps that the line may stand for; an empty one is no step at all. Without any, the line stands for
-  /// one step of any action.
+  /// The sequences of steps that the line may stand for. An empty sequence means no step at all. If there are no
+  /// alternatives, the line stands for one step of any action.
   public var alternatives: [[StepPattern]] = []
   /// The logged fields of the states before the first step and after the last one.
   public var fields: [StateField] = []
   /// The logged fields of parameters. Each applies to every step that has a parameter of its type.
   public var parameters: [ParameterField] = []
-  /// Who acts, as arguments show it: steps that name the same are shown when the line is rejected.
+  /// The node that takes the step, in the form of an argument. If the line is rejected, the report shows steps of the
+  /// same node.
   public var actor: (() -> Value)?
 
   public init() {}
 
-  /// Whether there is something in it that a specification could disagree with.
+  /// Whether the observation says anything that a specification could disagree with.
   @inlinable package var saysSomething: Bool { alternatives.count != 1 || !alternatives[0].isEmpty || !fields.isEmpty }
 
-  /// Whether the mapping has said nothing of the line, which then stands for a step of any action.
+  /// Whether the mapping has said nothing about the line, which then stands for a step of any action.
   @inlinable package var isBlank: Bool { alternatives.isEmpty && fields.isEmpty && parameters.isEmpty }
 
   public mutating func removeAll() {
@@ -30,14 +31,15 @@ public struct Observation {
 }
 
 extension Array {
-  /// Keeps a small capacity for the next line. Where the storage is shared, each copy of it would be a little larger.
+  /// Removes all elements, and keeps the capacity only if it is small. Otherwise shared storage would grow a little
+  /// with each copy.
   @inlinable @inline(__always)
   package mutating func empty() { if !isEmpty { removeAll(keepingCapacity: capacity <= 8) } }
 }
 
-/// Instances of an action of which some parameters are known.
+/// Describes the instances of an action for which some parameters are known.
 public struct StepPattern {
-  /// The index of the action in the specification; nil for any.
+  /// The index of the action in the specification, or nil for any action.
   public var action: Int?
   /// The first arguments, in their order. The others are unknown.
   public var arguments: [Argument]
@@ -48,7 +50,7 @@ public struct StepPattern {
     case unknown
     /// A value of a finite type, by its ordinal.
     case ordinal(Int)
-    /// Any other, by its bytes, see `InstanceIdentity`.
+    /// A value of any other type, by its bytes. See `InstanceIdentity`.
     case bytes([UInt8])
   }
 
@@ -60,20 +62,21 @@ public struct StepPattern {
   static var any: StepPattern { StepPattern(action: nil) }
 }
 
-/// Something that a line shows of the states before and after its steps.
+/// A value that a line reports about the states before and after its steps.
 public struct StateField {
-  /// As the mapping calls it: `term of node 3`.
+  /// The name that the mapping gives the field, such as `term of node 3`.
   public var name: String
-  /// Whether it is known before the step.
+  /// Whether the field describes the state before the step.
   public var isBefore: Bool
   private let answer: (Question) -> Answer
 
-  /// A question about a field. One closure answers all, since each closure would be allocated for every line.
+  /// A question about a field. One closure answers all questions, since separate closures would each be allocated for
+  /// every line.
   public enum Question {
     case agreement(before: UnsafeRawPointer, after: UnsafeRawPointer)
-    /// Its value in the log.
+    /// Asks for the field's value in the log.
     case logged
-    /// Its value in the specification.
+    /// Asks for the field's value in the specification.
     case specified(before: UnsafeRawPointer, after: UnsafeRawPointer)
   }
 
@@ -101,12 +104,12 @@ public struct StateField {
   private func text(_ question: Question) -> String { if case .text(let text) = answer(question) { text } else { "" } }
 }
 
-/// Something that a line shows of a parameter: a field of the message that is received.
+/// A value that a line reports about a parameter, such as a field of the received message.
 public struct ParameterField {
   public var name: String
-  /// Of which parameters it is one: those of this type.
+  /// The type of the parameters to which the field applies.
   public var type: Any.Type
-  /// Whether it agrees, by the value's bytes as `InstanceIdentity` has them.
+  /// Whether a parameter agrees with the log. The parameter is given as the bytes that `InstanceIdentity` writes.
   public var agrees: (_ bytes: UnsafeRawPointer) -> Bool
   public var logged: () -> String
   public var specified: (_ bytes: UnsafeRawPointer) -> String
@@ -127,7 +130,7 @@ public struct ParameterField {
 public struct HiddenSteps {
   /// The indices of their actions in the specification.
   public var actions: [Int]
-  /// How many there can be between two lines.
+  /// The maximum number of hidden steps between two lines.
   public var limit: Int
 
   public init(actions: [Int] = [], limit: Int = 0) {

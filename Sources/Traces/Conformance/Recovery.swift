@@ -1,7 +1,7 @@
 internal import CDistCheckEngine
 import DistCheckKernel
 
-/// `catchingTraps` without its allocations, for each line of a log. The body gets the context.
+/// A version of `catchingTraps` that allocates nothing, for use on every line of a log. The body receives `context`.
 package func catchingTraps(
   with context: UnsafeMutableRawPointer, _ body: @convention(c) (UnsafeMutableRawPointer?) -> Void
 ) throws(EvaluationError) {
@@ -11,15 +11,16 @@ package func catchingTraps(
   throw EvaluationError(fault)
 }
 
-/// Catches an evaluation error without its frames, which take long to find. Most errors in a log are never reported.
+/// Catches an evaluation error without collecting its stack frames, which is slow. Most errors in a log are never
+/// reported.
 func fault(in context: UnsafeMutableRawPointer, _ body: @convention(c) (UnsafeMutableRawPointer?) -> Void) -> ce_fault?
 {
   var fault = ce_fault()
   return ce_guard(body, context, &fault, false) == CE_OK ? nil : fault
 }
 
-/// Follows a line from one state after an evaluation error. An error in one instance leaves the loop over all of them,
-/// so here each instance is tried by itself.
+/// Follows a line from one state after an evaluation error. An error in one instance aborts the loop over all
+/// instances, so this class tries each instance separately.
 final class Recovery {
   private let tracker: LogTracker
   private let observation: Observation
@@ -28,7 +29,10 @@ final class Recovery {
   private var fault: LogTracker.Fault?
 
   init(_ tracker: LogTracker, _ observation: Observation, _ origin: [UInt64], _ target: StateSet) {
-    (self.tracker, self.observation, self.origin, self.target) = (tracker, observation, origin, target)
+    self.tracker = tracker
+    self.observation = observation
+    self.origin = origin
+    self.target = target
   }
 
   /// Adds the states after the line to the target, and returns the first evaluation error.
@@ -43,7 +47,7 @@ final class Recovery {
     return fault
   }
 
-  /// Nil if the body fails.
+  /// Runs the body and returns its result. If the body traps, this records the first error and returns nil.
   private func attempt<Value>(_ part: () -> String, _ body: @escaping () -> Value) -> Value? {
     var result: Value?
     tracker.workerState.pointee.part = nil
@@ -58,7 +62,8 @@ final class Recovery {
   }
 
   private func follow(_ steps: ArraySlice<StepPattern>, after taken: [(choice: Path.Choice, state: [UInt64])]) {
-    let (matcher, state) = (tracker.matcher, taken.last?.state ?? origin)
+    let matcher = tracker.matcher
+    let state = taken.last?.state ?? origin
     guard let pattern = steps.first else {
       _ = attempt({ "specification" }) { [self] in
         guard observation.fields.allSatisfy({ $0.isBefore || $0.agrees(origin, state) }) else { return }
@@ -68,6 +73,7 @@ final class Recovery {
       }
       return
     }
+
     for action in pattern.action.map({ $0..<$0 + 1 }) ?? tracker.system.actions.indices {
       let ordinals = attempt({ "action \(tracker.system.actions[action].name)" }) {
         var ordinals: [Int] = []

@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// Explains why no state of a tracker can follow a line: which steps come nearest, and which were possible instead.
+/// Explains why a tracker cannot follow a line from any state: which steps come closest, and which were possible
+/// instead.
 final class RejectionAnalysis {
   private static let mostCandidates = 8
   private static let mostAllowed = 8
@@ -9,7 +10,7 @@ final class RejectionAnalysis {
 
   private let tracker: LogTracker
   private let observation: Observation
-  /// By title, the instances that were not enabled, each with a state in which it was not.
+  /// The disabled instances, keyed by title, each with a state in which it was disabled.
   private(set) var disabledInstances: [String: (state: [UInt64], choice: Path.Choice)] = [:]
 
   init(_ tracker: LogTracker, _ observation: Observation) {
@@ -41,14 +42,14 @@ final class RejectionAnalysis {
   private func candidates(in state: [UInt64]) -> [Rejection.Candidate] {
     let refusal = observation.fields.lazy.filter(\.isBefore).compactMap { self.refusal($0, state, state) }.first
     guard let refusal else { return stepCandidates(in: state) }
-    // The line's fields of the next state may be wrong too, and are then more informative.
+    // The line's fields for the state after the step may be wrong too, and are then more informative.
     let further = stepCandidates(in: state).filter { if case .field = $0.reason { true } else { false } }
     return [Rejection.Candidate(title: "before the step", reason: refusal, location: nil)] + further
   }
 
   private func stepCandidates(in state: [UInt64]) -> [Rejection.Candidate] {
     if observation.alternatives.isEmpty {
-      // Any action: those that come nearest, not all that are disabled.
+      // The line may be any action. Show only the closest instances, rather than all disabled ones.
       let all = tracker.system.actions.indices.flatMap { candidates(StepPattern(action: $0), in: state) }
       let near = all.filter { if case .field = $0.reason { true } else { false } }
       return near.isEmpty ? [Rejection.Candidate(title: "any action", reason: .notEnabled, location: nil)] : near
@@ -75,7 +76,7 @@ final class RejectionAnalysis {
     return result
   }
 
-  /// The instances of a pattern that come nearest, with what is against each.
+  /// The instances of a pattern that come closest to the line, each with the reason why it does not fit.
   private func candidates(
     _ pattern: StepPattern, in state: [UInt64], rest: [StepPattern] = []
   ) -> [Rejection.Candidate] {
@@ -88,6 +89,7 @@ final class RejectionAnalysis {
     func add(_ agreement: Int, _ title: String, _ reason: Rejection.Reason) {
       found.append((agreement, .init(title: title, reason: reason, location: action.location)))
     }
+
     do {
       try catchingEvaluationErrors { [self] in
         tracker.matcher.forEachOrdinal(of: pattern, action: number, in: state) { ordinals.append($0) }
@@ -95,6 +97,7 @@ final class RejectionAnalysis {
     } catch {
       return [Rejection.Candidate(title: action.name, reason: .fault(error.message), location: action.location)]
     }
+
     for ordinal in ordinals.prefix(10_000) {
       let choice = Path.Choice(action: number, ordinal: ordinal)
       do {
@@ -128,18 +131,20 @@ final class RejectionAnalysis {
         add(observation.parameters.count + 1, title(choice, state, pattern), .fault(error.message))
       }
     }
+
     guard let best = found.map(\.agreement).max() else {
       return [Rejection.Candidate(title: name(of: pattern), reason: .noInstance, location: action.location)]
     }
     let nearest = found.filter { $0.agreement == best }.map(\.candidate)
-    // Many instances that are all disabled say no more than one.
+    // Many disabled instances are no more informative than one.
     if nearest.count > 3, nearest.allSatisfy({ $0.reason == .notEnabled }) {
       return [Rejection.Candidate(title: name(of: pattern), reason: .notEnabled, location: action.location)]
     }
     return nearest
   }
 
-  /// Where a parameter ranges over what is in the state, an instance that is not enabled may have no arguments.
+  /// The title of a disabled instance. If a parameter ranges over values in the state, such an instance may have no
+  /// arguments, so the title is only the action's name.
   private func title(_ choice: Path.Choice, _ state: [UInt64], _ pattern: StepPattern) -> String {
     if case .ordinals = tracker.system.actions[choice.action].identity {
       return tracker.shown.title(of: choice, in: state)
@@ -158,14 +163,14 @@ final class RejectionAnalysis {
     var seen: Set<String> = []
     var titles: [String] = []
     for step in steps.filter({ isOfActor($0.arguments) }) + steps.filter({ !isOfActor($0.arguments) }) {
-      // One instance of each action first: many of one would hide the others.
+      // List one instance of each action first, so that one action cannot crowd out the others.
       let position = seen.insert(step.action).inserted ? seen.count - 1 : titles.count
       titles.insert(TransitionSystem.title(step.action, step.arguments), at: position)
     }
     return titles
   }
 
-  /// Whether a step is one of whoever acts: its first parameter, or the receiver of its message.
+  /// Whether a step belongs to the line's actor, judging by its first parameter or by the receiver of its message.
   private func isOfActor(_ arguments: [Value]) -> Bool {
     guard let actor = observation.actor?(), let first = arguments.first else { return false }
     switch first {
@@ -175,7 +180,7 @@ final class RejectionAnalysis {
     }
   }
 
-  /// Whether a step that was taken is one of whoever acts. Its line may have said who acted.
+  /// Whether an earlier step belongs to the line's actor. If that step's own line named an actor, the name decides.
   private func isOfActor(_ step: BehaviourHistory.Node, _ before: [UInt64]) -> Bool {
     guard let actor = observation.actor?() else { return true }
     if !step.isHidden, let known = tracker.actor(ofLine: Int(step.line)) { return known == actor }

@@ -1,23 +1,24 @@
 import DistCheckKernel
 import DistCheckSymmetry
 
-/// Makes keys for states if a log does not tell some identities apart. States that differ only in their exchange have
-/// one key.
+/// Computes keys for states when a log does not distinguish some identities. States that differ only by a permutation
+/// of those identities get the same key.
 ///
-/// Of a kind of which the log names some, only the others may be exchanged. To the state that is brought into canonical form
-/// a label is added for each identity: its number if it is named, and else 0. Then an exchange of named ones is seen.
+/// If the log names some identities of a kind, only the others may be permuted. So before canonicalisation, the state
+/// is extended with a label for each identity: its number plus one if it is named, and otherwise 0. Permuting named
+/// identities then changes the key.
 final class StateMerging {
   private let packer: StatePacker
   private let words: Int
-  /// The state, and behind it the labels.
+  /// The state, followed by the labels.
   private var labelled: [UInt64]
   private var packed: [UInt64]
 
-  /// Words of a key.
+  /// The number of words in a key.
   var width: Int { packed.count }
 
-  /// - Parameter kinds: Those that are interchangeable, each with the identities that are named, as bits.
-  /// - Returns: nil where nothing can be exchanged.
+  /// - Parameter kinds: The interchangeable kinds of identities, each with a bit set of those that the log names.
+  /// - Returns: Nil if nothing can be permuted.
   init?(_ layout: Layout, _ kinds: [(kind: Layout.IdentityKind, named: UInt64)]) {
     words = layout.words
     labelled = [UInt64](repeating: 0, count: words)
@@ -33,6 +34,7 @@ final class StateMerging {
       }
       labelled += labels
     }
+
     let size = labelled.count * 8
     let whole = Layout(typeName: "labelled state", size: size, stride: size, kind: .record(fields))
     let symmetry = Symmetry(whole, kinds: alike)

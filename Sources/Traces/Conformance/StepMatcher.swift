@@ -1,50 +1,50 @@
 internal import CDistCheckEngine
 import DistCheckKernel
 
-/// Finds the states that a specification can be in after a line of a log: takes each step that the line may stand for, and
-/// keeps what agrees with all that it shows.
+/// Finds the states that a specification can be in after a line of a log. It takes each step that the line may stand
+/// for, and keeps the successors that agree with all logged values.
 ///
-/// Where a line fixes its step, one instance is tried; parameters that are known are compared before an instance is.
+/// If a line determines its step, only that instance is tried. Known parameters are compared before an instance is run.
 ///
-/// An evaluation error leaves these functions by a jump, so they hold nothing that must be released.
+/// An evaluation error jumps out of these functions, so they must not hold anything that needs to be released.
 final class StepMatcher {
   let system: TransitionSystem
-  /// One for each step of a sequence.
+  /// Scratch space for each step of a sequence.
   @exclusivity(unchecked) private var levels: [Level] = []
   private let first: Level
   private let words: Int
-  /// Behind a pointer, or Swift would copy it for each use.
+  /// The packing is stored behind a pointer, because Swift would otherwise copy it for each use.
   let packing = UnsafeMutablePointer<Packing>.allocate(capacity: 1)
   private let expansions: [Expansion]
 
-  /// In an array of bare functions, Swift would call each through another.
+  /// Wraps a function, because Swift calls the elements of an array of bare functions through a thunk.
   private struct Expansion { let expand: ActionTable.Expand }
 
-  /// By action, what its parameters' numbers of values are; nil where they range over what is in the state.
+  /// For each action, the number of values of each parameter, or nil if its parameters range over values in the state.
   private let counts: [[Int]?]
-  /// By action, how many instances there are to try, about.
+  /// For each action, the approximate number of instances to try.
   private let instanceCounts: [Int]
   private let scratch: UnsafeMutableRawPointer
 
   /// The steps that have led to the state that the body is called with.
   @exclusivity(unchecked) private(set) var trail: [Path.Choice] = []
-  /// In which order instances are tried. It matters to whoever takes the first that fits.
+  /// The order in which instances are tried. It matters to a caller that takes the first match.
   enum Sequence {
-    /// As a search of all states explores them: the first parameter changes fastest.
+    /// The order of an exhaustive search, in which the first parameter changes fastest.
     case ordinals
-    /// The last parameter changes fastest: whoever acts goes on acting for as long as that fits.
+    /// The last parameter changes fastest, so the same process keeps acting for as long as that fits.
     case firstParameterFirst
     /// The reverse of `firstParameterFirst`.
     case reversed
   }
 
   @exclusivity(unchecked) var sequence = Sequence.ordinals
-  /// Set to false by the body when it has enough.
+  /// The body sets this to false when it needs no more matches.
   @exclusivity(unchecked) var wantsMore = true
-  /// How many instances were tried, about.
+  /// The approximate number of instances tried so far.
   @exclusivity(unchecked) private(set) var work = 0
 
-  /// A class, as a scan has many parts to retain.
+  /// The buffers for one step. This is a class, because copying a scan would retain each of its many parts.
   private final class Level {
     let scan: SuccessorScan
     let state: UnsafeMutablePointer<UInt64>
@@ -68,7 +68,8 @@ final class StepMatcher {
   }
 
   init(_ system: TransitionSystem) {
-    (self.system, words) = (system, system.layout.words)
+    self.system = system
+    words = system.layout.words
     packing.initialize(to: system.packing)
     expansions = system.actions.map { Expansion(expand: $0.expand) }
     var limit = 8
@@ -81,6 +82,7 @@ final class StepMatcher {
         return nil
       }
     }
+
     instanceCounts = counts.map { $0?.reduce(1, *) ?? 32 }
     scratch = .allocate(byteCount: limit, alignment: 16)
     first = Level(system)
@@ -92,7 +94,7 @@ final class StepMatcher {
     packing.deinitialize(count: 1).deallocate()
   }
 
-  /// The state that a step of the trail led to, if it is not the last one.
+  /// The state after a step of the trail. It is not valid for the last step.
   func intermediate(_ step: Int) -> UnsafePointer<UInt64> { UnsafePointer(levels[step].state) }
 
   // MARK: Lines
@@ -106,7 +108,8 @@ final class StepMatcher {
     }
   }
 
-  /// The state after such a line, which is valid until the next call; nil if the line does not fit.
+  /// Follows a line that stands for one instance. Returns the next state, which is valid until the next call, or nil if
+  /// the line does not fit.
   func match(
     _ choice: Path.Choice, from state: UnsafePointer<UInt64>, _ observation: UnsafePointer<Observation>
   ) -> UnsafePointer<UInt64>? {
@@ -119,7 +122,7 @@ final class StepMatcher {
     return UnsafePointer(first.successor)
   }
 
-  /// Calls the body with each state after a line, as often as it is found.
+  /// Calls the body with each state after a line. A state that is found several times is passed each time.
   func forEachMatch(
     from state: UnsafePointer<UInt64>, _ observation: Observation, _ body: (UnsafePointer<UInt64>) -> Void
   ) {
@@ -133,13 +136,14 @@ final class StepMatcher {
     }
   }
 
-  /// The state that one instance leads to; nil where it is not enabled.
+  /// The state that one instance leads to, or nil if the instance is not enabled.
   func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
     take(choice, from: state, into: first)
       ? Array(UnsafeBufferPointer(start: first.successor, count: state.count)) : nil
   }
 
-  /// Whether an instance is enabled; then the level has its successor. A scan would copy the whole system for each call.
+  /// Returns whether an instance is enabled, and if so writes its successor into the level. It avoids `SuccessorScan`,
+  /// which would copy the whole system for each call.
   private func take(_ choice: Path.Choice, from state: UnsafePointer<UInt64>, into level: Level) -> Bool {
     var buffer = SuccessorBuffer(
       next: UnsafeMutableRawPointer(level.successor), room: 1, stride: words &* 8, ordinals: level.ordinal)
@@ -150,7 +154,7 @@ final class StepMatcher {
     return buffer.room == 0
   }
 
-  /// Makes steps that were taken elsewhere the trail.
+  /// Replaces the trail with steps that were taken elsewhere.
   func setTrail(_ steps: [(choice: Path.Choice, state: [UInt64])]) {
     trail = steps.map(\.choice)
     while levels.count < steps.count { levels.append(Level(system)) }
@@ -172,7 +176,7 @@ final class StepMatcher {
       if index + 1 == steps.count {
         match(origin, from: successor, steps, index + 1, observation, body)
       } else {
-        // Its memory is used again before all that follows it is known.
+        // Copy the successor, because its memory is reused before all of its continuations are explored.
         levels[index].state.update(from: successor, count: system.layout.words)
         match(origin, from: levels[index].state, steps, index + 1, observation, body)
       }
@@ -225,10 +229,12 @@ final class StepMatcher {
     }
   }
 
-  /// The only instance that a pattern can mean; nil where there may be several, or what is known is not its ordinal.
+  /// The ordinal of the only instance that matches a pattern. It is nil unless the pattern gives the ordinals of all
+  /// parameters.
   private func fixedOrdinal(of pattern: StepPattern, action number: Int) -> Int? {
     guard let counts = counts[number], pattern.arguments.count == counts.count else { return nil }
-    var (ordinal, weight) = (0, 1)
+    var ordinal = 0
+    var weight = 1
     for (parameter, argument) in pattern.arguments.enumerated() {
       guard case .ordinal(let value) = argument else { return nil }
       ordinal &+= value &* weight
@@ -241,7 +247,7 @@ final class StepMatcher {
     fields.contains { field in system.actions[action].parameterTypes.contains { $0 == field.type } }
   }
 
-  /// Calls the body with the ordinals whose parameters have the values that are known, enabled or not.
+  /// Calls the body with the ordinal of each instance that matches the known arguments, whether or not it is enabled.
   func forEachOrdinal(
     of pattern: StepPattern, action number: Int, in state: UnsafePointer<UInt64>, _ body: (Int) -> Void
   ) {
@@ -249,6 +255,7 @@ final class StepMatcher {
       forEachOrdinal(counts, pattern.arguments, 0, 1, 0, body)
       return
     }
+
     let action = system.actions[number]
     let count = action.instanceCount(state)
     guard case .bytes(_, _, let write) = action.identity else { return (0..<count).forEach(body) }
@@ -256,6 +263,7 @@ final class StepMatcher {
       Array(action.ordinals(below: count, in: Array(UnsafeBufferPointer(start: state, count: words))))
     }
     let instances = outcomes?.count ?? count
+
     for index in 0..<instances {
       let position = sequence == .reversed ? instances - 1 - index : index
       let ordinal = outcomes?[position] ?? position
@@ -293,7 +301,7 @@ final class StepMatcher {
     }
   }
 
-  /// The index of the first field of a parameter that an instance does not agree with; nil where it agrees with all.
+  /// The index of the first parameter field that an instance disagrees with, or nil if it agrees with all.
   func mismatch(
     _ fields: [ParameterField], action number: Int, _ ordinal: Int, _ state: UnsafePointer<UInt64>
   ) -> Int? {
@@ -331,7 +339,8 @@ final class StepMatcher {
 }
 
 extension [StateField] {
-  /// Whether those that are known before the step agree, or those that are known after it.
+  /// Whether all fields for the state before the step agree or, if `isBefore` is false, all fields for the state after
+  /// it.
   @inline(__always)
   fileprivate func agree(_ before: UnsafePointer<UInt64>, _ after: UnsafePointer<UInt64>, isBefore: Bool) -> Bool {
     for index in indices where self[index].isBefore == isBefore && !self[index].agrees(before, after) { return false }
@@ -340,7 +349,8 @@ extension [StateField] {
 }
 
 extension TransitionSystem {
-  /// For an action without parameters. The loss of a message and its replay have none, but an instance for each message.
+  /// Whether an action without parameters has only one instance. The loss and the replay of a message have no
+  /// parameters, but one instance for each message.
   package func hasOneInstance(_ action: ActionTable) -> Bool {
     initialStates.prefix(1).allSatisfy { state in
       unlessFailing { action.instanceCount(state) == 1 && action.arguments(state, 0).isEmpty } == true

@@ -1,22 +1,26 @@
-/// Where the verification of a log changes its method. Tests set these to 1, 2 and 3.
+/// The thresholds at which the verification of a log changes its method. Tests set them to 1, 2 and 3.
 package struct VerificationThresholds: Sendable {
-  /// `auto` changes to one behaviour at a time if a line takes more instances than `lineWork`, after `totalWork` in all.
+  /// The `auto` strategy switches to depth-first if a line tries more than `lineWork` instances, once the whole log has
+  /// tried more than `totalWork`.
   package var lineWork = 5_000
   package var totalWork = 200_000
-  /// It gives up a line that takes more instances than this, and changes at once.
+  /// If a line tries more instances than this, `auto` abandons the line and switches at once.
   package var mostLineWork = 500_000
-  /// How many states each of the two short attempts of that search may expand, beside 20 for each line.
+  /// The number of states that each of the two short depth-first attempts may expand. The default is 10,000, plus 20
+  /// for each line.
   package var shortAttempt: Int?
 
-  /// How many events are read ahead, in all files together.
+  /// The number of events that are read ahead, in all files together.
   package var lookahead = 40_000
-  /// How many events back the search of several processes can return before it settles what it has left open there.
+  /// The number of events that the search over several processes may backtrack. It settles the open nodes that lie
+  /// further back.
   package var window = 8_192
-  /// How many states it spends on the orders that trials have left out, before it rejects a log.
+  /// The number of states to spend on the orders that commutation trials have left out, before a log is rejected.
   package var confirmation = 200_000
-  /// With how many events of another process an event is tried, at least.
+  /// The minimum number of events of another process against which a trial tests an event.
   package var trialLength = 32
-  /// After how many trials two kinds of events are taken to commute, far behind the search.
+  /// The number of successful trials after which two kinds of events are assumed to commute in the levels that are
+  /// being settled.
   package var trust = 8
 
   package init() {}

@@ -1,11 +1,11 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Finds out by trial whether an event can be taken before all events that are concurrent with it.
+/// Tests whether an event can be taken before all events that are concurrent with it.
 ///
 /// An event that is a left mover (Lipton 1975) loses nothing by coming first. The guards of a specification and the
-/// closures of a mapping are compiled code, so that is tried and not proved: the concurrent events are run with and without
-/// the event, those of each process alone and those of all together.
+/// closures of a mapping are compiled code, so this is tested rather than proved. A trial runs the concurrent events
+/// with and without the event, both for each process alone and for all processes together.
 final class CommutationTrials {
   private let tracker: LogTracker
   private let events: ConcurrentEvents
@@ -14,23 +14,25 @@ final class CommutationTrials {
   /// With more states than this, a trial fails.
   private static let mostStates = 64
 
-  /// Whether an event was taken to commute although it was not tried with all concurrent events.
+  /// Whether any event was assumed to commute without being tried against all concurrent events.
   @exclusivity(unchecked) private(set) var wasCutShort = false
 
   private var kinds: [Int: Int] = [:]
   private static let mostKinds = 1024
-  /// For two kinds of events, how often they have commuted; `UInt8.max` if they once have not.
+  /// For each pair of event kinds, how often they have commuted, or `UInt8.max` if they have ever failed to.
   private let record = calloc(mostKinds * mostKinds, 1).assumingMemoryBound(to: UInt8.self)
 
-  /// By process, the bits of the state that its events have changed.
+  /// For each process, the bits of the state that its events have changed.
   @exclusivity(unchecked) private var changes: [UInt64]
-  /// The states around the first change of each bit.
+  /// The states before and after the first change of each bit.
   private var samples: [[UInt64]] = []
 
   private let sets: [StateSet]
 
   init(_ tracker: LogTracker, _ events: ConcurrentEvents, _ thresholds: VerificationThresholds) {
-    (self.tracker, self.events, self.thresholds) = (tracker, events, thresholds)
+    self.tracker = tracker
+    self.events = events
+    self.thresholds = thresholds
     words = tracker.system.layout.words
     changes = Array(repeating: 0, count: events.capacity * words)
     sets = (0..<5).map { [words] _ in StateSet(words: words) }
@@ -38,7 +40,7 @@ final class CommutationTrials {
 
   deinit { free(record) }
 
-  /// Replaces a set by the states after an event.
+  /// Fills `target` with the states that an event leads to from `source`.
   private func step(_ event: LoggedEvent, from source: StateSet, into target: StateSet, evenIfBroken: Bool) {
     let reached = event.isSkipped ? source : tracker.tryOut(event.observation, from: source, into: sets[4])
     target.removeAll()
@@ -56,7 +58,8 @@ final class CommutationTrials {
 
   // MARK: Trials
 
-  /// Whether the event fits, and each order of the concurrent events before it is as good with the event first.
+  /// Whether the event fits, and taking it first loses none of the states that taking it after the concurrent events
+  /// reaches.
   func commutes(_ event: LoggedEvent, in state: UnsafePointer<UInt64>, at cut: Cut, evenIfBroken: Bool) -> Bool {
     let others = events.next(at: cut).map(\.process).filter { $0 != event.process }
     var isCutShort = false
@@ -69,19 +72,23 @@ final class CommutationTrials {
     return true
   }
 
-  /// A short log can afford long trials.
+  /// The maximum number of events of each process in a trial. A short log can afford long trials.
   private var length: Int {
     thresholds.trialLength * min(32, max(1, 4 * thresholds.lookahead / (events.count * events.processes.count)))
   }
 
-  /// Begins with the state in the first set, and with those after the event in the second.
+  /// Runs one trial. On entry, `sets[0]` holds the state, and `sets[1]` holds the states after the event.
   ///
-  /// - Parameter only: The process whose events are run; nil for all.
+  /// - Parameter only: The process whose events are run, or nil for all processes.
   private func commutes(
     _ event: LoggedEvent, at start: Cut, with only: Int?, evenIfBroken: Bool, _ isCutShort: inout Bool
   ) -> Bool {
-    var (without, with, next, spare) = (sets[0], sets[1], sets[2], sets[3])
-    var (cut, candidates) = (Array(UnsafeBufferPointer(start: start, count: events.capacity)), [LoggedEvent]())
+    var without = sets[0]
+    var with = sets[1]
+    var next = sets[2]
+    let spare = sets[3]
+    var cut = Array(UnsafeBufferPointer(start: start, count: events.capacity))
+    var candidates: [LoggedEvent] = []
     let length = length
     while !tracker.isStoppedSeldom {
       events.next(at: cut, into: &candidates)
@@ -95,11 +102,13 @@ final class CommutationTrials {
         return next.count > 0
       }
       guard let other else { return true }
+
       cut[other.process] += 1
       swap(&without, &next)
       step(other, from: with, into: next, evenIfBroken: evenIfBroken)
       swap(&with, &next)
       step(event, from: without, into: spare, evenIfBroken: evenIfBroken)
+
       let agrees =
         (1...Self.mostStates).contains(with.count) && without.count <= Self.mostStates
         && (0..<spare.count).allSatisfy { !with.insert(spare[$0], broken: -1).isNew }
@@ -113,10 +122,12 @@ final class CommutationTrials {
 
   // MARK: Kinds that always commute
 
-  /// Whether each event that can come before this one is of a kind that has always commuted with its kind, and often.
+  /// Whether the kind of every event that can come before this one has commuted with this event's kind often, and
+  /// without exception.
   func isTrusted(_ event: LoggedEvent, at cut: Cut) -> Bool {
     var isCutShort = false
-    let (length, row) = (length, event.kind ?? kind(of: event))
+    let length = length
+    let row = event.kind ?? kind(of: event)
     guard row < Self.mostKinds else { return false }
     for number in events.processes.indices where number != event.process {
       let process = events.processes[number]
@@ -138,7 +149,8 @@ final class CommutationTrials {
   }
 
   private func pair(_ first: LoggedEvent, _ second: LoggedEvent) -> Int? {
-    let (row, column) = (first.kind ?? kind(of: first), second.kind ?? kind(of: second))
+    let row = first.kind ?? kind(of: first)
+    let column = second.kind ?? kind(of: second)
     return row < Self.mostKinds && column < Self.mostKinds ? row * Self.mostKinds + column : nil
   }
 
@@ -155,14 +167,15 @@ final class CommutationTrials {
     for field in event.observation.fields { hasher.combine(field.name) }
     // A logged field of a parameter chooses the instance, as an argument does.
     for field in event.observation.parameters { hasher.combine(field.logged()) }
-    let (hash, next) = (hasher.finalize(), kinds.count)
+    let hash = hasher.finalize()
+    let next = kinds.count
     let kind = kinds[hash] ?? next
     if kind == next, next < Self.mostKinds { kinds[hash] = kind }
     event.kind = kind
     return kind
   }
 
-  // MARK: What others can change
+  // MARK: Changes by other processes
 
   func noteChange(by process: Int, from before: UnsafePointer<UInt64>, to after: UnsafePointer<UInt64>) {
     var isNew = false
@@ -174,8 +187,8 @@ final class CommutationTrials {
     samples += [before, after].map { Array(UnsafeBufferPointer(start: $0, count: words)) }
   }
 
-  /// Whether an event fits in no state of its own process: in none that has the parts which other processes have changed
-  /// from some other state, and the rest from this one.
+  /// Whether an event fails to fit whatever the other processes do. It tries mixed states, which take the parts that
+  /// other processes have changed from a sample state, and the rest from `state`.
   func fitsNowhere(_ event: LoggedEvent, in state: UnsafePointer<UInt64>, others: [[UInt64]]) -> Bool {
     var foreign = [UInt64](repeating: 0, count: words)
     for index in changes.indices where index / words != event.process { foreign[index % words] |= changes[index] }
@@ -185,7 +198,7 @@ final class CommutationTrials {
     }
   }
 
-  /// Widens a mask of bits so that taking them from another value gives a valid value of a layout.
+  /// Widens a bit mask so that copying the masked bits from another value always gives a valid value of the layout.
   private func widen(_ mask: UnsafeMutableRawPointer, to layout: Layout) {
     switch layout.kind {
     case .subset: break

@@ -1,10 +1,10 @@
-/// A consistent cut (Mattern 1989): for each process, how many of its events are before it.
+/// A consistent cut (Mattern 1989), which counts the preceding events of each process.
 typealias Cut = UnsafePointer<UInt32>
 
-// Which events can come next, by vector clocks (Fidge 1988, Mattern 1989), messages, and times up to a skew. Each test looks
-// only at the next event of each process, so it takes the same time however long the log is.
+// Decides which events can come next, using vector clocks (Fidge 1988, Mattern 1989), messages, and times up to a skew.
+// Each test looks only at the next event of each process, so its cost does not depend on the length of the log.
 extension ConcurrentEvents {
-  /// The earliest time of an event behind a cut.
+  /// The earliest time of any event after a cut.
   func earliestTime(at cut: Cut) -> Double {
     guard skew != nil, !ignoresTimes else { return .infinity }
     var earliest = Double.infinity
@@ -14,7 +14,7 @@ extension ConcurrentEvents {
     return earliest
   }
 
-  /// - Parameter event: The next one of its process.
+  /// - Parameter event: The next event of its process.
   func canComeNext(_ event: LoggedEvent, at cut: Cut, earliest: Double) -> Bool {
     if let skew, let time = event.time, time - skew > earliest { return false }
     for (name, tick) in event.clock {
@@ -32,7 +32,7 @@ extension ConcurrentEvents {
     return true
   }
 
-  /// Replaces a list by the events that can come next, those to be tried first at its beginning.
+  /// Fills `list` with the events that can come next, in the order in which to try them.
   func next(at cut: Cut, into list: inout [LoggedEvent]) {
     list.removeAll(keepingCapacity: true)
     let earliest = earliestTime(at: cut)
@@ -55,7 +55,8 @@ extension ConcurrentEvents {
     return list
   }
 
-  /// Whether an event's own time, clock or messages put it after an event of another process, or after a later one of that.
+  /// Whether the time, clock or messages of `event` place it after `other`, which belongs to another process, or after
+  /// a later event of that process.
   func isAfter(_ event: LoggedEvent, _ other: LoggedEvent) -> Bool {
     if let skew, let time = event.time, time - skew > other.earliest { return true }
     for (name, tick) in event.clock where names[name].process == other.process && other.tick <= tick { return true }
@@ -71,15 +72,18 @@ extension ConcurrentEvents {
       .filter { self.isAfter(event, $0) }.min { $0.rank < $1.rank }
   }
 
-  /// Throws unless there is an order at all.
+  /// Throws if the clocks, times and messages allow no order at all.
   func validateOrder() throws {
     guard hasClocks || !messages.isEmpty else { return }
-    var (cut, list) = ([UInt32](repeating: 0, count: processes.count), [LoggedEvent]())
+
+    var cut = [UInt32](repeating: 0, count: processes.count)
+    var list: [LoggedEvent] = []
     repeat {
       next(at: cut, into: &list)
       for event in list { cut[event.process] += 1 }
     } while !list.isEmpty
-    // Each event that is left waits for another. Following them leads into a cycle.
+
+    // Each remaining event waits for another, so following the obstacles leads into a cycle.
     guard var event = processes.indices.lazy.compactMap({ self.processes[$0][Int(cut[$0])] }).first else { return }
     var seen: Set<Int> = []
     while seen.insert(event.process).inserted, let cause = obstacle(to: event, at: cut) { event = cause }
@@ -89,18 +93,18 @@ extension ConcurrentEvents {
 
   package var processCount: Int { processes.count }
   package var hasMessages: Bool { !messages.isEmpty }
-  /// The keys of clocks that count events of a process without a line.
+  /// The keys in clocks that name a process without any line in the log.
   package var unknownClockKeys: [String] {
     names.filter { $0.process == nil && $0.mention != nil }.map(\.text).sorted()
   }
-  /// The processes of which no other clock knows.
+  /// The processes that no other process's clock mentions.
   package var unmentionedProcesses: [String] {
     names.filter { $0.process != nil && $0.mention == nil }.map(\.text).sorted()
   }
   package var unsentMessages: [(id: String, file: String, line: Int)] { messages.unsent }
   package var unreceivedMessages: (count: Int, known: [(id: String, file: String, line: Int)]) { messages.unreceived }
 
-  /// For each process, the last place up to where the search has come at which its clock counts events without a line.
+  /// Describes, for each process, the last place reached by the search where its clock counts events that have no line.
   package var clockGaps: [String] {
     names.compactMap { name in
       guard let process = name.process.map({ processes[$0] }) else { return nil }

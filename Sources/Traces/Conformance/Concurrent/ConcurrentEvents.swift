@@ -1,42 +1,45 @@
-/// The events of several processes, as far as a search needs them at a time.
+/// The window of events of several processes that a search currently needs.
 ///
-/// Files are read some way ahead of the search, and events that every behaviour has passed are dropped. That assumes that a
-/// line which has not been read comes after those that were followed. Each new line is checked for that, and
-/// `NeedsWholeLog` is thrown if it is not so.
+/// Files are read some way ahead of the search, and events that every behaviour has passed are dropped. This assumes
+/// that an unread line comes after all lines that were followed. Each new line is checked against that assumption, and
+/// `NeedsWholeLog` is thrown if it fails.
 package final class ConcurrentEvents {
   final class Process {
     let name: String
     @exclusivity(unchecked) var source: Int
-    /// The events from index `first` on.
+    /// The events in memory, starting with the event at index `first`.
     @exclusivity(unchecked) var events: [LoggedEvent] = []
     @exclusivity(unchecked) var first = 0
-    /// How many events were read, and how many of them some behaviour has passed.
+    /// The number of events read. `followed` counts those that some behaviour has passed.
     @exclusivity(unchecked) var count = 0
     @exclusivity(unchecked) var followed = 0
     @exclusivity(unchecked) var latestTime = -Double.infinity
     @exclusivity(unchecked) var lastClock: [String: Int]?
-    /// Its own entry in the last clock that was read, also of a skipped line.
+    /// The process's own entry in the last clock that was read, including the clocks of skipped lines.
     @exclusivity(unchecked) var lastTick = Int.min
-    /// The last event that was followed, and before which its own clock has a gap.
+    /// The last followed event that comes right after a gap in the process's own clock.
     var lastGap: LoggedEvent?
 
-    init(name: String, source: Int) { (self.name, self.source) = (name, source) }
+    init(name: String, source: Int) {
+      self.name = name
+      self.source = source
+    }
 
-    /// As a number, since a reference to the event would be counted.
+    /// The `earliest` time of an event. Returning the event itself would cost reference counting.
     func earliest(at index: Int) -> Double { index - first < events.count ? events[index - first].earliest : .infinity }
 
-    /// Nil behind the events that are known.
+    /// The event at an index, or nil if it has not been read.
     subscript(index: Int) -> LoggedEvent? { index - first < events.count ? events[index - first] : nil }
   }
 
-  /// A name of a process, as lines and clocks have it.
+  /// A process name that appears in lines or clocks.
   struct Name {
     var text: String
-    /// Nil while the name is only in clocks.
+    /// The number of the process, or nil while the name has appeared only in clocks.
     var process: Int?
-    /// The highest entry for it in the clock of an event that was followed.
+    /// The highest entry for this name in the clock of any followed event.
     var followedTick = Int.min
-    /// The highest entry for it in the clock of another process, and the first line that has it.
+    /// The highest entry for this name in another process's clock, and the first line with that entry.
     var mention: (tick: Int, file: String, line: Int)?
   }
 
@@ -44,13 +47,13 @@ package final class ConcurrentEvents {
     var next: () throws -> LoggedEvent?
     var count = 0
     var isFinished = false
-    /// That of the process of its last event, which is mostly that of the next.
+    /// The index of the process name of the last event, which is usually also that of the next event.
     var lastName: Int?
     var latestTime = -Double.infinity
   }
 
   let skew: Double?
-  /// Set to find out whether the skew is too small.
+  /// Set temporarily, to find out whether the skew is too small.
   @exclusivity(unchecked) var ignoresTimes = false
   @exclusivity(unchecked) private(set) var processes: [Process] = []
   @exclusivity(unchecked) private(set) var names: [Name] = []
@@ -60,11 +63,11 @@ package final class ConcurrentEvents {
   private let lookahead: Int
   private let dependsOnOrder: () -> Bool
 
-  /// How many events were read.
+  /// The number of events read so far.
   @exclusivity(unchecked) package private(set) var count = 0
   /// Whether all files were read to their ends.
   @exclusivity(unchecked) package private(set) var isComplete = false
-  /// How many processes a cut has room for.
+  /// The number of processes that a cut has room for.
   @exclusivity(unchecked) private(set) var capacity = Int.max
   @exclusivity(unchecked) private var followedTime = -Double.infinity
   @exclusivity(unchecked) private var isInterleaved = false
@@ -74,18 +77,20 @@ package final class ConcurrentEvents {
   @exclusivity(unchecked) package private(set) var hasTimes = false
   @exclusivity(unchecked) package private(set) var hasClocks = false
   @exclusivity(unchecked) private var firstWithoutClock: LoggedEvent?
-  /// The first line that stands behind a later event of its process.
+  /// The first line that appears in its file after a later event of its process.
   package private(set) var firstMisplaced: LoggedEvent?
 
   /// - Parameters:
   ///   - sources: For each log, a function that reads its next event.
-  ///   - lookahead: How many events of all logs together are read ahead; nil for all.
-  ///   - dependsOnOrder: Whether the mapping has shown that it has to read one log after the other.
+  ///   - lookahead: The number of events to read ahead in all logs together, or nil to read everything.
+  ///   - dependsOnOrder: Whether the mapping has turned out to keep state, so that it must read one log after the
+  ///     other.
   package init(
     _ sources: [() throws -> LoggedEvent?], skew: Double?, lookahead: Int?, dependsOnOrder: @escaping () -> Bool
   ) throws {
     self.sources = sources.map { Source(next: $0) }
-    (self.skew, self.dependsOnOrder) = (skew, dependsOnOrder)
+    self.skew = skew
+    self.dependsOnOrder = dependsOnOrder
     self.lookahead = lookahead.map { max(min($0, 64), $0 / sources.count) } ?? .max
     if lookahead == nil { try sortByClocks() }
     for source in sources.indices {
@@ -98,13 +103,13 @@ package final class ConcurrentEvents {
 
   // MARK: Reading
 
-  /// Reads all events, and lets those of each process trade places until they stand in the order of their clocks.
+  /// Reads all events, and reorders the events of each process by their clocks.
   private func sortByClocks() throws {
     var logs: [[LoggedEvent]] = sources.map { _ in [] }
     var own: [String: [(tick: Int, event: LoggedEvent)]] = [:]
     for source in sources.indices {
       while let event = try sources[source].next() {
-        // A skipped line without a clock stays behind the line before it.
+        // A skipped line without a clock stays right after the previous line of its process.
         let last = own[event.processName]?.last?.tick ?? .min
         let tick = event.given.clock?[event.processName] ?? last
         if tick < last { firstMisplaced = firstMisplaced ?? event }
@@ -112,6 +117,7 @@ package final class ConcurrentEvents {
         logs[source].append(event)
       }
     }
+
     var sorted = own.mapValues { $0.sorted { $0.tick < $1.tick }[...] }
     for source in sources.indices {
       var rest = Array(logs[source].map { sorted[$0.processName]!.removeFirst().event }.reversed())
@@ -143,26 +149,34 @@ package final class ConcurrentEvents {
       sources[source].lastName = number(of: event.processName)
     }
     let name = sources[source].lastName!
+
     if names[name].process == nil {
       guard processes.count < capacity else { throw NeedsWholeLog() }
       names[name].process = processes.count
       processes.append(Process(name: event.processName, source: source))
     }
+
     event.process = names[name].process!
     let process = processes[event.process]
     if process.source != source {
-      // The events of a process in several files follow each other as the files do.
+      // If a process has events in several files, they are taken in the order of the files.
       guard !isInterleaved else { throw NeedsWholeLog() }
       process.source = source
     }
-    (event.index, event.number, event.position) = (process.count, count, sources[source].count)
+
+    event.index = process.count
+    event.number = count
+    event.position = sources[source].count
     try addClock(event, to: process, name: name)
     try addTime(event, to: process)
     if !event.sent.isEmpty || !event.given.received.isEmpty { try messages.add(event) }
     event.given = (nil, [])
     sources[source].latestTime = max(sources[source].latestTime, event.time ?? -.infinity)
+
     let wasAwaited = capacity != .max && process.followed == process.count
-    (process.count, count, sources[source].count) = (process.count + 1, count + 1, sources[source].count + 1)
+    process.count += 1
+    count += 1
+    sources[source].count += 1
     if keepsEvents || wasAwaited { process.events.append(event) } else { messages.pass(event) }
     if wasAwaited, !hasMissedOrders, sourceWasAhead(source, of: event) {
       let followed = processes.map { UInt32($0.followed) }
@@ -170,7 +184,8 @@ package final class ConcurrentEvents {
     }
   }
 
-  /// False for the event that is read because the search has just followed the one before it in its file.
+  /// Whether the event's file was being read ahead. It is false for an event that is read only because the search has
+  /// just followed the previous event in its file.
   private func sourceWasAhead(_ source: Int, of event: LoggedEvent) -> Bool {
     event.index == 0 || processes.contains { $0.source == source && $0 !== processes[event.process] }
   }
@@ -182,11 +197,13 @@ package final class ConcurrentEvents {
       if event.isSkipped { return }
       throw event.error("it has no time")
     }
+
     if time < process.latestTime - skew {
       throw event.error(
         "time runs backwards by more than the skew of \(skew): it is \(((process.latestTime - time) * 1e6).rounded() / 1e6) before that of an earlier line"
       )
     }
+
     if time < followedTime - skew { throw NeedsWholeLog() }
     process.latestTime = max(process.latestTime, time)
     event.earliest = time
@@ -201,11 +218,12 @@ package final class ConcurrentEvents {
       if tick < process.lastTick { throw NeedsWholeLog() }
       process.lastTick = tick
     }
-    // The next clock of its process knows all that the clock of a skipped line knows.
+    // The next clock of the process includes everything in the clock of a skipped line.
     if event.isSkipped { return }
     if event.given.clock == nil { firstWithoutClock = firstWithoutClock ?? event } else { hasClocks = true }
     if hasClocks, let firstWithoutClock { throw firstWithoutClock.error("it has no clock, and other lines have one") }
     guard let clock = event.given.clock else { return }
+
     guard let tick = clock[process.name] else {
       throw event.error("the clock has no entry of its own process, \(process.name)")
     }
@@ -216,13 +234,16 @@ package final class ConcurrentEvents {
     for (name, count) in process.lastClock ?? [:] where clock[name, default: 0] < count {
       throw event.error("the clock runs backwards: \(name) is \(clock[name, default: 0]) after \(count)")
     }
+
     event.previousTick = process.lastClock?[process.name] ?? 0
     if tick <= names[name].followedTick { throw NeedsWholeLog() }
-    (process.lastClock, event.tick) = (clock, tick)
+    process.lastClock = clock
+    event.tick = tick
     for earlier in process.events.reversed() {
       guard earlier.tick == .max else { break }
       earlier.tick = tick
     }
+
     for (other, tick) in clock where other != process.name {
       let other = number(of: other)
       event.clock.append((other, tick))
@@ -232,7 +253,7 @@ package final class ConcurrentEvents {
 
   // MARK: The search's progress
 
-  /// Takes note that some behaviour has passed an event, and reads on.
+  /// Records that some behaviour has passed an event, and reads further ahead.
   func noteFollowed(_ event: LoggedEvent) throws {
     let process = processes[event.process]
     guard event.index == process.followed else { return }
@@ -242,11 +263,11 @@ package final class ConcurrentEvents {
     for (name, tick) in event.clock { names[name].followedTick = max(names[name].followedTick, tick) }
     for message in event.received where message.sender == nil { message.wasTakenAsUnsent = true }
     guard !isComplete, sources[process.source].count - event.position <= lookahead else { return }
-    // Several lines at a time, so that the reader of one file stays in the processor's cache.
+    // Read several lines at a time, so that the reader of one file stays in the processor's cache.
     try read(process.source, upTo: event.position + lookahead + 1 + lookahead / 32)
   }
 
-  /// Drops the events of a process before an index, but for a few that a report shows.
+  /// Drops the events of a process before an index, except for a few that a report shows.
   func release(_ number: Int, before index: Int) {
     let process = processes[number]
     let count = index - 16 - process.first
@@ -256,14 +277,16 @@ package final class ConcurrentEvents {
     process.first += count
   }
 
-  /// Reads the rest without keeping it. A rejection stands only if no later line could have helped.
+  /// Reads the rest of the logs without keeping the events. A rejection is valid only if no later line could have
+  /// helped.
   package func confirmRejection() throws {
     keepsEvents = false
     for source in sources.indices { try read(source, upTo: .max) }
     if hasMissedOrders || messages.wasWaitedForInVain || isInterleaved && dependsOnOrder() { throw NeedsWholeLog() }
   }
 
-  /// Whether the line that sends a message may still be read. It cannot come long after the line that receives it.
+  /// Whether an unread line may still send a message to this event. The sender's time cannot be much later than the
+  /// receiver's.
   func maySendLater(to event: LoggedEvent) -> Bool {
     guard !isComplete else { return false }
     guard let skew, let time = event.time else { return true }

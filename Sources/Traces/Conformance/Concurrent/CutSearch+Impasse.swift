@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Where the best order of the events ends, and which event is to blame.
+/// Describes where the best order of the events ends, and which event is to blame.
 package struct Impasse {
   package enum Cause {
     case doesNotFit
@@ -11,9 +11,9 @@ package struct Impasse {
 
   package enum Standing {
     case finished
-    /// Its next event could come next, and does not fit.
+    /// The process's next event could come next, but does not fit.
     case stuck(LoggedEvent)
-    /// Its next event has to wait for another.
+    /// The process's next event has to wait for another event.
     case waits(LoggedEvent, for: LoggedEvent?)
   }
 
@@ -24,7 +24,7 @@ package struct Impasse {
   /// Whether the events would fit if their times did not order them.
   package var fitsWithoutTimes = false
   package var processes: [(name: String, standing: Standing)]
-  /// How many events the best order has.
+  /// The number of events in the best order.
   package var followed: Int
   /// Whether the search shows that no order fits, apart from those that trials have left out.
   package var isConclusive: Bool
@@ -37,17 +37,20 @@ extension CutSearch {
     let last = level(deepest).nodes
     guard let node = (0..<last.count).first(where: { last.note($0).broken < 0 }) else { return nil }
     let cut = adopt(node, at: deepest)
+
     func fits(_ event: LoggedEvent, evenIfBroken: Bool) -> Bool {
       (0..<tracker.current.count).contains { trials.fits(event, in: tracker.current[$0], evenIfBroken: evenIfBroken) }
     }
     let stuck = events.next(at: cut).filter { !fits($0, evenIfBroken: false) }
-    // A search that was given up may have nodes that are not stuck.
+    // A search that gave up early may have nodes that are not stuck.
     guard let first = stuck.first, stuck.count == events.next(at: cut).count else { return nil }
+
     let others = (max(lowest, deepest - 500)...deepest).map { Array(level($0).nodes.state(0).prefix(stateWords)) }
     let hopeless = stuck.filter { trials.fitsNowhere($0, in: last[node], others: others) }
     var impasse = Impasse(
       cause: .doesNotFit, blamed: first, hints: [], processes: standings(at: cut, stuck), followed: deepest,
       isConclusive: !isTruncated && !(isReduced && trials.wasCutShort && hopeless.count < stuck.count))
+
     var goal = cut
     for event in stuck { goal[event.process] += 1 }
     if try halt == nil && followBroken(to: goal), let found, let (event, number) = level(found.level).breaks[found.node]
@@ -58,7 +61,8 @@ extension CutSearch {
       impasse.cause = .breaks(property: Int(note.broken), at: event)
       return impasse
     }
-    // An event that fits only by breaking a property has an excuse if another one does not fit at all.
+
+    // Prefer to blame an event that does not fit at all over one that fits only by breaking a property.
     let misfits = stuck.filter { !fits($0, evenIfBroken: true) }
     blame(among: misfits.isEmpty ? stuck : misfits, preferring: hopeless, at: cut, goal: goal, &impasse)
     return impasse
@@ -68,28 +72,37 @@ extension CutSearch {
     among suspects: [LoggedEvent], preferring hopeless: [LoggedEvent], at cut: [UInt32], goal: [UInt32],
     _ impasse: inout Impasse
   ) {
-    // Other processes are often stuck only because they wait for the wrong line. Changing their lines then does not help.
+    // Other processes are often stuck only because they wait for the faulty line. Changing their lines then does not
+    // help.
     let sorted =
       suspects.filter { event in hopeless.contains { $0 === event } }
       + suspects.filter { event in !hopeless.contains { $0 === event } }
-    let (stuck, goal) = (goal, further(than: cut, atLeast: goal))
+    let stuck = goal
+    let goal = further(than: cut, atLeast: goal)
+
     var best = (hasHints: -1, freed: 0, passed: 0)
     impasse.blamed = sorted[0]
     for event in sorted.prefix(8) where !tracker.isStopped {
       let hints = hints(for: event, at: cut, goal: goal)
       var after = cut
       after[event.process] += 1
-      // Whatever was wrong with the line, it should have been one step, or none.
+      // Whatever is wrong with the line, the correct line would have been one step or no step.
       for lines in [[Observation()], []] {
         let reached = advance(toward: goal, from: tracker.current, following: lines, at: after) ?? cut
         let score = (
           hints.isEmpty ? 0 : 1, stuck.indices.count { reached[$0] >= stuck[$0] },
           goal.indices.reduce(0) { $0 + Int(min(reached[$1], goal[$1])) }
         )
-        if score > best { (best, impasse.blamed, impasse.hints) = (score, event, hints) }
+        if score > best {
+          best = score
+          impasse.blamed = event
+          impasse.hints = hints
+        }
       }
     }
-    let (source, reached) = (tracker.current, tracker.emptySet())
+
+    let source = tracker.current
+    let reached = tracker.emptySet()
     _ = tracker.step(impasse.blamed, number: deepest + 1, from: source, into: reached)
     if reached.count > 0 {
       impasse.cause = .breaks(property: Int(reached.note(0).broken), at: impasse.blamed)
@@ -104,17 +117,19 @@ extension CutSearch {
     }
   }
 
-  /// Leaves the tracker in the state in which the log was accepted, or in the states that came furthest.
+  /// Leaves the tracker in the state in which the log was accepted, or in the furthest states.
   package func adoptBest() {
     let last = level(deepest).nodes
     guard let node = found?.node ?? (0..<last.count).first(where: { last.note($0).broken < 0 }) else { return }
     adopt(node, at: deepest)
   }
 
-  /// Puts the tracker into the state of a node, and into the others that have the same cut and have broken as little.
+  /// Puts the tracker into the state of a node, and into the states of the other nodes with the same cut that have
+  /// broken no property.
   @discardableResult
   private func adopt(_ node: Int, at number: Int) -> [UInt32] {
-    let (nodes, states) = (level(number).nodes, StateSet(words: stateWords))
+    let nodes = level(number).nodes
+    let states = StateSet(words: stateWords)
     func cut(of node: Int) -> [UInt32] {
       Array(UnsafeBufferPointer(start: self.cut(of: nodes[node]), count: events.capacity))
     }
@@ -127,7 +142,7 @@ extension CutSearch {
     return own
   }
 
-  /// Ends the tracker's behaviour at a level.
+  /// Truncates the tracker's behaviour at a level.
   private func rewind(to number: Int) {
     for (level, event) in lastEvents() where level > number {
       bestCut[event.process] = min(bestCut[event.process], UInt32(event.index))
@@ -145,7 +160,8 @@ extension CutSearch {
 
   // MARK: Hints
 
-  /// The cut twenty events behind another. A change of the log counts as a hint if the events up to there fit after it.
+  /// The cut about twenty events after `start`. A change to the log counts as a hint only if the events then fit up to
+  /// this cut.
   private func further(than start: [UInt32], atLeast goal: [UInt32]) -> [UInt32] {
     var cut = start
     for _ in 0...20 { if let event = events.next(at: cut).first { cut[event.process] += 1 } }
@@ -177,11 +193,13 @@ extension CutSearch {
       ?? false
   }
 
-  /// The cut that the events reach after some lines if each time the first that fits is taken; nil if the lines do not fit.
+  /// Follows `lines`, and then greedily takes the first event that fits. Returns the cut that this reaches, or nil if
+  /// the lines do not fit.
   private func advance(
     toward goal: [UInt32], from states: StateSet, following lines: [Observation], at start: [UInt32]
   ) -> [UInt32]? {
-    var (states, cut) = (states, start)
+    var states = states
+    var cut = start
     func follow(_ observation: Observation) -> Bool {
       guard states.count <= 1000, !tracker.isStopped else { return false }
       let next = tracker.tryOut(observation, from: states, into: StateSet(words: stateWords))
@@ -190,7 +208,7 @@ extension CutSearch {
     }
     guard lines.allSatisfy(follow) else { return nil }
     for _ in 0..<200 where zip(cut, goal).contains(where: { $0 < $1 }) {
-      // Events within the goal come first, so that a process that can run on for ever does not use up the steps.
+      // Events within the goal come first, so that a process that can run forever does not use up the steps.
       let next = events.next(at: cut)
       let sorted = next.filter { $0.index < goal[$0.process] } + next.filter { $0.index >= goal[$0.process] }
       guard let event = sorted.first(where: { $0.isSkipped || follow($0.observation) }) else { break }

@@ -1,13 +1,13 @@
 import DistCheckKernel
 
-// The events behind the steps of the best behaviour, for reports.
+// The events that correspond to the steps of the best behaviour, for reports.
 extension CutSearch {
-  /// The events that are still in memory, by their numbers.
+  /// The events that are still in memory, keyed by their numbers.
   private var keptEvents: [Int: LoggedEvent] {
     Dictionary(uniqueKeysWithValues: events.processes.lazy.flatMap(\.events).map { ($0.number, $0) })
   }
 
-  /// By level, the last events of the behaviour that the tracker is in. The tracker learns who acted in them.
+  /// The last events of the tracker's behaviour, keyed by level. This also records their actors in the tracker.
   package func lastEvents() -> [Int: LoggedEvent] {
     guard tracker.current.count > 0 else { return [:] }
     let kept = keptEvents
@@ -21,7 +21,7 @@ extension CutSearch {
     return found
   }
 
-  /// The behaviours that fit the last events, as `LogTracker.drawing(_:)` has them.
+  /// Draws the behaviours that fit the last events, in the format of `LogTracker.drawing(_:)`.
   package func drawing() -> [String] {
     let kept = keptEvents
     return tracker.drawing { (step: BehaviourHistory.Node) in
@@ -35,9 +35,10 @@ extension CutSearch {
   /// The events in memory that the best behaviour has not passed.
   package var eventsLeft: [LoggedEvent] { events.processes.flatMap(\.events).filter { !isPassed($0) } }
 
-  /// The last events of each process that the best behaviour has passed, in its order, and then the next event of each.
+  /// The last events of each process that the best behaviour has passed, in that behaviour's order, followed by the
+  /// next event of each process.
   ///
-  /// - Returns: With each event its level, and the indices of the events whose messages or clocks it has received.
+  /// - Returns: Each event with its level, and the indices of the events whose messages or clocks it has received.
   package func timeline(eventsPerProcess count: Int) -> [(
     event: LoggedEvent, level: Int?, isPassed: Bool, causes: [Int]
   )] {
@@ -45,20 +46,23 @@ extension CutSearch {
     var cut = bestCut.indices.map { number in
       number < events.processes.count ? UInt32(max(events.processes[number].first, Int(bestCut[number]) - count)) : 0
     }
+
     var shown: [LoggedEvent] = []
     while let next = events.next(at: cut).filter(isPassed).min(by: { levels[$0.number] ?? 0 < levels[$1.number] ?? 0 })
     {
       shown.append(next)
       cut[next.process] += 1
     }
+
     var rest = events.processes.indices.compactMap { events.processes[$0][Int(bestCut[$0])] }.sorted {
       $0.rank < $1.rank
     }
-    // No arrow is to point up.
+    // Put causes before their effects, so that no arrow in the diagram points up.
     while !rest.isEmpty {
       let first = rest.firstIndex { event in !rest.contains { $0 !== event && events.isAfter(event, $0) } }
       shown.append(rest.remove(at: first ?? 0))
     }
+
     return shown.map { event in
       let causes = event.received.compactMap { $0.sender.map { ($0.process, $0.index) } } + causesByClock(of: event)
       let indices = shown.indices.filter { other in causes.contains { $0 == (shown[other].process, shown[other].index) }
@@ -71,7 +75,8 @@ extension CutSearch {
     event.clock.contains { events.names[$0.name].process == other.process && $0.tick >= other.tick }
   }
 
-  /// The events of other processes that come directly before an event: no third one lies between, whether it is shown or not.
+  /// The events of other processes that directly precede an event, with no third event in between, whether shown or
+  /// not.
   private func causesByClock(of event: LoggedEvent) -> [(process: Int, index: Int)] {
     let latest = events.processes.compactMap { process in
       process.events.last {

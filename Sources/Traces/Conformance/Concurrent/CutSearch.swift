@@ -2,12 +2,13 @@ import DistCheckKernel
 
 /// Looks for an order of the events of several processes that is a behaviour of the specification.
 ///
-/// A node is a cut and a state; a level has the nodes with the same number of events before their cuts. The search takes
-/// the first event that fits, and returns to the other events only when it is stuck. It *settles* the levels far behind it:
-/// it expands what is open there, and frees them. So memory follows the window of concurrency, not the length of the log.
+/// A node is a cut and a state, and a level holds the nodes whose cuts have the same number of events. The search takes
+/// the first event that fits, and backtracks to the other events only when it is stuck. It *settles* the levels that it
+/// has left far behind, by expanding their open nodes and freeing them. So memory depends on the window of concurrency,
+/// not on the length of the log.
 ///
-/// Where an event commutes with all that can come before it, one order is enough (`CommutationTrials`). Before the search
-/// gives up, it spends a budget on the orders that it has left out for that reason.
+/// If an event commutes with all events that can come before it, one order is enough (see `CommutationTrials`). Before
+/// the search gives up, it spends a budget on the orders that it has left out for that reason.
 package final class CutSearch {
   package enum Outcome: Equatable {
     case accepted
@@ -18,12 +19,12 @@ package final class CutSearch {
   }
 
   final class Level {
-    /// A node has the words of its state, and then its cut.
+    /// Each node consists of the words of its state, followed by its cut.
     let nodes: StateSet
     @exclusivity(unchecked) var open: [Task] = []
-    /// Nodes of which trials have left out events.
+    /// The nodes at which commutation trials have left out events.
     @exclusivity(unchecked) var deferred: [Int32] = []
-    /// For a node that has broken a property, the event that has, and the level after it.
+    /// For each node that has broken a property, the event that broke it and the level after that event.
     @exclusivity(unchecked) var breaks: [Int: (event: LoggedEvent?, level: Int)] = [:]
 
     init(_ nodes: StateSet) { self.nodes = nodes }
@@ -50,28 +51,29 @@ package final class CutSearch {
   @exclusivity(unchecked) private var offset = 0
   @exclusivity(unchecked) private(set) var lowest = 0
   @exclusivity(unchecked) private var spareLevels: [Level] = []
-  /// The highest level with a node that has broken nothing.
+  /// The highest level with a node that has broken no property.
   @exclusivity(unchecked) private(set) var deepest = 0
-  /// No level above these has an open, or a deferred, node.
+  /// No level above `topOpen` has an open node, and no level above `topDeferred` has a deferred node.
   @exclusivity(unchecked) private var topOpen = 0
   @exclusivity(unchecked) private var topDeferred = 0
   /// No level below this has an open node.
   @exclusivity(unchecked) private var bottomOpen = 0
   @exclusivity(unchecked) private var openCount = 0
   @exclusivity(unchecked) private var nodeCount = 0
-  /// Nodes that were added: in all, while settling, and up to the last time that `deepest` grew.
+  /// The number of nodes added: in total, while settling, and when `deepest` last grew.
   @exclusivity(unchecked) private var added = (all: 0, settling: 0, atProgress: 0)
-  /// Set while the orders that trials have left out are explored: the value of `added.all` at which that ends.
+  /// While the search explores the orders that trials have left out, this is the value of `added.all` at which it gives
+  /// up.
   @exclusivity(unchecked) private var confirmationEnd: Int?
 
   /// Whether orders were left out because events commuted in trials.
   @exclusivity(unchecked) package private(set) var isReduced = false
   /// Whether nodes were dropped for lack of room or time, so that no rejection can be claimed.
   @exclusivity(unchecked) package private(set) var isTruncated = false
-  /// Where some behaviour has first broken a property, and where a step has first failed.
+  /// The first event at which any behaviour broke a property. `firstError` is the first at which a step failed.
   package private(set) var firstBroken: (property: Int, event: LoggedEvent)?
   package private(set) var firstError: (fault: EvaluationError, part: String, event: LoggedEvent)?
-  /// Set once behaviours that have broken a property are followed: the cut that one of them has to reach.
+  /// The cut that a behaviour has to reach. It is set once the search follows behaviours that have broken a property.
   @exclusivity(unchecked) private var goal: [UInt32]?
   /// The node that has reached the end of the log, or the goal.
   @exclusivity(unchecked) private(set) var found: (level: Int, node: Int)?
@@ -84,17 +86,23 @@ package final class CutSearch {
   private let scratch: UnsafeMutablePointer<UInt64>
   @exclusivity(unchecked) private var candidates: [LoggedEvent] = []
 
-  /// - Parameter tracker: It has the states in which the log begins.
+  /// - Parameter tracker: A tracker that holds the states in which the log begins.
   package init(
     _ tracker: LogTracker, _ events: ConcurrentEvents, _ thresholds: VerificationThresholds, isBreadthFirst: Bool,
     usesTrials: Bool
   ) {
-    (self.tracker, self.events, self.thresholds) = (tracker, events, thresholds)
-    (self.isBreadthFirst, self.usesTrials) = (isBreadthFirst, usesTrials)
+    self.tracker = tracker
+    self.events = events
+    self.thresholds = thresholds
+    self.isBreadthFirst = isBreadthFirst
+    self.usesTrials = usesTrials
     trials = CommutationTrials(tracker, events, thresholds)
-    (stateWords, cutWords) = (tracker.system.layout.words, events.capacity / 2 + 1)
+    stateWords = tracker.system.layout.words
+    cutWords = events.capacity / 2 + 1
     limit = min(tracker.options.maxStates, tracker.options.memory / (16 * (stateWords + cutWords) + 64))
-    (source, targets) = (StateSet(words: stateWords), StateSet(words: stateWords))
+    source = StateSet(words: stateWords)
+    targets = StateSet(words: stateWords)
+
     scratch = .allocate(capacity: stateWords + cutWords)
     scratch.initialize(repeating: 0, count: stateWords + cutWords)
     for index in (0..<tracker.current.count).reversed() {
@@ -124,10 +132,12 @@ package final class CutSearch {
       if round & 63 == 0 && tracker.isStopped { return .stopped }
       if let halt { return halt }
       if tracker.history.isFull { tracker.history.collect([tracker.current] + levels[offset...].map(\.nodes)) }
+
       if let end = confirmationEnd, added.all > end || nodeCount > limit / 2 {
         isReduced = true
         return .stuck
       }
+
       let isCrowded = deepest - lowest > thresholds.window || nodeCount > limit / 2
       if isCrowded, lowest < deepest, goal == nil, confirmationEnd == nil {
         try settle()
@@ -151,21 +161,27 @@ package final class CutSearch {
     let first = level(lowest)
     if !first.open.isEmpty {
       if isBreadthFirst && nodeCount > limit { return halt = .tooMany }
-      // A log that fits need not wait for ever for what only a rejection needs.
+      // Limit the work of settling. Only a rejection needs it, and it must not delay a log that fits forever.
       if isBreadthFirst || !isTruncated && nodeCount <= limit && added.settling <= 2 * limit + 16 * deepest {
         let before = added.all
         try expand(at: lowest, isSettling: true)
         return added.settling += added.all - before
       }
-      (isTruncated, openCount) = (true, openCount - first.open.count)
+      isTruncated = true
+      openCount -= first.open.count
     }
+
     if !first.deferred.isEmpty { isReduced = true }
     if lowest % 256 == 0 || thresholds.window < 256 { releaseEvents(before: first) }
     nodeCount -= first.nodes.count
-    // A level that was wide gives its memory back.
+    // Recycle only small levels, so that a wide level gives its memory back.
     if first.nodes.count <= 16 { spareLevels.append(first) } else { levels[offset] = Level(source) }
-    (lowest, offset) = (lowest + 1, offset + 1)
-    (topOpen, topDeferred, bottomOpen) = (max(topOpen, lowest), max(topDeferred, lowest), max(bottomOpen, lowest))
+
+    lowest += 1
+    offset += 1
+    topOpen = max(topOpen, lowest)
+    topDeferred = max(topDeferred, lowest)
+    bottomOpen = max(bottomOpen, lowest)
     if 2 * offset > levels.count + 64 {
       levels.removeFirst(offset)
       offset = 0
@@ -179,7 +195,7 @@ package final class CutSearch {
     }
   }
 
-  /// Takes all events of the deepest node of which trials have left some out. False if there is none.
+  /// Takes all events at the deepest node where trials have left some out. Returns false if there is no such node.
   private func confirm() throws -> Bool {
     while topDeferred > lowest, level(topDeferred).deferred.isEmpty { topDeferred -= 1 }
     guard let node = level(topDeferred).deferred.popLast() else { return false }
@@ -196,17 +212,21 @@ package final class CutSearch {
     let task = level.open.removeLast()
     openCount -= 1
     let node = Int(task.node)
-    let (state, cut) = (level.nodes[node], cut(of: level.nodes[node]))
+    let state = level.nodes[node]
+    let cut = cut(of: level.nodes[node])
+
     if task.first >= 0, usesTrials, isSettling,
       let first = events.processes[Int(task.first)][Int(cut[Int(task.first)])],
       trials.isTrusted(first, at: cut)
     {
       return postpone(node, at: number)
     }
+
     events.next(at: cut, into: &candidates)
     // Events that wait for each other are reported once the whole log is known.
     if candidates.isEmpty, number < events.count { throw NeedsWholeLog() }
     guard task.first >= 0 else { return try takeFirst(from: node, at: number) }
+
     let others = candidates.filter { $0.process != task.first }
     let isBroken = level.nodes.note(node).broken >= 0
     if usesTrials, confirmationEnd == nil {
@@ -240,19 +260,22 @@ package final class CutSearch {
 
   private func open(_ task: Task, at number: Int) {
     level(number).open.append(task)
-    (bottomOpen, topOpen) = openCount == 0 ? (number, number) : (min(bottomOpen, number), max(topOpen, number))
+    bottomOpen = openCount == 0 ? number : min(bottomOpen, number)
+    topOpen = openCount == 0 ? number : max(topOpen, number)
     openCount += 1
   }
 
   /// Adds the nodes that an event leads to.
   ///
-  /// - Returns: Whether it fits without breaking a property, or, once those are followed, at all.
+  /// - Returns: Whether the event fits without breaking a property. Once `goal` is set, breaking a property is allowed.
   @discardableResult
   private func take(_ event: LoggedEvent, from node: Int, at number: Int) throws -> Bool {
     let level = level(number)
-    let (origin, note) = (level.nodes[node], level.nodes.note(node))
+    let origin = level.nodes[node]
+    let note = level.nodes.note(node)
     source.removeAll()
     source.setNode(note.node, of: source.insert(origin, broken: note.broken).index)
+
     var reached = source
     if !event.isSkipped {
       let stop = tracker.step(event, number: number + 1, from: source, into: targets)
@@ -261,11 +284,13 @@ package final class CutSearch {
       reached = targets
     }
     guard reached.count > 0 else { return false }
+
     try events.noteFollowed(event)
     (scratch + stateWords).update(from: origin + stateWords, count: cutWords)
     UnsafeMutablePointer(mutating: cut(of: scratch))[event.process] += 1
+
     var fits = false
-    // The last one that is opened is expanded first.
+    // Add the nodes in reverse, because the last node opened is expanded first.
     for index in (0..<reached.count).reversed() {
       let next = reached.note(index)
       scratch.update(from: reached[index], count: stateWords)
@@ -289,14 +314,21 @@ package final class CutSearch {
           broken: note.broken)
       } else { level.nodes.insert(scratch, broken: note.broken) }
     guard isNew else { return }
+
     level.nodes.setNode(note.node, of: node)
-    (nodeCount, added.all) = (nodeCount + level.nodes.count - before, added.all + 1)
+    nodeCount += level.nodes.count - before
+    added.all += 1
     if note.broken >= 0 {
       level.breaks[node] = cause()
       if goal != nil { openBroken(node, at: number) }
       return
     }
-    if number > deepest { (deepest, added.atProgress, confirmationEnd) = (number, added.all, nil) }
+
+    if number > deepest {
+      deepest = number
+      added.atProgress = added.all
+      confirmationEnd = nil
+    }
     if number == events.count && events.isComplete { found = (number, node) }
     open(Task(node: Int32(node)), at: number)
   }
@@ -316,10 +348,15 @@ package final class CutSearch {
 
   /// Follows the behaviours that have broken a property, after all others have got stuck.
   ///
-  /// - Returns: Whether one of them reaches a cut; then it is `found`.
+  /// - Returns: Whether one of them reaches `cut`. Its node is then stored in `found`.
   func followBroken(to cut: [UInt32]) throws -> Bool {
-    (goal, confirmationEnd, openCount) = (cut, nil, 0)
-    for number in lowest...highest { (level(number).open, level(number).deferred) = ([], []) }
+    goal = cut
+    confirmationEnd = nil
+    openCount = 0
+    for number in lowest...highest {
+      level(number).open = []
+      level(number).deferred = []
+    }
     for number in lowest...highest {
       for node in level(number).breaks.keys.sorted() where level(number).nodes.note(node).broken >= 0 {
         openBroken(node, at: number)

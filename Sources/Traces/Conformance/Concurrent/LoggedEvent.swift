@@ -9,34 +9,44 @@ package final class LoggedEvent {
   package let text: String
   let time: Double?
   let sent: [String]
-  /// As the mapping gave them. They are dropped once `ConcurrentEvents` has resolved them.
+  /// The clock and the received messages as the mapping gave them. They are dropped once `ConcurrentEvents` has
+  /// resolved them.
   var given: (clock: [String: Int]?, received: [String])
 
-  /// The number of its process, its index among that one's events, and its number among all events that were read.
+  /// The number of the event's process.
   @exclusivity(unchecked) package internal(set) var process = 0
+  /// The event's index among the events of its process.
   @exclusivity(unchecked) var index = 0
+  /// The event's index among all events that were read.
   @exclusivity(unchecked) var number = 0
-  /// Its index among the events of its files.
+  /// The event's index among the events of its log.
   @exclusivity(unchecked) var position = 0
   /// The earliest time of this event and the later ones of its process, since times can step back.
   @exclusivity(unchecked) var earliest = Double.infinity
-  /// Its process's own entry in its clock, or in that of the next event with a clock.
+  /// The process's own entry in this event's clock, or in the clock of the next event that has one.
   @exclusivity(unchecked) var tick = Int.max
-  /// That of the event before it.
+  /// The `tick` of the previous event of the process.
   @exclusivity(unchecked) var previousTick = Int.max
-  /// The entries of other processes, by the numbers of their names.
+  /// The clock entries of other processes, with the index of each process name.
   @exclusivity(unchecked) var clock: [(name: Int, tick: Int)] = []
   @exclusivity(unchecked) var received: [Message] = []
-  /// Events of one kind have the same process, steps, arguments and names of fields.
+  /// The event's kind in `CommutationTrials`. Events of one kind have the same process, steps, arguments and field
+  /// names.
   @exclusivity(unchecked) var kind: Int?
 
   package init(
     _ observation: Observation, isSkipped: Bool, process: String, time: Double?, clock: [String: Int]?, sent: [String],
     received: [String], file: String, line: Int, text: String
   ) {
-    (self.observation, self.isSkipped, processName) = (observation, isSkipped, process)
-    (self.time, given, self.sent) = (time, (clock, received), sent)
-    (self.file, self.line, self.text) = (file, line, text)
+    self.observation = observation
+    self.isSkipped = isSkipped
+    processName = process
+    self.time = time
+    given = (clock, received)
+    self.sent = sent
+    self.file = file
+    self.line = line
+    self.text = text
   }
 
   /// Events of a lower rank are tried first.
@@ -54,6 +64,6 @@ package struct ImpossibleOrder: Error {
   package var line: Int
 }
 
-/// The log cannot be verified while it is read: a late line belongs before events that were followed already. It has to be
-/// read whole first.
+/// The log cannot be verified while it is being read, because a late line belongs before events that have already been
+/// followed. The whole log has to be read first.
 package struct NeedsWholeLog: Error {}

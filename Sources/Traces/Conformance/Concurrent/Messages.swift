@@ -1,12 +1,13 @@
 /// A message that a line sends or receives.
 final class Message {
-  /// Nil until a line that sends it was read.
+  /// The line that sends the message, or nil until that line has been read.
   var sender: (process: Int, index: Int, file: String, line: Int)?
-  /// The first line that receives it.
+  /// The first line that receives the message.
   var receiver: (process: Int, file: String, line: Int)?
-  /// The processes that have received it before a line that sends it was read.
+  /// The processes that received the message before its sending line was read.
   var earlyReceivers: [Int] = []
-  /// The assumptions of a search while the sender was not known: that it is still to come, or that there is none.
+  /// Whether the search assumed that the unknown sender was still to come. `wasTakenAsUnsent` means that it assumed
+  /// there was no sender.
   var wasWaitedFor = false
   var wasTakenAsUnsent = false
 }
@@ -14,9 +15,10 @@ final class Message {
 /// Matches the lines that receive messages with those that send them.
 struct MessageTable {
   private var open: [String: Message] = [:]
-  /// Of messages whose senders every behaviour has passed, only a hash of the id is kept, and whether they were received.
+  /// The messages whose senders every behaviour has passed. Each has only the hash of its id, and whether it was
+  /// received.
   private var passed: [Int: Bool] = [:]
-  /// The first thousand of these that no line had received when they were passed.
+  /// The first thousand messages that no line had received when they were passed.
   private var passedUnreceived: [(id: String, file: String, line: Int)] = []
 
   var isEmpty: Bool { open.isEmpty && passed.isEmpty }
@@ -34,6 +36,7 @@ struct MessageTable {
       if message.wasTakenAsUnsent { throw NeedsWholeLog() }
       message.sender = (event.process, event.index, event.file, event.line)
     }
+
     for id in event.given.received {
       guard let message = message(id) else {
         passed[id.hashValue] = true
@@ -45,7 +48,7 @@ struct MessageTable {
     }
   }
 
-  /// Nil if it is among those that were passed.
+  /// Finds or creates the message with an id. It returns nil if the message has already been passed.
   private mutating func message(_ id: String) -> Message? {
     if let known = open[id] { return known }
     guard passed.isEmpty || passed[id.hashValue] == nil else { return nil }
@@ -63,13 +66,13 @@ struct MessageTable {
     }
   }
 
-  /// Messages that lines receive and no line sends, by the order of their first receipts.
+  /// The messages that are received but never sent, ordered by their first receipts.
   var unsent: [(id: String, file: String, line: Int)] {
     open.compactMap { id, message in message.sender == nil ? message.receiver.map { (id, $0.file, $0.line) } : nil }
       .sorted { ($0.1, $0.2, $0.0) < ($1.1, $1.2, $1.0) }
   }
 
-  /// How many messages lines send and no line receives, and those whose ids are still known.
+  /// The number of messages that are sent but never received, and those of them whose ids are still known.
   var unreceived: (count: Int, known: [(id: String, file: String, line: Int)]) {
     let kept = open.compactMap { id, message in
       message.receiver == nil ? message.sender.map { (id, $0.file, $0.line) } : nil
