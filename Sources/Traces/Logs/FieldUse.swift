@@ -1,6 +1,6 @@
 /// Tracks which fields the first lines of a log have, and which of them the mapping reads. This reveals misspelt names.
 ///
-/// Fields are told apart by their names alone, wherever they stand.
+/// Fields are identified by their names alone, however deeply they are nested.
 public final class FieldUse {
   private var present: [String] = []
   private var known: Set<String> = []
@@ -9,7 +9,7 @@ public final class FieldUse {
 
   public init() {}
 
-  /// Takes note of the fields of a line that was read.
+  /// Records the fields of a line that was read.
   public func note(_ record: LogRecord) {
     for name in record.names where known.insert(name).inserted { present.append(name) }
   }
@@ -24,6 +24,6 @@ public final class FieldUse {
   /// Fields that were never read.
   public var notRead: [String] { present.filter { !read.contains($0) } }
 
-  /// Fields that were looked for, and that no line has.
+  /// Fields that the mapping looked for, but that no line has.
   public var notFound: [String] { missed.filter { !known.contains($0) } }
 }

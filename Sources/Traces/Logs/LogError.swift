@@ -2,9 +2,9 @@
 public struct LogError: Error, Equatable {
   /// The file, as the user named it; nil until it is known.
   public var file: String?
-  /// From 1; nil where no single line is meant.
+  /// The line number, counted from 1, or nil if the error concerns no single line.
   public var line: Int?
-  /// The field: `msg.term`, `event_args[0]`; empty for the line as a whole.
+  /// The path of the field, such as `msg.term` or `event_args[0]`. It is empty for an error in the line as a whole.
   public var path: String
   public var reason: String
   /// Whether the log ends in the middle of a line. The earlier lines can still be verified.

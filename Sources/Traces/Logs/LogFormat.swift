@@ -1,12 +1,12 @@
 /// How the lines of a log are parsed.
 public enum LogFormat: Sendable {
-  /// JSON objects, logfmt or CSV: the lines tell which.
+  /// JSON objects, logfmt or CSV. The reader detects which from the lines.
   case json
-  /// Text: the named groups of a regular expression are the fields. Lines that it does not match are passed over.
+  /// Text, whose fields are the named groups of a regular expression. Lines that do not match are skipped.
   ///
-  /// An expression with line feeds (`\n`) is matched against that many more lines at once.
+  /// For each line feed (`\n`) in the expression, one more line is matched at once.
   case pattern(String)
-  /// An ITF trace, as Apalache and Quint write them: each state is a line.
+  /// An ITF trace, as Apalache and Quint write it. Each state counts as a line.
   case itf
 
   /// The format that the name of a file implies.

@@ -1,14 +1,14 @@
 /// The names that a log gives to the values of one type: the first name that appears is the first value, unless the
 /// names are known beforehand.
 public final class LogNames {
-  /// How many values there are.
+  /// The number of values of the type.
   public let capacity: Int
-  /// The name of the type in errors: `RM`.
+  /// The name of the type in error messages, such as `RM`.
   private let type: String
   private var numbers: [String: Int] = [:]
   @exclusivity(unchecked) public private(set) var names: [String] = []
   @exclusivity(unchecked) private var fingerprints: [(print: Fingerprint, number: Int)] = []
-  /// The values that a line has named: bit k stands for number k. There are at most 64 identities of a type.
+  /// A bit set of the values that lines have named. There are at most 64 identities of a type.
   @exclusivity(unchecked) public private(set) var named: UInt64 = 0
   /// Whether the names were given beforehand. New names are then rejected.
   package private(set) var isDeclared = false
@@ -37,7 +37,7 @@ public final class LogNames {
     return number
   }
 
-  /// The number of a name that has appeared, found by the first and the last bytes of its token. This allocates no string.
+  /// Looks up a name that has appeared before by the fingerprint of its token. This allocates no string.
   func number(of value: LogValue) -> Int? {
     guard let print = value.fingerprint else { return nil }
     for index in fingerprints.indices where fingerprints[index].print == print {
@@ -57,9 +57,12 @@ public final class LogNames {
 
   /// Fixes the names, in the order of the values. Other names are then rejected.
   ///
-  /// - Throws: `LogError` where there are more names than values. A name that is given twice counts once.
+  /// - Throws: `LogError` if there are more names than values. A name that is given twice counts once.
   public func declare(_ names: [String]) throws(LogError) {
-    (self.names, numbers, repeated, fingerprints) = ([], [:], [], [])
+    self.names = []
+    numbers = [:]
+    repeated = []
+    fingerprints = []
     for name in names {
       if numbers[name] != nil {
         repeated.append(name)
@@ -77,11 +80,11 @@ public final class LogNames {
 
 /// The names of all types, for one log.
 public final class LogNameTables {
-  /// In the order in which their first names appeared. There are few, so they are not hashed.
+  /// The tables, in the order in which their first names appeared. There are few, so they are searched linearly.
   @exclusivity(unchecked) package private(set) var byType: [(type: ObjectIdentifier, name: String, table: LogNames)] =
     []
 
-  /// By the name of a type, the names that an earlier reading of the log has found.
+  /// The names that an earlier reading of the log has found, keyed by type name.
   package var reported: [String: [String]] = [:]
 
   public init() {}
@@ -111,7 +114,7 @@ struct Fingerprint: Equatable {
 }
 
 extension LogValue {
-  /// The number that a name stands for; a name that has not appeared before has the next one.
+  /// The number that a name stands for. A name that has not appeared before gets the next number.
   public func number(in names: LogNames) throws(LogError) -> Int {
     if let known = names.number(of: self) { return known }
     let number = try number(of: try name, in: names)

@@ -1,14 +1,15 @@
-// Lines whose fields have no types: those of a pattern, of logfmt and of CSV.
+// Reads the lines whose fields have no types: matches of a pattern, logfmt and CSV.
 extension LogReader {
-  /// Reads a line that does not begin with JSON. Nil if it is other text, or a header.
+  /// Reads a line that does not begin with JSON. It returns nil for other text and for a header.
   func readText(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     if forms.isEmpty { continueTable(line) }
     if table != nil { return try readRow(line, into: record) }
     let plain = LinePrefix.withoutColours(line.bytes)
     let start = forms.contains(where: \.isJSON) ? nil : Logfmt.start(in: plain)
-    // Among lines of pairs, an object behind the pairs is part of a message.
+    // In a logfmt file, an object after the pairs is part of a message.
     let endsPairs = forms.contains(.logfmt) && start ?? .max < LinePrefix.objectStart(in: plain[...]) ?? 0
     if !endsPairs, let form = try readPrefixedJSON(line, into: record) { return form }
+
     if let start {
       if let fields = Logfmt.fields(of: plain[start...].trimmed) {
         try read(line, fields, into: record)
@@ -17,6 +18,7 @@ extension LogReader {
       }
       if line.isUnfinished, !forms.isEmpty { throw cutOff("it ends within quotes", line: line.number) }
     }
+
     if forms.isEmpty, try beginsTable(line) { return nil }
     guard let envelope = line.envelope, lines.wrapping != .cri else {
       noteOther(line.bytes, line: line.number)
@@ -26,8 +28,8 @@ extension LogReader {
     return .envelope
   }
 
-  /// A last line without a line feed may be whole or not. It is taken for cut off if its last value is the beginning of
-  /// a name that earlier lines have, or if the mapping cannot read it.
+  /// Stores the fields of a line in the record. A last line without a line feed may be incomplete. It counts as cut off
+  /// if its last value is a prefix of a value in earlier lines, or if the mapping cannot read it.
   private func read(_ line: ProgramOutput.Line, _ fields: [TextField], into record: LogRecord) throws(LogError) {
     for (field, value) in fields where value.bytes.count <= 64 && !value.bytes.allSatisfy(\.isDigit) {
       let known = knownValues[field]
@@ -70,7 +72,7 @@ extension LogReader {
 
   // MARK: Tables
 
-  /// Whether the line looks like a header, and the next one like its row.
+  /// Begins a CSV table if the line looks like a header and the next line looks like a row.
   private func beginsTable(_ line: ProgramOutput.Line) throws(LogError) -> Bool {
     let isNamed = RotatedFiles.withoutCompression(name).lowercased().hasSuffix(".csv")
     guard let csv = CSV(header: line.bytes, allowsOneColumn: isNamed), let next = try lines.peek(),
@@ -80,21 +82,24 @@ extension LogReader {
     return true
   }
 
-  /// A rotated file may go on with the rows of the file before it, without a header of its own.
+  /// A rotated file may continue the rows of the previous file, without a header of its own.
   private func continueTable(_ line: ProgramOutput.Line) {
     guard let (csv, header) = earlierTable, let cells = csv.cells(of: line.bytes), cells.count == csv.names.count else {
       return
     }
     earlierTable = nil
     guard !cells.contains(where: { !$0.bytes.isEmpty && csv.names.contains($0.bytes.text) }) else { return }
-    (table, forms) = ((csv, header, []), [.csv])
+    table = (csv, header, [])
+    forms = [.csv]
   }
 
   private func readRow(_ first: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     guard let (csv, header, _) = table, first.bytes != header.bytes else { return nil }
-    var (row, parts) = (first, [first])
+
+    var row = first
+    var parts = [first]
     var cells = csv.cells(of: row.bytes)
-    // A quoted cell can have several lines.
+    // A quoted cell can span several lines.
     while cells == nil {
       let unclosed = LogError("a quote is never closed", file: name, line: first.number)
       guard let bytes = try lines.next() else {
@@ -106,6 +111,7 @@ extension LogReader {
       if row.bytes.count > LogInput.longestLine { throw unclosed }
       if bytes.contains(UInt8(ascii: "\"")) { cells = csv.cells(of: row.bytes) }
     }
+
     guard let cells, cells.contains(where: { !$0.bytes.isEmpty }) else {
       noteOther([], line: first.number)
       return nil
@@ -115,12 +121,14 @@ extension LogReader {
         "a cell begins with a quote that line \(lines.number) closes in the midst of a cell", file: name,
         line: first.number)
     }
+
     if !forms.contains(.csv) { table?.firstRow = parts }
     let needed = (csv.names.lastIndex { !$0.isEmpty } ?? 0) + 1
     if cells.count >= needed, cells.dropFirst(csv.names.count).allSatisfy(\.bytes.isEmpty) {
       try read(row, zip(csv.names, cells).filter { !$0.0.isEmpty }.map { ($0, $1) }, into: record)
       return .csv
     }
+
     let reason = "it has \(cells.count) cells, and the header in line \(header.number) has \(csv.names.count)"
     if !forms.contains(.csv) {
       table = nil

@@ -1,12 +1,12 @@
 /// Reads a log line by line, and parses each line into fields.
 ///
-/// Each line tells its own form. What has no fields is *other text*, such as a stack trace: it is counted, and some of
-/// it is kept for the report.
+/// The form of each line is detected separately. A line without fields, such as a stack trace, is *other text*. It is
+/// counted, and some of it is kept for the report.
 public final class LogReader {
   /// How a line holds its fields.
   enum Form: Equatable {
     case json, jsonValue, splitJSON, logfmt, csv, pattern, itf, openTelemetry
-    /// Behind a prefix of that many words.
+    /// JSON after a prefix of the given number of words.
     case prefixedJSON(Int)
     /// Text within an envelope, which has only the envelope's fields.
     case envelope
@@ -23,17 +23,17 @@ public final class LogReader {
   /// The table of the file that was rotated before this one.
   var earlierTable: (csv: CSV, header: ProgramOutput.Line)?
   private var telemetry: OpenTelemetry?
-  /// By field, values that it has had. They tell whether a last line without a line feed is whole.
+  /// The values seen so far in each field. They help to decide whether a last line without a line feed is complete.
   var knownValues: [String: Set<[UInt8]>] = [:]
 
   /// The forms of the lines that were events.
   @exclusivity(unchecked) var forms: [Form] = []
-  /// The form of the last record, until it is known that it was not dismissed.
+  /// The form of the last record. It is added to `forms` once the record is known not to be dismissed.
   @exclusivity(unchecked) private var lastForm: Form?
-  /// Whether the file has been one JSON object a line so far, which takes the shortest way.
+  /// Whether the file has had one JSON object per line so far, which enables a fast path.
   @exclusivity(unchecked) private var isPlainJSON = false
   private var emptyLines = 0
-  /// An end that is cut off, which is reported after the records before it.
+  /// The error for a truncated end of the file, which is thrown after the records before it have been read.
   var pendingCutOff: LogError?
 
   /// The number of lines of other text, and the first few.
@@ -41,7 +41,7 @@ public final class LogReader {
   package private(set) var otherText: [(line: Int, text: String)] = []
 
   package var suspects: SuspectText
-  /// Asked where much is read without a record to return.
+  /// Polled while the reader goes through many lines without returning a record.
   package var isStopped: () -> Bool = { false }
 
   /// The number of skipped lines: empty lines, and other text.
@@ -49,9 +49,9 @@ public final class LogReader {
 
   /// - Parameters:
   ///   - path: A file, or a named pipe.
-  ///   - name: Its name in errors.
-  ///   - isStopped: Asked while there is nothing to read.
-  /// - Throws: `LogError` where the file cannot be read, or the pattern is none.
+  ///   - name: The file's name in error messages.
+  ///   - isStopped: Polled while the reader waits for input.
+  /// - Throws: `LogError` if the file cannot be read, or the pattern is invalid.
   public convenience init(
     path: String, name: String, format: LogFormat, isStopped: @escaping () -> Bool = { false }
   ) throws(LogError) {
@@ -61,15 +61,17 @@ public final class LogReader {
   package init(
     path: String, name: String, format: LogFormat, spool: Spool?, isStopped: @escaping () -> Bool
   ) throws(LogError) {
-    (self.format, self.name) = (format, name)
+    self.format = format
+    self.name = name
     suspects = SuspectText(file: name)
     if case .pattern(let text) = format { pattern = try LinePattern(text, needsNames: true) } else { pattern = nil }
     lines = ProgramOutput(try LogInput(path: path, name: name, spool: spool, isStopped: isStopped))
   }
 
-  /// Makes this file the continuation of one that was rotated before it, perhaps in the midst of a line or of a table.
+  /// Makes this file the continuation of the previous rotated file, which may have ended in the middle of a line or a
+  /// table.
   ///
-  /// - Returns: Whether its first line completes the last one of the earlier file.
+  /// - Returns: Whether this file's first line completes the last line of the earlier file.
   package func resume(after earlier: LogReader) throws(LogError) -> Bool {
     earlierTable = earlier.table.map { ($0.csv, $0.header) } ?? earlier.earlierTable
     guard pattern == nil, let start = earlier.lines.unfinishedBytes,
@@ -83,27 +85,29 @@ public final class LogReader {
     return isWhole
   }
 
-  /// As the user named it.
+  /// The file's name, as the user gave it.
   public let name: String
   /// The number of the line that was read last, from 1.
   public var line: Int { lines.input.line }
 
   /// Reads the next line into the record.
   ///
-  /// - Returns: False where there is none.
-  /// - Throws: `LogError` for a line that cannot be taken apart.
+  /// - Returns: False at the end of the log.
+  /// - Throws: `LogError` for a line that cannot be parsed.
   public func next(into record: LogRecord) throws(LogError) -> Bool {
     if isPlainJSON {
       guard let bytes = try lines.next() else { return false }
       if bytes.first == UInt8(ascii: "{"), record.parse(bytes, file: name, line: lines.number) == nil { return true }
       lines.putBack([lines.keep(bytes)])
     }
+
     if let form = lastForm.take(), !forms.contains(form) { forms.append(form) }
     guard var form = try nextForm(into: record) else { return try end() }
     if forms.isEmpty, form == .json || form == .splitJSON, OpenTelemetry.isBatch(record.root) {
       form = .openTelemetry
       guard try collectTelemetry(record) else { return try end() }
     }
+
     lastForm = form
     isPlainJSON = form == .json && lines.wrapping == .some(.none) && forms.contains(.json)
     if let envelope = lines.envelope, form != .envelope { record.madeExtras.envelope = envelope }
@@ -111,7 +115,8 @@ public final class LogReader {
       record.madeExtras.doubt = record.doubt ?? .foreign
     } else if form == .logfmt, record.doubt == nil {
       // A banner can have pairs too, but none that the mapping needs.
-      (record.madeExtras.doubt, record.madeExtras.wasListed) = (.foreign, true)
+      record.madeExtras.doubt = .foreign
+      record.madeExtras.wasListed = true
     }
     return true
   }
@@ -164,10 +169,10 @@ public final class LogReader {
     }
   }
 
-  /// Takes a doubtful record for other text if the mapping could make nothing of it.
+  /// Treats a doubtful record as other text if the mapping found nothing in it.
   ///
-  /// - Parameter error: What the mapping has thrown.
-  /// - Returns: Whether the record is no event.
+  /// - Parameter error: The error that the mapping threw, if any.
+  /// - Returns: Whether the record was dismissed as not being an event.
   package func dismisses(_ record: LogRecord, after error: LogError?) -> Bool {
     guard let extras = record.extras, extras.doubt == .foreign else { return false }
     let isKnown = lastForm == .logfmt && forms.contains(.logfmt)
@@ -186,8 +191,9 @@ public final class LogReader {
   }
 
   private func noteOther(_ record: LogRecord) {
-    // The text of a line of pairs has its prefix already.
-    let (text, prefix) = (Array(record.text(limit: .max).utf8), record.extras?.prefix ?? [])
+    // The text of a logfmt line already includes its prefix.
+    let text = Array(record.text(limit: .max).utf8)
+    let prefix = record.extras?.prefix ?? []
     noteOther(prefix.isEmpty || text.first != UInt8(ascii: "{") ? text : prefix + [0x20] + text, line: record.line)
   }
 
@@ -208,7 +214,7 @@ public final class LogReader {
     return error
   }
 
-  /// How the file was read: `gzip, Docker's json-file, JSON`.
+  /// The encodings and forms in which the file was read, such as `gzip, Docker's json-file, JSON`.
   package var description: String {
     var parts = lines.input.encodings + (lines.wrapping.map { $0 == .none ? [] : [$0.rawValue] } ?? [])
     for form in forms + (lastForm.map { [$0] } ?? []) {

@@ -16,13 +16,13 @@ package enum TextValue {
   package var bytes: [UInt8] { if case .text(let bytes) = self { bytes } else { [] } }
 }
 
-/// One line of a log with its tokens: the memory behind ``LogValue``. It is used again for the next line.
+/// One line of a log with its tokens, which is the storage of ``LogValue``. A record is reused for the next line.
 ///
 /// Every access to a value reads its properties, so Swift is told not to check them for exclusive access.
 public final class LogRecord {
   /// The file, as the user named it.
   @exclusivity(unchecked) public internal(set) var file = ""
-  /// From 1.
+  /// The line number, counted from 1.
   @exclusivity(unchecked) public internal(set) var line = 0
 
   /// State that the reader of the log attaches to it.
@@ -52,20 +52,20 @@ public final class LogRecord {
     var prefix: [UInt8] = []
     var origin: RecordOrigin?
     var doubt: Doubt?
-    /// Whether a field of the line was found by its name, and whether all fields were asked for.
+    /// Whether the mapping found a field by its name. `wasListed` says whether it asked for all fields.
     var wasFound = false
     var wasListed = false
     /// A field that was read, and that the line has twice with different values.
     var ambiguousName: String?
-    /// If the record was made of a field of a line, the path of that field.
+    /// If the record was parsed from a field of a line, the path of that field.
     var path = ""
   }
 
-  /// Why a line may be no event of the log.
+  /// A reason why a line may not be an event of the log.
   package enum Doubt {
-    /// It has another form than the events before it, as a banner with `key=value` has.
+    /// The line's form differs from that of the events before it, as with a banner that contains `key=value`.
     case foreign
-    /// It is text, ends the file, and has no line feed.
+    /// The line is text, ends the file, and has no line feed.
     case unfinished
   }
 
@@ -87,7 +87,7 @@ public final class LogRecord {
     extras?.ambiguousName.map { error("the field occurs twice, with different values", path: $0) }
   }
 
-  /// Whether somebody wants to know which fields are read.
+  /// Whether reading a field has to be recorded or checked.
   @inline(__always) var isWatched: Bool { use != nil || extras != nil || mayRepeatNames }
 
   var madeExtras: Extras {
@@ -107,7 +107,8 @@ public final class LogRecord {
     }
   }
 
-  /// The same, but loggers write `NaN`, and add fields that the program has set already. That matters only if the mapping reads it.
+  /// Parses a line of JSON, and returns the failure if there is one. A tolerant parse accepts `NaN` and repeated
+  /// fields, because loggers write both. They matter only if the mapping reads them.
   func parse(
     _ text: UnsafeRawBufferPointer, file: String, line: Int, isTolerant: Bool = true
   ) -> JSONText.Failure? {
@@ -122,7 +123,7 @@ public final class LogRecord {
     } catch { return error }
   }
 
-  /// Reads fields that were found in a text.
+  /// Stores fields that were extracted from a line of text.
   func read(_ text: UnsafeRawBufferPointer, fields: [TextField], file: String, line: Int) {
     begin(text, file, line)
     mayRepeatNames = true
@@ -138,8 +139,11 @@ public final class LogRecord {
   }
 
   private func begin(_ text: UnsafeRawBufferPointer, _ file: String, _ line: Int) {
-    (self.file, self.line, textLength) = (file, line, text.count)
-    (generation, mayRepeatNames) = (generation + 1, false)
+    self.file = file
+    self.line = line
+    textLength = text.count
+    generation += 1
+    mayRepeatNames = false
     if extras != nil { extras = nil }
     count = 0
     append(text)
@@ -161,7 +165,7 @@ public final class LogRecord {
     return LogError(reason, path: parts.joined(separator: "."), file: file, line: line)
   }
 
-  /// In an object of several lines, the error names the line of the mistake.
+  /// Converts a parse failure to an error. For an object that spans several lines, it names the line of the mistake.
   func error(_ failure: JSONText.Failure) -> LogError {
     let before = bytes.prefix(failure.place)
     var error = error("\(failure.reason) (column \(before.count - (before.lastIndex(of: 10) ?? -1)))")
@@ -169,7 +173,7 @@ public final class LogRecord {
     return error
   }
 
-  /// The offset and the line at which a value begins, counted on from an earlier position.
+  /// The offset and the line at which a value begins. Counting resumes from an earlier known position.
   func position(of value: LogValue, from known: (offset: Int, line: Int)) -> (offset: Int, line: Int) {
     guard let offset = value.token.map({ Int(tokens[$0].start) }) else { return known }
     let start = offset < known.offset ? (offset: 0, line: line) : known
@@ -179,7 +183,8 @@ public final class LogRecord {
   /// The line as a whole.
   public var root: LogValue { LogValue(record: self, token: 0) }
 
-  /// The line as it stands in the log, cut where it is long. An object of several lines becomes one line.
+  /// The line as it appears in the log, truncated to `limit` characters. An object that spans several lines becomes one
+  /// line.
   public func text(limit: Int) -> String {
     var text = String(decoding: UnsafeRawBufferPointer(rebasing: bytes[..<textLength]), as: UTF8.self)
     if bytes[..<textLength].contains(10) {
@@ -188,7 +193,7 @@ public final class LogRecord {
     return textLength <= limit || text.count <= limit ? text : text.prefix(limit - 1) + "…"
   }
 
-  /// The names of all fields, wherever they stand.
+  /// The names of all fields, including nested ones.
   var names: [String] {
     var names: [String] = []
     for (index, token) in tokens.enumerated() where token.kind == .object {
@@ -213,6 +218,7 @@ public final class LogRecord {
   func isEqual(_ token: JSONText.Token, _ text: UnsafeBufferPointer<UInt8>) -> Bool {
     if token.kind == .escapedString { return string(token).utf8.elementsEqual(text) }
     guard text.count == Int(token.end &- token.start) else { return false }
+    assert(Int(token.end) <= count)
     let start = memory.baseAddress.unsafelyUnwrapped + Int(token.start)
     for offset in 0..<text.count where start.load(fromByteOffset: offset, as: UInt8.self) != text[offset] {
       return false
@@ -241,7 +247,7 @@ public final class LogRecord {
     return token.kind == .escapedString ? unescaped(text) : String(decoding: text, as: UTF8.self)
   }
 
-  /// Nil unless it is an integer, or a string without escapes.
+  /// The fingerprint of an integer or of a string without escapes. Other tokens have none.
   func fingerprint(_ token: JSONText.Token) -> Fingerprint? {
     guard token.kind == .string || token.kind == .integer else { return nil }
     var last: UInt64 = 0
@@ -252,21 +258,28 @@ public final class LogRecord {
   /// The token as JSON.
   func source(_ token: JSONText.Token) -> String {
     let text = bytes[Int(token.start)..<Int(token.end)].text
-    return token.kind == .null ? "null" : token.kind == .string || token.kind == .escapedString ? "\"\(text)\"" : text
+    switch token.kind {
+    case .null: return "null"
+    case .string, .escapedString: return "\"\(text)\""
+    default: return text
+    }
   }
 
   func integer(_ token: JSONText.Token) -> Int? {
     decimalInteger(UnsafeRawBufferPointer(rebasing: bytes[Int(token.start)..<Int(token.end)]))
   }
 
-  /// A number without an exponent that has up to 15 digits. Both it and the power of ten are then exact, and so is
-  /// their quotient after rounding.
+  /// Parses a number of up to 15 digits without an exponent. Its digits and the power of ten are both exact in a
+  /// `Double`, so their quotient is correctly rounded.
   func shortDecimal(_ token: JSONText.Token) -> Double? {
     guard token.end - token.start <= 16 else { return nil }
-    var (digits, scale, hasPoint) = (0, 1.0, false)
+    var digits = 0
+    var scale = 1.0
+    var hasPoint = false
     for byte in bytes[Int(token.start)..<Int(token.end)] {
       if byte.isDigit {
-        (digits, scale) = (digits * 10 + Int(byte - UInt8(ascii: "0")), hasPoint ? scale * 10 : scale)
+        digits = digits * 10 + Int(byte - UInt8(ascii: "0"))
+        scale = hasPoint ? scale * 10 : scale
       } else {
         guard byte == UInt8(ascii: ".") else { return nil }
         hasPoint = true
@@ -275,7 +288,7 @@ public final class LogRecord {
     return Double(digits) / scale
   }
 
-  /// The path of a token in the line: `msg.entries[2]`.
+  /// The path of a token in the line, such as `msg.entries[2]`.
   func path(of token: Int) -> String { path(of: token, from: 0, "") ?? "" }
 
   private func path(of token: Int, from root: Int, _ prefix: String) -> String? {

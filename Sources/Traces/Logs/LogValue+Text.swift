@@ -1,4 +1,4 @@
-// Fields within the text of a field.
+// Extracts further fields from the text of a field.
 extension LogValue {
   /// The named groups of a regular expression in a string, as the fields of an object; nil if the string does not
   /// match, or is missing.
@@ -8,7 +8,7 @@ extension LogValue {
   ///   event.is("BecomeLeader", try vote["node"].as(Node.self))
   /// }
   /// ```
-  /// - Throws: `LogError` where the pattern is no regular expression, or the value no string.
+  /// - Throws: `LogError` if the pattern is not a regular expression, or the value is not a string.
   public func matching(_ pattern: String) throws(LogError) -> LogValue? {
     if record.patterns[pattern] == nil { record.patterns[pattern] = try LinePattern(pattern, needsNames: false) }
     guard isPresent else { return nil }
@@ -19,7 +19,7 @@ extension LogValue {
 
   /// The JSON value that a string holds, such as a vector clock in a cell of a table.
   ///
-  /// - Throws: `LogError` where it is no string with JSON in it.
+  /// - Throws: `LogError` if the value is not a string that contains JSON.
   public var parsed: LogValue {
     get throws(LogError) {
       let part = LogRecord()
@@ -48,7 +48,8 @@ extension LogValue {
   }
 
   private func attached(_ part: LogRecord) -> LogRecord {
-    (part.context, part.patterns) = (record.context, record.patterns)
+    part.context = record.context
+    part.patterns = record.patterns
     part.madeExtras.path = error("").path
     return part
   }

@@ -14,10 +14,10 @@ extension LogValue {
 
   /// A time, in seconds since 1970: RFC 3339, or a number of seconds, milliseconds, microseconds or nanoseconds since 1970.
   ///
-  /// At most one of these units puts a number between the years 1973 and 2286, and that one is taken. A date without a
-  /// zone counts as UTC. The result is exact to a microsecond.
+  /// At most one of these units puts a number between the years 1973 and 2286, and that unit is chosen. A date without
+  /// a zone counts as UTC. The result is exact to a microsecond.
   ///
-  /// - Throws: `LogError` where it is neither, or missing.
+  /// - Throws: `LogError` if the value is missing, or is neither a date nor such a number.
   public var time: Double {
     get throws(LogError) {
       if let seconds = date { return seconds }
@@ -29,9 +29,9 @@ extension LogValue {
     }
   }
 
-  /// A time in seconds, of a date or of a number in this unit.
+  /// A time in seconds, read from a date or from a number in the given unit.
   ///
-  /// - Throws: `LogError` where it is neither, or missing.
+  /// - Throws: `LogError` if the value is missing, or is neither a date nor a number.
   public func time(in unit: TimeUnit) throws(LogError) -> Double {
     if let seconds = date { return seconds }
     return try timeNumber / unit.perSecond
@@ -52,8 +52,8 @@ extension LogValue {
   }
 }
 
-/// RFC 3339, and what loggers make of it: slashes in the date, a space before the time, a comma before the fraction,
-/// and a zone without a colon.
+/// Parses RFC 3339 dates and the variants that loggers write: slashes in the date, a space before the time, a comma
+/// before the fraction, and a zone without a colon.
 private struct DateScanner {
   var rest: Substring.UTF8View
 
@@ -64,15 +64,20 @@ private struct DateScanner {
     else { return nil }
     let first = Self.days(year, month)
     guard day >= 1, first + day <= Self.days(year + month / 12, month % 12 + 1) else { return nil }
-    var (fraction, weight) = (0.0, 1.0)
+
+    var fraction = 0.0
+    var weight = 1.0
     if skip(".,") {
-      while let digit = digits(1) { (fraction, weight) = (fraction * 10 + Double(digit), weight * 10) }
+      while let digit = digits(1) {
+        fraction = fraction * 10 + Double(digit)
+        weight *= 10
+      }
     }
     guard let offset = zone() else { return nil }
     return Double((((first + day - 1) * 24 + hour) * 60 + minute - offset) * 60 + second) + fraction / weight
   }
 
-  /// In minutes.
+  /// Parses the time zone, and returns its offset in minutes.
   private mutating func zone() -> Int? {
     _ = skip(" ")
     if ["", "Z", "z", "UTC"].contains(rest.text) { return 0 }
@@ -84,9 +89,11 @@ private struct DateScanner {
     return rest.isEmpty || skip(" ") && rest.allSatisfy(\.isLetter) ? sign * (hours * 60 + minutes) : nil
   }
 
-  /// From 1970 to the first of a month. Years begin in March here, so that a leap day is their last.
+  /// The number of days from 1970 to the first of a month. Years begin in March here, so that a leap day is their last
+  /// day.
   private static func days(_ year: Int, _ month: Int) -> Int {
-    let (year, month) = month > 2 ? (year, month - 3) : (year - 1, month + 9)
+    let year = month > 2 ? year : year - 1
+    let month = month > 2 ? month - 3 : month + 9
     return year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 - 719_468
   }
 

@@ -1,4 +1,4 @@
-/// A field of a line of a log, or what is in one: `line["msg"]["term"]`.
+/// A value in a line of a log, such as `line["msg"]["term"]`.
 ///
 /// A missing field is an error only when its value is read. The error names the file, the line and the field. A value
 /// belongs to its line, and must not be kept for the next line.
@@ -7,10 +7,10 @@ public struct LogValue {
   /// The index of the value's token; nil if the field is missing.
   let token: Int?
   let generation: Int
-  /// Of a missing field: the token that lacks it, and the name of the field or `[index]`.
+  /// For a missing field, the token that lacks it, and the field's name or `[index]`.
   private var missing: Missing?
 
-  /// Not a tuple, which other modules would copy through the runtime.
+  /// This is a struct because other modules would copy a tuple through the runtime.
   private struct Missing {
     var owner: Int
     var step: String
@@ -23,11 +23,13 @@ public struct LogValue {
   }
 
   private init(_ other: LogValue, missing step: String) {
-    (record, token, generation) = (other.record, nil, other.generation)
+    record = other.record
+    token = nil
+    generation = other.generation
     missing = Missing(owner: other.token ?? 0, step: step)
   }
 
-  /// Where it is in its line: `msg.entries[2]`.
+  /// The value's path in its line, such as `msg.entries[2]`.
   var path: String {
     guard let missing else { return token.map { record.path(of: $0) } ?? "" }
     let path = record.path(of: missing.owner)
@@ -102,7 +104,7 @@ public struct LogValue {
 
   /// The elements of an array.
   ///
-  /// - Throws: `LogError` where it is none.
+  /// - Throws: `LogError` if the value is not an array.
   public var elements: [LogValue] {
     get throws(LogError) {
       let token = try existing()
@@ -119,7 +121,7 @@ public struct LogValue {
 
   /// The fields of an object, in their order.
   ///
-  /// - Throws: `LogError` where it is none.
+  /// - Throws: `LogError` if the value is not an object.
   public var fields: [(name: String, value: LogValue)] {
     get throws(LogError) {
       let token = try existing()
@@ -139,12 +141,13 @@ public struct LogValue {
     }
   }
 
-  /// The different names in an array, in their order: a set, as a configuration lists it.
+  /// The distinct names in an array, in order. Use it for a set that a configuration lists.
   ///
-  /// - Throws: `LogError` where it is no array of strings and integers.
+  /// - Throws: `LogError` if the value is not an array of strings and integers.
   public var names: [String] {
     get throws(LogError) {
-      var (names, seen) = ([String](), Set<String>())
+      var names: [String] = []
+      var seen: Set<String> = []
       for element in try elements where seen.insert(try element.name).inserted { names.append(try element.name) }
       return names
     }
@@ -152,9 +155,9 @@ public struct LogValue {
 
   // MARK: Values
 
-  /// A string.
+  /// The value as a string.
   ///
-  /// - Throws: `LogError` where it is no string, or missing.
+  /// - Throws: `LogError` if the value is missing or is not a string.
   public var string: String {
     get throws(LogError) {
       let token = record.tokens[try existing()]
@@ -163,9 +166,9 @@ public struct LogValue {
     }
   }
 
-  /// An integer, also in a string, and also with a fraction of zeros.
+  /// The value as an integer. It may be written in a string, and may have a fraction of zeros.
   ///
-  /// - Throws: `LogError` where it is not an integer of 64 bits, or missing.
+  /// - Throws: `LogError` if the value is missing or is not a 64-bit integer.
   public var integer: Int {
     get throws(LogError) {
       let token = record.tokens[try existing()]
@@ -181,9 +184,9 @@ public struct LogValue {
     }
   }
 
-  /// A number, also in a string.
+  /// The value as a number. It may be written in a string.
   ///
-  /// - Throws: `LogError` where it is no number, or missing.
+  /// - Throws: `LogError` if the value is missing or is not a number.
   public var number: Double {
     get throws(LogError) {
       let token = record.tokens[try existing()]
@@ -198,9 +201,9 @@ public struct LogValue {
     }
   }
 
-  /// A truth value, also in a string.
+  /// The value as a Boolean. It may be written in a string.
   ///
-  /// - Throws: `LogError` where it is neither `true` nor `false`, or missing.
+  /// - Throws: `LogError` if the value is missing, or is neither `true` nor `false`.
   public var boolean: Bool {
     get throws(LogError) {
       let token = record.tokens[try existing()]
@@ -215,7 +218,7 @@ public struct LogValue {
 
   /// The value as a name: a string, or an integer as text.
   ///
-  /// - Throws: `LogError` where it is something else, or missing.
+  /// - Throws: `LogError` if the value is missing, or is neither a string nor an integer.
   public var name: String {
     get throws(LogError) {
       let token = record.tokens[try existing()]
@@ -226,7 +229,7 @@ public struct LogValue {
     }
   }
 
-  /// Whether it is a string with this text. Nothing is allocated.
+  /// Whether the value is a string with this text. The comparison allocates nothing.
   public func isString(_ text: String) -> Bool {
     validate()
     guard let token else { return false }
@@ -269,7 +272,8 @@ public struct LogValue {
   /// The text of the value, shortened if it is long.
   public var shown: String {
     guard let token else { return "nothing" }
-    let (kind, text) = (record.tokens[token].kind, record.string(record.tokens[token]))
+    let kind = record.tokens[token].kind
+    let text = record.string(record.tokens[token])
     if kind == .null { return "null" }
     let whole = kind == .string || kind == .escapedString ? "\"\(text)\"" : text
     return whole.count <= 40 ? whole : whole.prefix(39) + "…"

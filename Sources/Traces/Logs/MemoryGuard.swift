@@ -5,10 +5,10 @@ package struct MemoryGuard {
   private let most: Int
   private var lastLook = ContinuousClock.now
 
-  /// A search stops at a third of the limit, since a table that doubles needs three times its size for a moment.
+  /// A search stops at a third of the limit, since a table that doubles briefly needs three times its size.
   package init(limit: Int?) { most = limit.map { Machine.residentMemory + $0 / 3 } ?? .max }
 
-  /// Looks at most once a millisecond.
+  /// Whether the limit is exceeded. It asks the system at most once a millisecond.
   package mutating func isExceeded(at now: ContinuousClock.Instant) -> Bool {
     guard most != .max, now - lastLook >= .milliseconds(1) else { return false }
     lastLook = now

@@ -18,7 +18,7 @@ package struct SuspectText {
     waiting = []
   }
 
-  /// An error for the first text that has two of the fields. It was probably an event.
+  /// An error for the first text that contains two of the mapping's fields, and so was probably an event.
   package func lostEvent() -> LogError? {
     let fields = fields()
     for (line, bytes) in waiting where !fields.isEmpty {

@@ -5,9 +5,10 @@ package struct CSV {
 
   private static let separators = Array(",;\t|".utf8)
 
-  /// Nil unless the line looks like a header.
+  /// Fails unless the line looks like a header.
   ///
-  /// - Parameter allowsOneColumn: Any word would look like the header of one column.
+  /// - Parameter allowsOneColumn: Whether to accept a single column. That is normally refused, since any word looks
+  ///   like such a header.
   package init?(header line: [UInt8], allowsOneColumn: Bool) {
     let tables = Self.separators.map { separator in
       (separator, (Self.cells(of: line, separator) ?? []).map { $0.bytes.text })
@@ -18,10 +19,11 @@ package struct CSV {
     guard given.count >= (allowsOneColumn ? 1 : 2), given.allSatisfy({ $0.count <= 80 && Double($0) == nil }) else {
       return nil
     }
-    (self.names, self.separator) = (names, separator)
+    self.names = names
+    self.separator = separator
   }
 
-  /// Nil if the text ends within quotes.
+  /// Splits a row into cells. It returns nil if the text ends within quotes.
   package func cells(of row: [UInt8]) -> [TextValue]? { Self.cells(of: row, separator) }
 
   func fitsWithAnotherSeparator(_ row: [UInt8]) -> Bool {
@@ -33,7 +35,8 @@ package struct CSV {
 
   private static func cells(of row: [UInt8], _ separator: UInt8, isStrict: Bool = false) -> [TextValue]? {
     let quote = UInt8(ascii: "\"")
-    var (cells, rest) = ([TextValue](), row[...])
+    var cells: [TextValue] = []
+    var rest = row[...]
     while true {
       rest = rest.drop { $0 == 0x20 }
       var quoted: [UInt8]?

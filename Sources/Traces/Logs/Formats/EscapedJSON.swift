@@ -1,8 +1,9 @@
 /// JSON that was put into a string, and still has that string's backslashes: `{\"term\": 3}`.
 enum EscapedJSON {
-  /// The JSON itself, with or without quotes around it; nil for other text.
+  /// The unescaped JSON of a text with or without surrounding quotes, or nil if the text is not escaped JSON.
   static func content(of text: some Collection<UInt8>) -> [UInt8]? {
-    let (bytes, record) = (Array(Array(text).trimmed), LogRecord())
+    let bytes = Array(Array(text).trimmed)
+    let record = LogRecord()
     let quoted = bytes.first == quote ? bytes : [quote] + bytes + [quote]
     guard quoted.dropFirst().first?.isOne(of: "{[") == true, (try? record.read(quoted, file: "", line: 0)) != nil else {
       return nil
@@ -10,7 +11,8 @@ enum EscapedJSON {
     return (try? record.root.string).map { Array($0.utf8) }
   }
 
-  /// A line up to the end of such an object, with the object itself in its place, and the rest. Nil for other lines.
+  /// Unescapes the first escaped object in a line. Returns the line up to the end of that object, and the rest of the
+  /// line, or nil if there is no such object.
   static func unescaping(_ line: [UInt8]) -> (text: [UInt8], rest: [UInt8])? {
     func isOpening(_ index: Int) -> Bool {
       guard line[index] == UInt8(ascii: "{") else { return false }
@@ -18,11 +20,13 @@ enum EscapedJSON {
       return gap.last == backslash && line[gap.endIndex...].first == quote
     }
     guard let start = line.indices.first(where: isOpening) else { return nil }
+
     let prefix = line[..<start].dropLast(start > 0 && line[start - 1] == quote ? 1 : 0)
-    // Within a pair of logfmt, or within other JSON, it is only a field.
+    // Inside a logfmt pair or inside other JSON, the object is only a field.
     guard prefix.last != UInt8(ascii: "="), LinePrefix.objectStart(in: prefix) == nil,
       prefix.count(where: { $0 == quote }) % 2 == 0
     else { return nil }
+
     var brackets = BracketCounter(allowsEDN: false)
     var isEscaped = false
     let closing = line.indices[start...].first { index in
@@ -32,6 +36,7 @@ enum EscapedJSON {
     guard let end = closing ?? line[start...].lastIndex(of: UInt8(ascii: "}")),
       let object = content(of: line[start...end])
     else { return nil }
+
     let rest = line[(end + 1)...]
     let isQuoted = prefix.count < start
     return (

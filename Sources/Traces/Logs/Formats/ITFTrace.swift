@@ -7,7 +7,7 @@ struct ITFTrace {
   private let name: String
   private let document: LogRecord
   private let states: [LogValue]
-  /// Whether distcheck has written it.
+  /// Whether distcheck wrote the trace.
   private let isOurs: Bool
   private var next = 0
 
@@ -21,6 +21,7 @@ struct ITFTrace {
         throw LogError("the trace is longer than \(LogInput.longestLine >> 20) MB", file: name)
       }
     }
+
     document = LogRecord()
     do throws(LogError) { try document.read(bytes, file: name, line: 1) } catch {
       throw LogError("it is no ITF trace: \(error.reason)", file: name)
@@ -58,11 +59,13 @@ struct ITFTrace {
 
   private func writeObject(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
     let fields = try value.fields
-    // Our own traces wrap these only so that a variable has one form. A mapping gets them as they are in the state.
+    // Our own traces wrap these values only so that a variable always has the same form. Unwrap them, so that a mapping
+    // sees them as they are in the state.
     if value["case"].isPresent, let name = try? value["case"].string {
       if fields.count == 1, isOurs || name == "None" { return writer.string(name == "None" ? "nil" : name) }
       if fields.count == 2, name == "Some", value["value"].isPresent { return try write(value["value"], to: &writer) }
     }
+
     if fields.count == 1 {
       switch fields[0].name {
       case "#bigint":
@@ -80,6 +83,7 @@ struct ITFTrace {
       default: break
       }
     }
+
     writer.beginObject()
     for (name, value) in fields where name != "#meta" {
       writer.key(name)

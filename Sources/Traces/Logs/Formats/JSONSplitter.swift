@@ -1,4 +1,5 @@
-/// Cuts lines into JSON objects that are not one a line: pretty-printed ones, several in a line, and the elements of an array.
+/// Splits out JSON objects that do not have exactly one line each: pretty-printed objects, several objects in a line,
+/// and the elements of an array.
 ///
 /// It only counts brackets. The parser finds the mistakes.
 struct JSONSplitter {
@@ -23,12 +24,15 @@ struct JSONSplitter {
     guard taken < ready.count else { return nil }
     defer {
       taken += 1
-      if taken == ready.count { (ready, taken) = ([], 0) }
+      if taken == ready.count {
+        ready = []
+        taken = 0
+      }
     }
     return ready[taken]
   }
 
-  /// - Returns: The offset of the first byte that belongs to no object; nil if there is none.
+  /// - Returns: The offset of the first byte that belongs to no object, or nil if there is none.
   mutating func feed(_ line: some Collection<UInt8>, number: Int) -> Int? {
     var document = open.take()
     defer { open = document }
@@ -49,7 +53,7 @@ struct JSONSplitter {
     return nil
   }
 
-  /// Gives up the object that has not ended.
+  /// Discards the state, and returns the object that has not ended.
   mutating func abandon() -> Document? {
     brackets = BracketCounter(allowsEDN: false)
     isInArray = false

@@ -1,9 +1,9 @@
 /// A regular expression with named groups.
 ///
-/// One line is matched at a time. An expression that is to see several lines together says so by `\n`, as ShiViz's do.
+/// Normally one line is matched at a time. An expression that spans several lines says so with `\n`, as in ShiViz.
 struct LinePattern {
   private let regex: Regex<AnyRegexOutput>
-  /// How many lines it is matched with.
+  /// The number of lines that one match covers.
   let lineCount: Int
 
   /// - Parameter needsNames: Whether an expression without a named group is a mistake.
@@ -17,9 +17,11 @@ struct LinePattern {
     lineCount = Self.lineFeeds(in: text) + 1
   }
 
-  /// Those that a match has to contain: `[^\n]`, `\n?` and `\\n` are none.
+  /// Counts the line feeds that every match must contain. `[^\n]`, `\n?` and `\\n` do not count.
   private static func lineFeeds(in text: String) -> Int {
-    var (rest, count, depth) = (Array(text.utf8)[...], 0, 0)
+    var rest = Array(text.utf8)[...]
+    var count = 0
+    var depth = 0
     while var byte = rest.popFirst() {
       if byte == UInt8(ascii: "[") { depth += 1 }
       if byte == UInt8(ascii: "]") { depth = max(0, depth - 1) }

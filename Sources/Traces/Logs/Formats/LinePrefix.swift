@@ -1,6 +1,6 @@
 /// The text that kubectl, Docker Compose, journald or a logger has put before a line's JSON object or logfmt pairs.
 struct LinePrefix {
-  /// Without colours, and without spaces around it.
+  /// The prefix, without colour codes or surrounding spaces.
   let bytes: [UInt8]
 
   init(_ bytes: some Collection<UInt8>) { self.bytes = Array(Self.withoutColours(bytes).trimmed) }
@@ -8,19 +8,19 @@ struct LinePrefix {
   /// The prefixes that one tool writes have the same number of words.
   var wordCount: Int { bytes.split(whereSeparator: \.isSpace).count }
 
-  /// Whether it ends as the prefixes of these tools do: `web-1 |`, `[pod/web/app]`, `host app[12]:`, or with a time.
+  /// Whether the prefix ends like those of the known tools: `web-1 |`, `[pod/web/app]`, `host app[12]:`, or a time.
   var isUsual: Bool {
     guard let last = bytes.split(whereSeparator: \.isSpace).last else { return false }
     return last.last!.isOne(of: "|]") || last.suffix(2).text == "]:"
       || last.first!.isDigit && last.contains(UInt8(ascii: ":"))
   }
 
-  /// Where the first JSON object of a line begins.
+  /// The offset at which the first JSON object of a line begins.
   static func objectStart(in line: ArraySlice<UInt8>) -> Int? {
     line.indices.first { line[$0] == UInt8(ascii: "{") && line[($0 + 1)...].first { !$0.isSpace } == 0x22 }
   }
 
-  /// Without the escape sequences that set colours.
+  /// Removes the escape sequences that set colours.
   static func withoutColours(_ bytes: some Collection<UInt8>) -> [UInt8] {
     var isInSequence = false
     return bytes.filter { byte in

@@ -1,6 +1,6 @@
 import DistCheckJSON
 
-/// Lines of pairs: `level=info msg="became leader" term=3`.
+/// Parses lines of key-value pairs, such as `level=info msg="became leader" term=3`.
 enum Logfmt {
   /// The offset of the first word that is a pair.
   static func start(in line: [UInt8]) -> Int? {
@@ -9,10 +9,11 @@ enum Logfmt {
     }?.startIndex
   }
 
-  /// The pairs of a line; nil if a quote is not closed. A key without a value stands for `true`, and other words are
-  /// passed over: programs print values with spaces, and do not quote them.
+  /// The pairs of a line, or nil if a quote is not closed. A key without a value stands for `true`. Other words are
+  /// skipped, because programs print values with spaces and do not quote them.
   static func fields(of line: ArraySlice<UInt8>) -> [TextField]? {
-    var (rest, fields) = (line, [TextField]())
+    var rest = line
+    var fields: [TextField] = []
     while let first = rest.first {
       var key: [UInt8]?
       if first == UInt8(ascii: "\"") {
@@ -20,13 +21,15 @@ enum Logfmt {
         key = quoted.bytes
       } else {
         let word = rest.prefix { $0 != UInt8(ascii: "=") && !$0.isSpace }
-        (key, rest) = (isKey(word) ? Array(word) : nil, rest.dropFirst(word.count))
+        key = isKey(word) ? Array(word) : nil
+        rest = rest.dropFirst(word.count)
       }
+
       var content = TextValue.text(Array("true".utf8))
       if rest.first == UInt8(ascii: "=") {
         rest = rest.dropFirst()
         guard let given = value(&rest) else { return nil }
-        // The quote that was taken for the end of this value opens a later one.
+        // The value's quote was never closed: what looked like its end opens a later value.
         if rest.first?.isLetter == true || rest.first?.isDigit == true, case .text(let text) = given,
           text.last == UInt8(ascii: "=")
         {

@@ -1,9 +1,10 @@
 import DistCheckJSON
 
-/// The log records and spans of OpenTelemetry's JSON encoding (OTLP), and the spans of Jaeger's, each as one flat JSON object.
+/// Converts the log records and spans of OpenTelemetry's JSON encoding (OTLP), and the spans of Jaeger's, to flat JSON
+/// objects.
 ///
-/// An exporter writes batches, grouped by resource, and writes a span when it ends. So the order in the file means
-/// nothing, and all of a file is collected and sorted.
+/// An exporter writes batches, grouped by resource, and writes a span when it ends. The order in the file therefore
+/// means nothing, so the whole file is collected and sorted.
 struct OpenTelemetry {
   private struct Entry {
     var text: String
@@ -41,6 +42,7 @@ struct OpenTelemetry {
         try add(jaegerSpan: span, of: trace, line: position.line)
       }
     }
+
     for (signal, lists) in [("Logs", ["logRecords", "logs"]), ("Spans", ["spans"])] {
       for group in try Self.unwrapped(batch.root)["resource" + signal].elementsOrNone
         + (signal == "Spans" ? batch.root["batches"].elementsOrNone : [])
@@ -57,7 +59,8 @@ struct OpenTelemetry {
     }
   }
 
-  /// The elements of the lists with these names. Any other list would hold records that nobody reads, so it is an error.
+  /// The elements of the lists with these names. Any other list is an error, since its records would be silently
+  /// ignored.
   private static func elements(of owner: LogValue, in names: [String]) throws(LogError) -> [LogValue] {
     var elements: [LogValue] = []
     for (name, value) in try owner.fields where value.kind == .array || names.contains(name) {
@@ -70,7 +73,7 @@ struct OpenTelemetry {
   private typealias Members = [(name: String, text: String)]
 
   private mutating func add(_ item: LogValue, of resource: Members, isSpan: Bool, line: Int) throws(LogError) {
-    // Of two fields with one name, the first one stays.
+    // If two fields have the same name, the first one wins.
     var members = try Self.attributes(item["attributes"])
     let count = members.count
     if item["body"].isPresent {
@@ -81,6 +84,7 @@ struct OpenTelemetry {
       members += try Self.attributes(body["kvlistValue"]["values"]) + [("body", try Self.plain(body))]
     }
     members += try item.fields.filter { $0.name != "attributes" }.map { ($0.name, $0.value.source) } + resource
+
     var nanoseconds = 0
     for name in ["startTimeUnixNano", "timeUnixNano", "observedTimeUnixNano"] where nanoseconds == 0 {
       if item[name].isPresent { nanoseconds = try item[name].integer }
@@ -96,23 +100,26 @@ struct OpenTelemetry {
       origin.causes = ([span(item, "parentSpanId")] + (try item["links"].elementsOrNone).map { span($0, "spanId") })
         .compactMap { $0 }
     }
+
     entries.append(
       Entry(text: Self.object(members, attributes: count), line: line, nanoseconds: nanoseconds, origin: origin))
   }
 
-  /// Gives a span the fields that it would have in OTLP, beside its own.
+  /// Adds a Jaeger span, with its own fields and those that it would have in OTLP.
   private mutating func add(jaegerSpan span: LogValue, of trace: LogValue, line: Int) throws(LogError) {
     let process = span["process"].isPresent ? span["process"] : trace["processes"][try span["processID"].string]
     let resource =
       try [("service.name", JSON.string(process["serviceName"].string).description)] + Self.attributes(process["tags"])
     let (nanoseconds, overflows) = try span["startTime"].integer.multipliedReportingOverflow(by: 1_000)
     guard !overflows else { throw span["startTime"].error("it is no time in microseconds") }
+
     var members = try Self.attributes(span["tags"])
     let count = members.count
     members += [
       ("name", JSON.string(try span["operationName"].string).description), ("startTimeUnixNano", "\(nanoseconds)"),
     ]
     members += try span.fields.filter { $0.name != "tags" }.map { ($0.name, $0.value.source) } + resource
+
     func id(_ owner: LogValue, _ field: String = "spanID") throws(LogError) -> String {
       "\(try owner["traceID"].string)/\(try owner[field].string)".lowercased()
     }
@@ -122,6 +129,7 @@ struct OpenTelemetry {
     if (try? span["parentSpanID"].string)?.contains(where: { $0 != "0" }) == true {
       origin.causes.append(try id(span, "parentSpanID"))
     }
+
     hasSpans = true
     entries.append(
       Entry(text: Self.object(members, attributes: count), line: line, nanoseconds: nanoseconds, origin: origin))
@@ -135,7 +143,8 @@ struct OpenTelemetry {
       process: identity.isEmpty ? nil : identity.joined(separator: "/"), time: Double(nanoseconds) / 1e9)
   }
 
-  /// The entries by their times, but no span before its parent or before a span that it links to.
+  /// Reads the next entry in order of time, except that a span never comes before its parent or a span that it links
+  /// to.
   mutating func next(into record: LogRecord, file: String) throws(LogError) -> Bool {
     if !isSorted {
       if let untimed = entries.first(where: { $0.nanoseconds == 0 }), entries.contains(where: { $0.nanoseconds > 0 }) {
@@ -148,6 +157,7 @@ struct OpenTelemetry {
       }
       sort()
     }
+
     guard let entry = entries.popLast() else { return false }
     try record.read(Array(entry.text.utf8), file: file, line: entry.line)
     record.origin = entry.origin
@@ -157,7 +167,8 @@ struct OpenTelemetry {
   private mutating func sort() {
     isSorted = true
     var unplaced = Set(entries.compactMap(\.origin.span))
-    var (waiting, sorted) = ([String: [Entry]](), [Entry]())
+    var waiting: [String: [Entry]] = [:]
+    var sorted: [Entry] = []
     var stack = Array(entries.sorted { $0.nanoseconds < $1.nanoseconds }.reversed())
     while let entry = stack.popLast() {
       if let cause = entry.origin.causes.first(where: unplaced.contains) {
@@ -169,7 +180,7 @@ struct OpenTelemetry {
       unplaced.remove(span)
       stack += (waiting.removeValue(forKey: span) ?? []).reversed()
     }
-    // Spans that wait for each other stay in, so that the verifier reports their impossible order.
+    // Keep the spans that wait for each other, so that the verifier reports their impossible order.
     entries = (sorted + waiting.values.joined().sorted { $0.nanoseconds < $1.nanoseconds }).reversed()
   }
 
@@ -181,7 +192,7 @@ struct OpenTelemetry {
     return members
   }
 
-  /// `{"intValue": "3"}` as `3`. Jaeger's values are plain already.
+  /// Unwraps a typed value, so that `{"intValue": "3"}` becomes `3`. Jaeger's values are plain already.
   private static func plain(_ value: LogValue) throws(LogError) -> String {
     if value.isPresent, value.kind != .object { return value.source }
     guard value.isPresent, let (kind, content) = try value.fields.first else { return "null" }
@@ -193,9 +204,11 @@ struct OpenTelemetry {
     }
   }
 
-  /// - Parameter attributes: How many of the members are attributes. None of these takes precedence over another.
+  /// - Parameter attributes: The number of leading members that are attributes. These are all kept, even if their names
+  ///   repeat.
   private static func object(_ members: Members, attributes: Int = .max) -> String {
-    var (writer, seen) = (JSONWriter(usesShortEscapes: true), Set<String>())
+    var writer = JSONWriter(usesShortEscapes: true)
+    var seen: Set<String> = []
     writer.beginObject()
     for (index, (name, text)) in members.enumerated() where seen.insert(name).inserted || index < attributes {
       writer.key(name)
@@ -207,7 +220,7 @@ struct OpenTelemetry {
 }
 
 extension LogValue {
-  /// The encoding leaves out empty lists.
+  /// The elements of a list, or none if it is missing, since the encoding leaves out empty lists.
   fileprivate var elementsOrNone: [LogValue] {
     get throws(LogError) { isPresent ? try elements : [] }
   }
@@ -216,9 +229,9 @@ extension LogValue {
 /// The process, time and causes of an event as the log's format gives them, independently of the mapping.
 package struct RecordOrigin {
   package var process: String?
-  /// In seconds since 1970.
+  /// The time, in seconds since 1970.
   package var time: Double
-  /// The id of a span, and those of its parent and of the spans that it links to.
+  /// The id of the event's span. `causes` has the ids of its parent and of the spans that it links to.
   package var span: String?
   package var causes: [String] = []
 }

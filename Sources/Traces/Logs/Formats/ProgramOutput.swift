@@ -1,6 +1,7 @@
-/// The lines that a program has written, taken out of the envelopes into which a container runtime or journald has put them.
+/// Reads the lines that a program has written, removing any envelope that a container runtime or journald has put
+/// around them.
 final class ProgramOutput {
-  /// A line that is kept beyond the next one.
+  /// A copy of a line, which stays valid after the next line is read.
   struct Line {
     var bytes: [UInt8]
     var number: Int
@@ -16,20 +17,21 @@ final class ProgramOutput {
   }
 
   let input: LogInput
-  /// Nil until an envelope has come, or so many other lines that they are no banner.
+  /// The kind of envelope. It is nil until the first envelope, or until there have been too many plain lines for a
+  /// banner.
   @exclusivity(unchecked) private(set) var wrapping: Wrapping?
-  /// Of the line that was read last.
+  /// The number of the line that was read last. `isUnfinished` and `envelope` describe the same line.
   @exclusivity(unchecked) private(set) var number = 0
   @exclusivity(unchecked) private(set) var isUnfinished = false
   @exclusivity(unchecked) private(set) var envelope: LogRecord?
-  /// The last line, if it has no end.
+  /// The last line, if it has no line feed.
   private(set) var unfinishedBytes: [UInt8]?
 
   private static let longestBanner = 100
 
-  /// Lines that come again, the last one first.
+  /// Lines that were put back, as a stack whose last element is read next.
   @exclusivity(unchecked) private var returned: [Line] = []
-  /// By stream, the beginning of a long line that the runtime has cut into pieces.
+  /// For each stream, the beginning of a long line that the runtime has cut into pieces.
   private var pieces: [String: Line] = [:]
   private var memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 1, alignment: 1)
 
@@ -41,7 +43,8 @@ final class ProgramOutput {
   func next() throws(LogError) -> UnsafeRawBufferPointer? {
     guard returned.isEmpty, case .some(.none) = wrapping else { return try nextUnwrapped() }
     let bytes = try input.nextBytes()
-    (number, isUnfinished) = (input.line, input.isUnfinished)
+    number = input.line
+    isUnfinished = input.isUnfinished
     if isUnfinished, let bytes { unfinishedBytes = Array(bytes) }
     return bytes
   }
@@ -54,7 +57,9 @@ final class ProgramOutput {
         if returned.isEmpty { return nil }
         break
       }
-      (number, isUnfinished, envelope) = (input.line, input.isUnfinished, nil)
+      number = input.line
+      isUnfinished = input.isUnfinished
+      envelope = nil
       if wrapping == nil, case let found = Self.wrapping(of: bytes), found != .none || number > Self.longestBanner {
         wrapping = found
       }
@@ -62,8 +67,11 @@ final class ProgramOutput {
       if wrapping == nil || wrapping == Wrapping.none { return bytes }
       guard try unwrap(bytes) else { return bytes }
     }
+
     let line = returned.removeLast()
-    (number, isUnfinished, envelope) = (line.number, line.isUnfinished, line.envelope)
+    number = line.number
+    isUnfinished = line.isUnfinished
+    envelope = line.envelope
     if isUnfinished { unfinishedBytes = line.bytes }
     if line.bytes.count > memory.count {
       memory.deallocate()
@@ -80,7 +88,7 @@ final class ProgramOutput {
 
   func putBack(_ lines: [Line]) { returned += lines.reversed() }
 
-  /// The next line that is not empty, which stays to be read. The bytes of the last line are no longer valid.
+  /// Returns the next line that is not blank, without consuming it. This invalidates the bytes of the last line.
   func peek() throws(LogError) -> Line? {
     let before = (number, isUnfinished, envelope)
     var seen: [Line] = []
@@ -112,7 +120,8 @@ final class ProgramOutput {
     return bytes.first == UInt8(ascii: "{") && record.parse(bytes, file: file, line: line) == nil ? record : nil
   }
 
-  /// `2026-01-02T03:04:05.000Z stdout F text`, with `P` for a piece that is not the last.
+  /// Splits a line such as `2026-01-02T03:04:05.000Z stdout F text`. A piece that is not the last has `P` instead of
+  /// `F`.
   private static func criParts(_ bytes: UnsafeRawBufferPointer) -> [Slice<UnsafeRawBufferPointer>]? {
     let parts = bytes.split(separator: 0x20, maxSplits: 3, omittingEmptySubsequences: false)
     guard parts.count == 4, ["stdout", "stderr"].contains(parts[1].text), ["F", "P"].contains(parts[2].text) else {
@@ -121,12 +130,16 @@ final class ProgramOutput {
     return parts
   }
 
-  /// - Returns: False for a line that is no envelope.
+  /// - Returns: False if the line is not an envelope.
   private func unwrap(_ bytes: UnsafeRawBufferPointer) throws(LogError) -> Bool {
-    var (text, stream, isLast): ([UInt8], String, Bool)
+    var text: [UInt8]
+    let stream: String
+    let isLast: Bool
     if wrapping == .cri {
       guard let parts = Self.criParts(bytes) else { return false }
-      (text, stream, isLast) = (Array(parts[3]), parts[1].text, parts[2].text == "F" && !isUnfinished)
+      text = Array(parts[3])
+      stream = parts[1].text
+      isLast = parts[2].text == "F" && !isUnfinished
       envelope = LogRecord()
       envelope?.read(
         bytes, fields: [("time", .text(Array(parts[0]))), ("stream", .text(Array(parts[1])))], file: input.name,
@@ -139,13 +152,17 @@ final class ProgramOutput {
       guard let message = try? Self.bytes(of: record.root[wrapping == .docker ? "log" : "MESSAGE"]) else {
         return false
       }
-      (text, stream, envelope) = (message, (try? record.root["stream"].string) ?? "", record)
+      text = message
+      stream = (try? record.root["stream"].string) ?? ""
+      envelope = record
       isLast = wrapping == .journal || text.last == 10
     }
+
     var line = pieces.removeValue(forKey: stream) ?? Line(bytes: [], number: number, isUnfinished: true)
     while text.last == 10 || text.last == 13 { text.removeLast() }
     line.bytes += text
-    (line.envelope, line.isUnfinished) = (envelope, !isLast)
+    line.envelope = envelope
+    line.isUnfinished = !isLast
     guard line.bytes.count <= LogInput.longestLine else {
       throw LogError("the line is longer than \(LogInput.longestLine >> 20) MB", file: input.name, line: line.number)
     }
@@ -175,7 +192,7 @@ extension BidirectionalCollection<UInt8> {
 }
 
 extension UInt8 {
-  /// A file that was truncated while it was written has zeros.
+  /// Zero bytes count as spaces, because a file that was truncated while it was being written contains them.
   var isSpace: Bool { self == 0x20 || self == 9 || self == 13 || self == 10 || self == 0 }
 
   var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }

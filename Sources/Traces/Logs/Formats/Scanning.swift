@@ -30,7 +30,7 @@ package struct BracketCounter {
   }
 }
 
-/// The value of decimal digits behind an optional minus; nil for any other text, and on overflow.
+/// Parses decimal digits with an optional minus sign. It returns nil for any other text, and on overflow.
 @inlinable
 package func decimalInteger(_ bytes: UnsafeRawBufferPointer) -> Int? {
   let isNegative = bytes.count > 0 && bytes[0] == UInt8(ascii: "-")

@@ -1,10 +1,10 @@
 import DistCheckSystem
 
-/// Bytes as they come: from a file, or from another source that is decompressed or decoded.
+/// A stream of bytes, from a file or from another source that is being decompressed or decoded.
 protocol ByteSource: AnyObject {
   /// Waits for some bytes.
   ///
-  /// - Returns: Their number: 0 at the end, and nil if reading was stopped.
+  /// - Returns: The number of bytes read, which is 0 at the end, or nil if reading was stopped.
   func read(into buffer: UnsafeMutableRawBufferPointer) throws(LogError) -> Int?
 }
 
@@ -15,7 +15,7 @@ final class PeekedSource: ByteSource {
 
   init(_ source: any ByteSource) { self.source = source }
 
-  /// The first bytes; fewer if the source ends, or has a line feed, before there are that many.
+  /// Returns the first `count` bytes. There may be fewer if the source ends or has a line feed before that.
   func peek(_ count: Int) throws(LogError) -> [UInt8] {
     let chunk = UnsafeMutableRawBufferPointer.allocate(byteCount: 4096, alignment: 1)
     defer { chunk.deallocate() }
@@ -47,14 +47,14 @@ extension Descriptor {
     return status.st_mode & S_IFMT
   }
 
-  /// Nil if a descriptor that does not block has no bytes yet.
+  /// Reads bytes and returns their number, or nil if a non-blocking descriptor has none yet.
   func receive(into buffer: UnsafeMutableRawBufferPointer) throws(LogError) -> Int? {
     let count = read(number, buffer.baseAddress!, buffer.count)
     if count < 0 && errno != EINTR && errno != EAGAIN { throw LogError(code: errno) }
     return count < 0 ? nil : count
   }
 
-  /// Whether it becomes ready within that time.
+  /// Waits for the descriptor to become ready, and returns whether it did before the timeout.
   @discardableResult
   func waits(for event: Int32, milliseconds: Int32) -> Bool {
     if event == POLLIN { return waitForInput(number, milliseconds: milliseconds) > 0 }
@@ -89,16 +89,19 @@ final class FileSource: ByteSource {
   }
 }
 
-/// A pipe that is read more than once, also by different processes. What one reader takes from the pipe, it leaves in a
-/// file for the next.
+/// A pipe that is read more than once, possibly by different processes. Each reader copies what it takes from the pipe
+/// to a file, for the next reader.
 ///
-/// Whoever made the pipe keeps it open, so that its bytes stay between two readers.
+/// The creator of the pipe keeps it open, so that no bytes are lost between two readers.
 package struct Spool {
   var path: String
   /// Whether another reader may follow.
   var isKept: Bool
 
-  package init(path: String, isKept: Bool) { (self.path, self.isKept) = (path, isKept) }
+  package init(path: String, isKept: Bool) {
+    self.path = path
+    self.isKept = isKept
+  }
 }
 
 /// Replays the bytes that earlier readers have taken from a pipe, and then reads the rest of the pipe.

@@ -1,13 +1,13 @@
 import DistCheckSystem
 
-/// A compressed source, as the system's `gzip`, `zstd`, `xz` or `bzip2` decompresses it.
+/// Decompresses a source with the system's `gzip`, `zstd`, `xz` or `bzip2`.
 final class Decompression: ByteSource {
   private static let signatures: [(program: String, bytes: [UInt8])] = [
     ("gzip", [0x1F, 0x8B]), ("zstd", [0x28, 0xB5, 0x2F, 0xFD]), ("xz", [0xFD, 0x37, 0x7A, 0x58, 0x5A, 0]),
     ("bzip2", Array("BZh91A".utf8)),
   ]
 
-  /// The program that decompresses a file with this beginning. Pipes have no names to tell it by.
+  /// The program that decompresses a file with these first bytes. The file name is no guide, since pipes have none.
   static func program(for beginning: [UInt8]) -> String? {
     signatures.first { beginning.starts(with: $0.bytes) }?.program
   }
@@ -17,7 +17,7 @@ final class Decompression: ByteSource {
   private var process: SystemProcess?
   /// The program's standard input; nil once the source has ended.
   private var input: Descriptor?
-  /// The other end of it. While it is open here, a program that has given up cannot end this one by SIGPIPE.
+  /// The reading end of that pipe. Keeping it open prevents a SIGPIPE in this process if the program exits early.
   private let inputEnd: Descriptor
   private let output: Descriptor
   private let chunk = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 16, alignment: 1)

@@ -4,25 +4,25 @@ import DistCheckSystem
 ///
 /// The first bytes say whether the file is compressed, or in UTF-16.
 public final class LogInput {
-  /// As the user named it.
+  /// The file's name, as the user gave it.
   public let name: String
   /// The number of the line that was read last, from 1.
   @exclusivity(unchecked) public private(set) var line = 0
   /// Whether that line was the last of the file, and had no line feed.
   @exclusivity(unchecked) public private(set) var isUnfinished = false
-  /// The encodings that were undone to get the lines: `gzip`, `UTF-16`.
+  /// The encodings that were undone to get the lines, such as `gzip` and `UTF-16`.
   private(set) var encodings: [String] = []
 
   private var source: any ByteSource
   private let waits: Bool
   private var hasBegun = false
-  /// Old versions of macOS end lines with a carriage return.
+  /// The byte that ends a line. Old versions of macOS use a carriage return.
   @exclusivity(unchecked) private var lineEnd: UInt8 = 10
 
   @exclusivity(unchecked) private var buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 16, alignment: 1)
   @exclusivity(unchecked) private var first = 0
   @exclusivity(unchecked) private var end = 0
-  /// The buffer has no end of a line between `first` and this offset.
+  /// The buffer contains no line ending between `first` and this offset.
   @exclusivity(unchecked) private var searched = 0
   private var isAtEnd = false
 
@@ -31,8 +31,8 @@ public final class LogInput {
 
   /// - Parameters:
   ///   - path: A file, or a named pipe.
-  ///   - name: Its name in errors.
-  ///   - isStopped: Asked while there is nothing to read.
+  ///   - name: The file's name in error messages.
+  ///   - isStopped: Polled while the reader waits for input.
   public convenience init(path: String, name: String, isStopped: @escaping () -> Bool = { false }) throws(LogError) {
     try self.init(path: path, name: name, spool: nil, isStopped: isStopped)
   }
@@ -41,10 +41,12 @@ public final class LogInput {
     self.name = name
     do {
       if let spool {
-        (source, waits) = (try SpooledSource(path: path, spool, isStopped: isStopped), true)
+        source = try SpooledSource(path: path, spool, isStopped: isStopped)
+        waits = true
       } else {
         let file = try FileSource(path: path, isStopped: isStopped)
-        (source, waits) = (file, file.waits)
+        source = file
+        waits = file.waits
       }
     } catch { throw LogError(error.reason, file: name) }
   }
@@ -54,9 +56,10 @@ public final class LogInput {
   /// The next line without its line ending; nil at the end, or if reading was stopped.
   public func next() throws(LogError) -> ArraySlice<UInt8>? { try nextBytes().map { ArraySlice($0) } }
 
-  /// The same without a copy. The bytes are valid until the next call.
+  /// Returns the next line without copying it. The bytes are valid until the next call.
   package func nextBytes() throws(LogError) -> UnsafeRawBufferPointer? {
     while true {
+      assert(first <= end && end <= buffer.count)
       if searched < end, let found = memchr(buffer.baseAddress! + searched, Int32(lineEnd), end - searched) {
         let offset = found - buffer.baseAddress!
         return take(upTo: offset, next: offset + 1)
@@ -77,24 +80,33 @@ public final class LogInput {
   package func bytes(_ count: Int, advances: Bool = true) throws(LogError) -> UnsafeRawBufferPointer {
     do { while end - first < count, !isAtEnd, try fill() {} } catch { throw LogError(error.reason, file: name) }
     let bytes = UnsafeRawBufferPointer(start: buffer.baseAddress! + first, count: min(count, end - first))
-    if advances { (first, searched) = (first + bytes.count, first + bytes.count) }
+    if advances {
+      first += bytes.count
+      searched = first
+    }
     return bytes
   }
 
   private func take(upTo lineEnd: Int, next: Int) -> UnsafeRawBufferPointer {
-    var (start, stop) = (first, lineEnd)
-    // Files that were joined have a byte order mark in any line.
+    var start = first
+    var stop = lineEnd
+    // Concatenated files can have a byte order mark at the start of any line.
     if stop - start >= 3, buffer[start] == 0xEF, buffer[start + 1] == 0xBB, buffer[start + 2] == 0xBF { start += 3 }
     while stop > start, buffer[stop - 1] == 13 { stop -= 1 }
-    (first, searched, line) = (next, next, line + 1)
+    first = next
+    searched = next
+    line += 1
     return UnsafeRawBufferPointer(start: buffer.baseAddress! + start, count: stop - start)
   }
 
-  /// - Returns: False where reading was stopped.
+  /// - Returns: False if reading was stopped.
   private func fill() throws(LogError) -> Bool {
     if !hasBegun { try recogniseEncodings() }
+
     memmove(buffer.baseAddress!, buffer.baseAddress! + first, end - first)
-    (first, end, searched) = (0, end - first, searched - first)
+    end -= first
+    searched -= first
+    first = 0
     if end == buffer.count {
       guard buffer.count < Self.longestLine else {
         throw LogError("the line is longer than \(Self.longestLine >> 20) MB")
@@ -104,15 +116,19 @@ public final class LogInput {
       buffer.deallocate()
       buffer = larger
     }
+
     guard let count = try source.read(into: UnsafeMutableRawBufferPointer(rebasing: buffer[end...])) else {
       return false
     }
-    (end, isAtEnd) = (end + count, count == 0)
+    end += count
+    isAtEnd = count == 0
+
     // A pipe may not have delivered its first line feed yet.
     if line == 0, isAtEnd || end == buffer.count || !waits && encodings.isEmpty,
       !buffer[..<end].contains(10), buffer[..<end].dropLast().contains(13)
     {
-      (lineEnd, searched) = (13, 0)
+      lineEnd = 13
+      searched = 0
     }
     return true
   }

@@ -1,4 +1,4 @@
-/// Recognises the files into which logrotate and its like have cut one log.
+/// Recognises the files into which logrotate and similar tools have split one log.
 package enum RotatedFiles {
   /// The indices of the names, grouped by log. The files of a group come in the order in which they were written.
   ///
@@ -7,19 +7,21 @@ package enum RotatedFiles {
     let plain = names.map(withoutCompression)
     var groups: [Int: [(age: Age, index: Int)]] = [:]
     for index in names.indices {
-      var (current, age) = (index, Age.current)
+      var current = index
+      var age = Age.current
       for other in names.indices {
         guard let found = Self.age(of: plain[index], asPartOf: plain[other]),
           current == index || plain[other].count < plain[current].count
         else { continue }
-        (current, age) = (other, found)
+        current = other
+        age = found
       }
       groups[current, default: []].append((age, index))
     }
     return groups.values.map { $0.sorted { $0.age < $1.age }.map(\.index) }.sorted { $0.min()! < $1.min()! }
   }
 
-  /// The name of a numbered file that a group lacks, although it has an older one.
+  /// The name of a numbered file that is missing from a group, although the group has an older file.
   package static func firstMissing(among group: [String]) -> String? {
     guard let current = group.last.map(withoutCompression) else { return nil }
     let numbers = group.compactMap { name -> Int? in
@@ -49,7 +51,7 @@ package enum RotatedFiles {
       }
       return date(suffix)
     }
-    // Some put the date before the extension: `app-2026-01-02T15-04-05.000.log`.
+    // Some tools put the date before the extension: `app-2026-01-02T15-04-05.000.log`.
     guard let dot = current.lastIndex(of: "."), name.hasPrefix(current[..<dot]), name.hasSuffix(current[dot...])
     else { return nil }
     return date(name.dropFirst(current[..<dot].count).dropLast(current[dot...].count))
@@ -60,7 +62,7 @@ package enum RotatedFiles {
     guard let first = suffix.first, "-._".contains(first), digits.count >= 8, digits.hasPrefix("20"),
       suffix.allSatisfy({ $0.isNumber || "-._T".contains($0) })
     else { return nil }
-    // Behind the date there can be a number without leading zeros.
+    // The date may be followed by a number without leading zeros, so pad each part.
     let parts = suffix.split { !$0.isNumber }.map { String(repeating: "0", count: max(0, 20 - $0.count)) + $0 }
     return .dated(parts.joined())
   }

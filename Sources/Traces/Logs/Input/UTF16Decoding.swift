@@ -1,7 +1,7 @@
-/// A source in UTF-16, as UTF-8. Windows PowerShell writes it when output is redirected.
+/// Converts a source from UTF-16 to UTF-8. Windows PowerShell writes UTF-16 when output is redirected.
 final class UTF16Decoding: ByteSource {
-  /// Whether a text with this beginning is in UTF-16, and its high bytes come first. Without a byte order mark, the
-  /// zero bytes of ASCII characters tell.
+  /// Whether a text with these first bytes is big-endian UTF-16, or nil if it is not UTF-16. Without a byte order mark,
+  /// the zero bytes of ASCII characters decide.
   static func isBigEndian(_ beginning: [UInt8]) throws(LogError) -> Bool? {
     if beginning.starts(with: [0xFF, 0xFE, 0, 0]) || beginning.starts(with: [0, 0, 0xFE, 0xFF]) {
       throw LogError("it is in UTF-32; convert it to UTF-8")
@@ -13,11 +13,14 @@ final class UTF16Decoding: ByteSource {
 
   private let source: any ByteSource
   private let isBigEndian: Bool
-  /// The beginning of a character whose end has not come yet.
+  /// The bytes of a character that has not been read completely.
   private var rest: [UInt8] = []
   private var decoded: ArraySlice<UInt8> = []
 
-  init(_ source: any ByteSource, isBigEndian: Bool) { (self.source, self.isBigEndian) = (source, isBigEndian) }
+  init(_ source: any ByteSource, isBigEndian: Bool) {
+    self.source = source
+    self.isBigEndian = isBigEndian
+  }
 
   func read(into buffer: UnsafeMutableRawBufferPointer) throws(LogError) -> Int? {
     while decoded.isEmpty {
