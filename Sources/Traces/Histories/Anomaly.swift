@@ -1,14 +1,14 @@
-/// One kind of anomaly that a history has.
+/// One kind of anomaly in a history.
 public struct Anomaly: Sendable {
-  /// As the literature and Jepsen call it: `G-single`, `lost`.
+  /// The name that the literature and Jepsen use, such as `G-single` or `lost`.
   public var name: String
-  /// How often it occurs. Cycles that share transactions count once.
+  /// The number of occurrences. Cycles that share transactions count once.
   public var count: Int
-  /// The elements, ids or keys that it concerns, in the order in which the history has them.
+  /// The affected elements, ids or keys, in the order of the history.
   public var witnesses: [String] = []
   /// The smallest instance that was found.
   public var example: Violation
-  /// The weakest models that forbid it.
+  /// The weakest models that forbid the anomaly.
   public var forbiddenBy: [ConsistencyModel]
 
   /// Whether a history with this anomaly violates a model.
@@ -22,23 +22,26 @@ struct AnomalyList {
   private(set) var all: [Anomaly] = []
   /// Further remarks of the check, one sentence each.
   var notes: [String] = []
-  /// Why the list may lack something; nil if it does not.
+  /// The reason why the list may be incomplete, or nil if it is complete.
   var gap: String?
-  /// The same for single models, by their names.
+  /// Reasons why the list may be incomplete for individual models, keyed by model name.
   var undecided: [String: String] = [:]
-  /// Whether the gap is that nothing was read which could show an anomaly.
+  /// Whether the reason in `gap` is that the history has no read that could show an anomaly.
   private(set) var isVacuous = false
 
   private var polls: Int = 0
 
-  /// Whether the check is to give up. Asks at the first call, and then seldom.
+  /// Whether the check should give up. It polls `isStopped` on the first call, and then on every sixteenth.
   mutating func stops(_ isStopped: () -> Bool) -> Bool {
     if polls & 15 == 0, isStopped() { gap = Verdict.noTime }
     polls += 1
     return gap == Verdict.noTime
   }
 
-  mutating func showsNothing(because reason: String) { (gap, isVacuous) = (reason, true) }
+  mutating func showsNothing(because reason: String) {
+    gap = reason
+    isVacuous = true
+  }
 
   private static func named(_ name: String, _ violation: Violation) -> Violation {
     var example = violation

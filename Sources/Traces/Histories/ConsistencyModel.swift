@@ -1,4 +1,5 @@
-/// A consistency model, by the name that the command and its output use: those of `Tests/Oracles/consistency.py --lattice`.
+/// A consistency model, identified by its name in the command and its output. `Tests/Oracles/consistency.py --lattice`
+/// lists the names.
 public struct ConsistencyModel: Hashable, Sendable {
   public var name: String
 

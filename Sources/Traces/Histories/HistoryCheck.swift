@@ -2,21 +2,23 @@ import DistCheckLogs
 
 /// Finds out which models of a lattice a history satisfies, with as few checks as the implications allow.
 ///
-/// If the strongest model holds, one check is enough. Else the next one is always that whose answer decides most,
-/// whichever it is. Every strongest model that holds and every weakest one that does not is checked itself, so that
-/// each boundary has an explanation.
+/// If the strongest model holds, one check is enough. Otherwise, each check is of the model whose verdict decides the
+/// most other models, whether it holds or not. The strongest models that hold and the weakest that do not are always
+/// checked directly, so that each boundary has an explanation.
 public struct HistoryCheck {
-  /// Checks one model. The function that it is given is to be asked now and then whether to give up.
+  /// Checks one model. The check should poll `isStopped` to find out whether to give up.
   public typealias Check = (ConsistencyModel, _ isStopped: () -> Bool) -> Verdict
 
   public let lattice: Lattice
   public let hasRealTime: Bool
-  /// How many bytes the check of one model may use.
+  /// The number of bytes that the check of one model may use.
   public var memory: Int?
   private let check: Check
 
   public init(_ lattice: Lattice, hasRealTime: Bool = true, check: @escaping Check) {
-    (self.lattice, self.hasRealTime, self.check) = (lattice, hasRealTime, check)
+    self.lattice = lattice
+    self.hasRealTime = hasRealTime
+    self.check = check
   }
 
   /// Checks a history with the checks of its type.
@@ -24,7 +26,7 @@ public struct HistoryCheck {
     self.init(.models(of: history), hasRealTime: history.hasRealTime, check: HistoryChecker(history).verdict)
   }
 
-  /// The same for some models alone.
+  /// Returns a check of only the given models.
   public func only(_ models: [ConsistencyModel]) -> HistoryCheck {
     HistoryCheck(lattice.only { models.contains($0.model) }, hasRealTime: hasRealTime, check: check)
   }
@@ -33,18 +35,18 @@ public struct HistoryCheck {
   public struct Finding: Sendable {
     public var model: ConsistencyModel
     public var verdict: Verdict
-    /// The model from whose verdict this one follows; nil where it was checked itself.
+    /// The model whose verdict implies this one, or nil if this model was checked directly.
     public var follows: ConsistencyModel?
-    /// Whether the check was given up for lack of time or memory, or because the caller wished it.
+    /// Whether the check gave up for lack of time or memory, or at the caller's request.
     public var isStopped = false
   }
 
   /// The findings for all models, the strongest first.
   ///
   /// - Parameters:
-  ///   - limit: How long it may take. No model gets more than half of what is left, so that one that is hard to decide leaves
-  ///     time for the others.
-  ///   - isStopped: Asked now and then whether to give up.
+  ///   - limit: The time limit. No model but the last gets more than half of the remaining time, so that a hard model
+  ///     leaves time for the others.
+  ///   - isStopped: Polled periodically to find out whether to give up.
   public func findings(limit: Duration? = nil, isStopped: () -> Bool = { false }) -> [Finding] {
     var known = [Finding?](repeating: nil, count: lattice.entries.count)
     let clock = ContinuousClock()
@@ -55,7 +57,8 @@ public struct HistoryCheck {
       let now = clock.now
       let isLast = open(known).count == 1
       let deadline = end.map { isLast ? $0 : now + ($0 - now) / 2 }
-      var (wasStopped, isFull) = (false, false)
+      var wasStopped = false
+      var isFull = false
       let verdict = check(entry.model) {
         guard !wasStopped else { return true }
         let now = clock.now
@@ -63,11 +66,13 @@ public struct HistoryCheck {
         wasStopped = isFull || isStopped() || deadline.map { now >= $0 } ?? false
         return wasStopped
       }
+
       known[index] = Finding(model: entry.model, verdict: verdict)
       if case .unknown = verdict {
         known[index]?.isStopped = wasStopped
         if isFull { known[index]?.verdict = .unknown("there was not enough memory: see --memory") }
       }
+
       for (other, weaker) in lattice.entries.enumerated() where known[other]?.verdict.isOpen ?? true {
         switch verdict {
         case .holds where lattice.implies(entry.model, weaker.model),
@@ -77,6 +82,7 @@ public struct HistoryCheck {
         }
       }
     }
+
     return known.enumerated().map { index, finding in
       finding
         ?? Finding(
@@ -89,7 +95,8 @@ public struct HistoryCheck {
     known.indices.filter { known[$0] == nil && (hasRealTime || !lattice.entries[$0].needsRealTime) }
   }
 
-  /// The model to check next: the strongest one first, then that which decides most others, whatever its verdict is.
+  /// The model to check next. The strongest comes first, and after that the one that decides the most others, whatever
+  /// its verdict.
   private func next(_ known: [Finding?]) -> Int? {
     let open = open(known)
     guard known.contains(where: { $0 != nil }) else { return open.first }
@@ -101,7 +108,7 @@ public struct HistoryCheck {
     }
     let counts = open.map { (index: $0, count: decided($0)) }
     let most = counts.map(\.count).max() ?? 0
-    // Of equals the weakest: weak models are the cheap ones.
+    // Break ties in favour of the weakest model, since weak models are cheap to check.
     return counts.last { $0.count == most }?.index
   }
 }
@@ -117,7 +124,7 @@ extension [HistoryCheck.Finding] {
     }
   }
 
-  /// The models that are violated and imply no other one that is.
+  /// The violated models that imply no other violated model.
   public func weakestViolated(in lattice: Lattice) -> [HistoryCheck.Finding] {
     let violated = filter { $0.verdict.violation != nil }
     return violated.filter { one in

@@ -1,14 +1,14 @@
-/// Answers the questions about one history, and keeps what several of them need.
+/// Decides consistency models for one history, and caches the results that several models need.
 final class HistoryChecker {
   private let history: RecordedHistory
   private let lattice: Lattice
   private let rivals: [(checker: HistoryChecker, rival: RecordedHistory.Rival)]
-  private lazy var silence: String? = history.silence
+  private lazy var lackOfEvidence: String? = history.lackOfEvidence
   private var knownRelations: HistoryRelations?
   private var levelVerdicts: [IsolationLevel: Verdict] = [:]
   private(set) var knownAnomalies: AnomalyList?
 
-  /// For each model whose verdict depends on something that the file leaves open, that question.
+  /// For each model whose verdict depends on something that the file leaves open, a question for the user.
   private(set) var openQuestions: [ConsistencyModel: (question: String, isEssential: Bool)] = [:]
 
   fileprivate static let nothingRead: String = "nothing was read, so no result could have been wrong"
@@ -18,11 +18,12 @@ final class HistoryChecker {
     + "\"final\": true or :final? true, or say --field final=NAME"
 
   init(_ history: RecordedHistory) {
-    (self.history, lattice) = (history, .models(of: history))
+    self.history = history
+    lattice = .models(of: history)
     rivals = history.rivals.map { (HistoryChecker($0.history), $0) }
   }
 
-  /// The verdict on which all ways to read the file agree.
+  /// The verdict on which all interpretations of the file agree.
   func verdict(for model: ConsistencyModel, isStopped: () -> Bool) -> Verdict {
     let verdict = ownVerdict(for: model, isStopped)
     if case .unknown = verdict { return verdict }
@@ -46,9 +47,10 @@ final class HistoryChecker {
     return verdict
   }
 
-  /// Why it shows nothing that the history fits a model: no reply could have been wrong, or one was not checked.
+  /// The reason why a verdict of "holds" would be meaningless: no reply could have been wrong, or a reply was not
+  /// checked. It is nil if the verdict is meaningful.
   func vacuity(of model: ConsistencyModel, isStopped: () -> Bool) -> String? {
-    if let reason = history.unchecked ?? silence { return reason }
+    if let reason = history.unchecked ?? lackOfEvidence { return reason }
     guard Lattice.workloads[model] != nil else {
       return history.hasUncheckedDrain
         ? "a value is enqueued twice, so the order within a drain was not checked; record dequeues" : nil
@@ -65,21 +67,25 @@ final class HistoryChecker {
       return verdict.isHolding && derived.entry.needsRealTime && !history.hasBeginnings
         ? .unknown(Self.noBeginnings) : verdict
     }
+
     let isSearchFirst = history.type == .listAppend || history.type == .rwRegister
     func refutation() -> Verdict? {
       let found = anomalies(isStopped).all.filter { $0.violates(model, in: lattice) }
-      // The gravest one is the one that the weakest model forbids.
+      // The most serious anomaly is the one that the most models forbid.
       let ranks = found.map { anomaly in lattice.entries.count { anomaly.violates($0.model, in: lattice) } }
       return ranks.max().flatMap(ranks.firstIndex).map { .violated(found[$0].example) }
     }
+
     var verdict = (isSearchFirst ? nil : refutation()) ?? search(for: model, isStopped)
-    // A cycle of a weaker level can be long where one that needs the time is short.
+    // The search may report a long cycle of a weaker level, although there is a short cycle that uses real time.
     if isSearchFirst, case let size = verdict.violation?.core.count, verdict.isOpen || size ?? 0 > 40,
       let short = refutation(), short.violation!.core.count < size ?? .max
     {
       verdict = short
     }
-    // Earlier beginnings could only make a history easier to explain.
+
+    // The true start times are unknown. Earlier ones could only make the history easier to explain, so a violation is
+    // not certain.
     if verdict.violation != nil, lattice[model]?.needsRealTime == true, !history.hasBeginnings {
       let weaker = lattice.only { !$0.needsRealTime && lattice.implies(model, $0.model) }.entries.first
       return weaker.flatMap { ownVerdict(for: $0.model, isStopped).violation }.map(Verdict.violated)
@@ -102,16 +108,18 @@ final class HistoryChecker {
       if (0..<history.count).contains(where: { history.span($0).isFinal }) {
         return .unknown("no final read succeeded")
       }
-      if let silence { return .unknown(silence) }
+      if let lackOfEvidence { return .unknown(lackOfEvidence) }
       openQuestions[model] = (Self.noFinalRead, false)
       return .unknown(Self.noFinalRead)
     }
+
     if history.hasTransactions { return isolation(model, isStopped) }
     let verdict = ObjectChecks().verdict(of: history, for: model, isStopped: isStopped)
     if history.hasUnorderedDrains, verdict.violation != nil {
       return .unknown("a drain returned a set, which does not say in which order it dequeued; record a list")
     }
-    guard model.name == "eventual", silence == nil, verdict.isHolding,
+
+    guard model.name == "eventual", lackOfEvidence == nil, verdict.isHolding,
       history.finalReads == 0 || history.missingFinalRead != nil,
       !search(for: ConsistencyModel("regular"), isStopped).isHolding
     else { return verdict }
@@ -131,7 +139,7 @@ final class HistoryChecker {
       levelVerdicts[level] = verdict
       return verdict
     }
-    // Where values were written twice, the strongest model can still be decided.
+    // Even if values were written twice, the strongest model can still be decided.
     guard model.name == "strict-serializable", history.type == .rwRegister, history.hasRealTime, !isStopped() else {
       return verdict
     }
@@ -143,7 +151,7 @@ final class HistoryChecker {
     return knownRelations
   }
 
-  /// The anomalies that need no search for an order.
+  /// The anomalies that can be found without searching for an order.
   func anomalies(_ isStopped: () -> Bool) -> AnomalyList {
     if let knownAnomalies { return knownAnomalies }
     var list = AnomalyList()
@@ -165,14 +173,14 @@ final class HistoryChecker {
     } else {
       list.gap = Verdict.noTime
     }
-    // A later model has time of its own.
+    // Do not cache a list that was cut short, since a later model has its own time limit.
     if list.gap == nil || !isStopped() { knownAnomalies = list }
     return list
   }
 }
 
 extension RecordedHistory {
-  /// How many reads are marked as final, and returned something.
+  /// The number of successful reads that are marked as final.
   var finalReads: Int {
     guard type != .queue, case .operations(let operations) = content else {
       return (0..<count).count { span($0).isFinal && span($0).outcome == .ok }
@@ -180,8 +188,8 @@ extension RecordedHistory {
     return operations.count { $0.call == .read && $0.span.isFinal && $0.span.outcome == .ok }
   }
 
-  /// Why it shows nothing of the store; nil if it has a result that could have been wrong.
-  fileprivate var silence: String? {
+  /// The reason why the history says nothing about the store, or nil if it has a result that could have been wrong.
+  fileprivate var lackOfEvidence: String? {
     guard (0..<count).contains(where: { span($0).outcome == .ok }) else { return "no operation succeeded" }
     let hasResult =
       switch content {

@@ -4,13 +4,13 @@ extension HistoryReport {
   /// How long the other models may take before a known violation is announced.
   private static let patience = Duration.milliseconds(300)
 
-  /// Checks a history, and says what came of it.
+  /// Checks a history, and creates a report of the results.
   ///
   /// - Parameters:
-  ///   - file: How the report calls the history.
-  ///   - models: Those that are asked for; all, if there are none.
-  ///   - limit: How long it may take.
-  ///   - isStopped: Asked now and then whether to give up.
+  ///   - file: The name of the history in the report.
+  ///   - models: The models to check. If it is empty, all models are checked.
+  ///   - limit: The time limit.
+  ///   - isStopped: Polled periodically to find out whether to give up.
   public init(
     checking history: RecordedHistory, file: String, models: [ConsistencyModel] = [], limit: Duration? = nil,
     isStopped: () -> Bool = { false }
@@ -19,8 +19,8 @@ extension HistoryReport {
   }
 
   /// - Parameters:
-  ///   - memory: How many bytes a search may use.
-  ///   - announce: Is given a report of the first violation, if the other models take long.
+  ///   - memory: The number of bytes that a search may use.
+  ///   - announce: Called with a report of the first violation, if the other models take a long time.
   public init(
     checking history: RecordedHistory, file: String, models: [ConsistencyModel], limit: Duration?, memory: Int?,
     isStopped: () -> Bool, announce: (HistoryReport) -> Void
@@ -33,6 +33,7 @@ extension HistoryReport {
       findings = lattice.entries.map { HistoryCheck.Finding(model: $0.model, verdict: verdict, isStopped: true) }
       return
     }
+
     let checker = HistoryChecker(history)
     var first: (finding: HistoryCheck.Finding, time: ContinuousClock.Instant)?
     var check = HistoryCheck(lattice, hasRealTime: history.hasRealTime) { model, isStopped in
@@ -41,21 +42,26 @@ extension HistoryReport {
       return verdict
     }
     check.memory = memory
+
     var early: HistoryReport? = history.rivals.allSatisfy { $0.role != .alternative } ? self : nil
     func stops() -> Bool {
       if let first, early != nil, ContinuousClock.now - first.time >= Self.patience, var report = early.take() {
-        (report.findings, report.isSelective, report.isEarly) = ([first.finding], true, true)
+        report.findings = [first.finding]
+        report.isSelective = true
+        report.isEarly = true
         report.seconds = (first.time - start) / .seconds(1)
         announce(report)
       }
       return isStopped()
     }
-    // The list of anomalies keeps a tenth of the time.
+
+    // Reserve a tenth of the time for the list of anomalies.
     findings = check.findings(limit: limit.map { $0 * 0.9 }, isStopped: stops)
     if isSelective, !self.isStopped {
       early = nil
       settleByRelatives(checker, limit: limit.map { $0 * 0.9 - (.now - start) }, memory: memory, isStopped: isStopped)
     }
+
     var memoryGuard = MemoryGuard(limit: memory)
     func isLate() -> Bool {
       let now = ContinuousClock.now
@@ -66,23 +72,23 @@ extension HistoryReport {
       findings[index] = HistoryCheck.Finding(
         model: findings[index].model, verdict: .unknown(reason), isStopped: reason == Verdict.noTime)
     }
+
     if history.count > 0 {
       if summary != .holds || checker.knownAnomalies != nil { take(checker.anomalies(isLate)) }
       notes += Self.notes(on: history, findings, isSelective: isSelective, isStopped: isLate)
     }
+
     let questions = findings.undecided.compactMap { checker.openQuestions[$0.model] }
     refusal = questions.first { $0.isEssential || isSelective && summary != .violated }?.question
     seconds = (ContinuousClock.now - start) / .seconds(1)
   }
 
-  /// Lets stronger and weaker models decide those that are still open, as they would without `--model`.
+  /// Decides the models that are still open from stronger and weaker ones, as a run without `--model` would.
   private mutating func settleByRelatives(
     _ checker: HistoryChecker, limit: Duration?, memory: Int?, isStopped: () -> Bool
   ) {
-    let (whole, open) = (
-      Lattice.models(of: history),
-      findings.undecided.map(\.model).filter { checker.vacuity(of: $0, isStopped: isStopped) == nil }
-    )
+    let whole = Lattice.models(of: history)
+    let open = findings.undecided.map(\.model).filter { checker.vacuity(of: $0, isStopped: isStopped) == nil }
     let related = whole.only { other in
       open.contains { whole.implies($0, other.model) || whole.implies(other.model, $0) }
     }

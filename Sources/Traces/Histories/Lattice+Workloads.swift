@@ -5,7 +5,7 @@ extension Lattice {
     case .register: .objects
     case .listAppend, .rwRegister: .transactions
     case .bank: transactions.only { $0.model.name == "strict-serializable" }
-    // The others are defined by what reads return of single writes.
+    // The other models are defined in terms of which single write each read returns.
     default: anyObject
     }
   }
@@ -18,7 +18,8 @@ extension Lattice {
   static func models(of history: RecordedHistory, withConvergence: Bool) -> Lattice {
     let usual = usualModels(of: history, withConvergence: withConvergence)
     guard history.divergence != nil else { return usual }
-    // A late effect of an unknown outcome is linearizable, so linearizability does not show that final reads agree.
+    // An operation with an unknown outcome may take effect late and still be linearizable, so linearizability does not
+    // imply that final reads agree.
     return Lattice(
       usual.entries.map { entry in
         var entry = entry
@@ -40,7 +41,7 @@ extension Lattice {
     }
   }
 
-  /// The cheap checks, which weak stores are to pass as well.
+  /// The cheap checks, which even weakly consistent stores should pass.
   public static let workloads = Lattice([setFull, totalQueue, counterBounds, uniqueIDs, kafka, echo])
 
   private static let anyObject = objects.only { ["linearizable", "sequential"].contains($0.model.name) }
@@ -51,8 +52,8 @@ extension Lattice {
     return Lattice(entries + checks)
   }
 
-  /// A bank's history does not say what a transfer read. So only strict serializability is decided, and of the other
-  /// levels what they promise of the balances.
+  /// A bank's history does not say what a transfer read. So only strict serializability is decided in full. For the
+  /// other levels, only their guarantees about the balances are checked.
   private static let bank = Lattice(
     transactions.entries.map { entry in
       var entry = entry

@@ -1,19 +1,20 @@
-/// Consistency models and which of them imply which, as data.
+/// A set of consistency models and the implications between them.
 ///
-/// Names and definitions are those of `Tests/Oracles/consistency.py`, which tries every order; its `--lattice` prints
-/// the same implications. Between any two models there is an implication only where it follows from these.
+/// Names and definitions are those of `Tests/Oracles/consistency.py`, which tries every order, and whose `--lattice`
+/// prints the same implications. One model implies another only if that follows transitively from the listed
+/// implications.
 public struct Lattice: Sendable {
   public struct Entry: Sendable {
     public var model: ConsistencyModel
-    /// As people say it: "snapshot isolation".
+    /// The model's name in prose, such as "snapshot isolation".
     public var title: String
-    /// One sentence that says what it promises.
+    /// One sentence that says what the model guarantees.
     public var meaning: String
-    /// Who defined it as it is checked here.
+    /// The source of the definition that is checked here.
     public var paper: String
-    /// The strongest of the models that it implies.
+    /// The strongest of the models that this model implies.
     public var implies: [ConsistencyModel]
-    /// Whether it compares operations of different processes by time.
+    /// Whether the model compares operations of different processes by time.
     public var needsRealTime: Bool
 
     init(
@@ -21,15 +22,18 @@ public struct Lattice: Sendable {
       _ meaning: String
     ) {
       model = ConsistencyModel(name)
-      (self.title, self.paper, self.meaning, self.needsRealTime) = (title, paper, meaning, needsRealTime)
+      self.title = title
+      self.paper = paper
+      self.meaning = meaning
+      self.needsRealTime = needsRealTime
       self.implies = implies.map { ConsistencyModel($0) }
     }
   }
 
-  /// The strongest first: no model implies one before it.
+  /// The models, strongest first. No model implies an earlier one.
   public let entries: [Entry]
   private let indexOf: [ConsistencyModel: Int]
-  /// For each model those that it implies, itself among them, as bits.
+  /// For each model, a bit set of the models that it implies, including itself.
   private let weaker: [UInt64]
 
   init(_ entries: [Entry]) {
@@ -45,13 +49,13 @@ public struct Lattice: Sendable {
 
   public subscript(model: ConsistencyModel) -> Entry? { indexOf[model].map { entries[$0] } }
 
-  /// Whether each history with the first model has the second. O(1).
+  /// Whether every history that satisfies the first model also satisfies the second. O(1).
   public func implies(_ strong: ConsistencyModel, _ weak: ConsistencyModel) -> Bool {
     guard let strong = indexOf[strong], let weak = indexOf[weak] else { return false }
     return weaker[strong] >> UInt64(weak) & 1 == 1
   }
 
-  /// Some of the models, with what follows between them.
+  /// Returns the lattice of some of the models, with the implications between them.
   public func only(_ isKept: (Entry) -> Bool) -> Lattice {
     Lattice(
       entries.filter(isKept).map { entry in

@@ -1,5 +1,5 @@
 extension ConsistencyModel {
-  /// The model of one of our names, of one of Elle's, or of the name of an anomaly that is to be absent.
+  /// Finds the model for one of our names, one of Elle's, or the name of an anomaly that must be absent.
   ///
   /// Case does not matter, and a keyword may keep its colon.
   public init?(resolving text: String) {
@@ -26,16 +26,17 @@ extension ConsistencyModel {
   ]
 }
 
-/// A model of transactions that is not in the lattice. Its verdict follows from those that are, and from the anomalies.
+/// A model of transactions that is not in the lattice. Its verdict follows from the models in the lattice and from the
+/// anomalies.
 struct DerivedModel {
   var name: String
   var title: String
-  /// It is violated if one of these models is, or if one of these anomalies is there.
+  /// The model is violated if any model in `needs` is violated, or if any anomaly in `forbids` occurs.
   var needs: [String] = []
   var forbids: [String] = []
-  /// It holds if this model does.
+  /// The name of a stronger model. If that one holds, so does this one.
   var impliedBy: String
-  /// It also holds if its needs are met and none of these anomalies is there; nil if that is not enough.
+  /// The model also holds if its needs are met and none of these anomalies occurs. Nil means that this is not enough.
   var clearOf: [String]?
 
   static let all = levels + reads + cycles + unlisted
@@ -104,7 +105,7 @@ struct DerivedModel {
     }
   }()
 
-  /// Anomalies for which there is no search. Only a level that forbids them can decide.
+  /// Anomalies that no search looks for. They can be ruled out only by a level that forbids them.
   private static let unlisted = [
     ("G-SI", "snapshot-isolation"), ("G-SIa", "snapshot-isolation"), ("G-SIb", "snapshot-isolation"),
     ("G-MSR", "snapshot-isolation"), ("G-monotonic", "parallel-snapshot-isolation"),
@@ -125,6 +126,7 @@ struct DerivedModel {
     if let found = first(of: forbids) { return .violated(found.example) }
     let needed = needs.map(model)
     if let broken = needed.first(where: { $0.violation != nil }) { return broken }
+
     let hasAntiDependencies = (forbids + (clearOf ?? [])).contains {
       $0.hasPrefix("G-") || $0.hasPrefix("G2") || $0 == "long-fork"
     }
@@ -140,7 +142,7 @@ struct DerivedModel {
 }
 
 extension Lattice {
-  /// The models of a history that the user has named. A name that the history cannot be checked for is left out.
+  /// The models that the user has named. Models for which the history cannot be checked are left out.
   public static func models(of history: RecordedHistory, named models: [ConsistencyModel]) -> Lattice {
     let isDerivable = history.hasTransactions && history.type != .bank
     let derived = DerivedModel.all.filter { isDerivable && models.contains(ConsistencyModel($0.name)) }

@@ -2,35 +2,43 @@
 public enum Verdict: Sendable {
   case holds
   case violated(Violation)
-  /// It took too long, or the history is not one that can be checked; with the reason.
+  /// The check took too long, or the history cannot be checked. The payload is the reason.
   case unknown(String)
 }
 
 /// Why a history does not satisfy a model.
 public struct Violation: Sendable {
-  /// Operations or transactions, by their index in the history: few that cannot have happened together.
+  /// A small set of operations or transactions that cannot have happened together, as indices in the history.
   public var core: [Int]
-  /// Where they form a cycle, what leads from each to the next.
+  /// If the core forms a cycle, the edges that lead from each operation to the next.
   public var edges: [Edge] = []
-  /// The operation with whose end the violation can first be seen: what was over before satisfies the model.
+  /// The operation at whose end the violation first becomes visible. Everything that ended earlier satisfies the model.
   public var breaksAt: Int?
-  /// Linearizability: the longest orders in which some of the core can have happened. None of the others can follow.
+  /// For linearizability, the longest orders in which part of the core can have happened. No other operation of the
+  /// core can follow them.
   public var orders: [[Int]] = []
-  /// How an anomaly is called in the literature: "G-single", "write skew".
+  /// The anomaly's name in the literature, such as "G-single" or "write skew".
   public var anomaly: String?
-  /// One sentence for a person.
+  /// A one-sentence explanation for the user.
   public var summary: String
 
   public struct Edge: Sendable {
     public var from: Int
     public var to: Int
-    /// "T2 read x = 4, which T1 wrote".
+    /// Why the edge exists, such as "T2 read x = 4, which T1 wrote".
     public var reason: String
 
-    public init(from: Int, to: Int, reason: String) { (self.from, self.to, self.reason) = (from, to, reason) }
+    public init(from: Int, to: Int, reason: String) {
+      self.from = from
+      self.to = to
+      self.reason = reason
+    }
   }
 
-  public init(core: [Int], summary: String) { (self.core, self.summary) = (core, summary) }
+  public init(core: [Int], summary: String) {
+    self.core = core
+    self.summary = summary
+  }
 }
 
 extension Verdict {

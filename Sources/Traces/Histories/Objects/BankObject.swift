@@ -1,7 +1,7 @@
-/// Accounts between which money is moved, as one object.
+/// A bank's accounts, between which money is transferred, as one object.
 ///
-/// Unless the user says how much they had in the beginning, the first read of an account does. So an account without a
-/// read has no balance yet, and what is moved there does not matter.
+/// Unless the user gives the initial balances, the first read of an account determines its balance. Until then the
+/// account has no balance, and transfers to or from it are ignored.
 struct BankObject: SequentialSpecification {
   let initial = 0
   private let transactions: [[(kind: RecordedHistory.Access.Kind, account: Int, amount: Int128)]]

@@ -1,4 +1,4 @@
-/// Cache consistency, or coherence: each key on its own is sequentially consistent. Goodman 1989.
+/// Checks cache consistency, or coherence: each key on its own is sequentially consistent (Goodman 1989).
 ///
 /// Where values are written once, each write and its reads form one node. The model holds if the orders in which
 /// processes see these nodes form no cycle: O(operations). Otherwise each key is searched.
@@ -17,6 +17,7 @@ struct CacheCheck {
       }
       return .holds
     }
+
     var edges: [PrecedenceGraph.Edge] = []
     // For each key, the last access of the current process.
     var last = [Int32](repeating: -1, count: accesses.keyCount)
@@ -28,6 +29,7 @@ struct CacheCheck {
     for index in accesses.all where accesses.isWrite[Int(index)] {
       edges.append(PrecedenceGraph.Edge(from: Int32(accesses.count) + accesses.keys[Int(index)], to: index, reason: -1))
     }
+
     for process in accesses.byProcess {
       for index in process {
         let key = Int(accesses.keys[Int(index)])
@@ -42,15 +44,17 @@ struct CacheCheck {
       }
       for index in process { last[Int(accesses.keys[Int(index)])] = -1 }
     }
+
     guard let cycle = PrecedenceGraph(count: accesses.count + accesses.keyCount, edges: edges).shortCycle() else {
       return .holds
     }
+
     var core: Set<Int32> = []
     for edge in cycle {
       for value in [edge.from, edge.to] where value < accesses.count { core.insert(value) }
       guard edge.reason >= 0 else { continue }
       core.insert(edge.reason)
-      // The operation of the same process on this key before it.
+      // Add the previous operation of the same process on this key.
       let process = accesses.byProcess[Int(accesses.processes[Int(edge.reason)])]
       let position = Int(accesses.positions[Int(edge.reason)])
       if let before = process[..<position].last(where: { accesses.keys[Int($0)] == accesses.keys[Int(edge.reason)] }) {

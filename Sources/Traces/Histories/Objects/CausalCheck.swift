@@ -1,15 +1,16 @@
 /// Checks the models in which causes precede their effects, given the write that each read is from.
 struct CausalCheck {
-  /// At first the order of each process. A check adds to it, so each value serves one check.
+  /// The order, which initially is only that of each process. A check adds to it, so each `CausalCheck` serves one
+  /// check.
   var order: CausalOrder
 
-  /// Causal consistency, CC: each read returns a value that no write in its past has overwritten there.
+  /// Checks causal consistency (CC): each read returns a value that no write in its causal past has overwritten.
   ///
-  /// Bouajjani, Enea, Guerraoui and Hamza 2017; weak causal consistency of Perrin, Mostéfaoui and Jard 2016.
-  /// O(operations · processes).
+  /// See Bouajjani, Enea, Guerraoui and Hamza 2017. It is the weak causal consistency of Perrin, Mostéfaoui and Jard
+  /// 2016. The check takes O(operations · processes).
   ///
-  /// - Parameter converges: Checks causal convergence, CCv: besides, all writes have one order, and a read returns the
-  ///   last of those in its past. This is the causal consistency of Viotti and Vukolić 2016.
+  /// - Parameter converges: Whether to check causal convergence (CCv), in which all writes also have one order, and a
+  ///   read returns the last write in its past. This is the causal consistency of Viotti and Vukolić 2016.
   mutating func causal(converges: Bool) -> RegisterFinding {
     order.addSources(of: order.accesses.all)
     guard order.close() else { return .cycle(order) }
@@ -30,13 +31,14 @@ struct CausalCheck {
     return order.close() ? .holds : .cycle(order)
   }
 
-  /// Causal memory, CM: each process has an order of its operations and all writes that contains the causal order.
+  /// Checks causal memory (CM): each process has an order of its operations and all writes that contains the causal
+  /// order.
   ///
-  /// Ahamad, Neiger, Burns, Kohli and Hutto 1995. What follows from the reads of a process is added until nothing new
-  /// does, as in Bouajjani et al. 2017.
+  /// The model is from Ahamad, Neiger, Burns, Kohli and Hutto 1995. The check saturates the order with the consequences
+  /// of each process's reads, as in Bouajjani et al. 2017.
   ///
-  /// - Parameter isCausal: Whether the order is to contain more than that of each process. Without it this is PRAM: Lipton
-  ///   and Sandberg 1988.
+  /// - Parameter isCausal: Whether the order must contain the causal order, rather than only that of each process. If
+  ///   not, this checks PRAM (Lipton and Sandberg 1988).
   mutating func memory(isCausal: Bool, isStopped: () -> Bool) -> RegisterFinding {
     if isCausal {
       order.addSources(of: order.accesses.all)

@@ -1,9 +1,9 @@
 /// A partial order of reads and writes that contains the order of each process.
 ///
-/// Each operation knows how many operations of each process are before it, itself included (a vector clock). So whether
-/// one is before another takes constant time, and memory is operations times processes.
+/// Each operation has a vector clock, which counts the operations of each process up to and including it. So comparing
+/// two operations takes constant time, and memory is proportional to operations times processes.
 struct CausalOrder {
-  /// Why one operation is before another. The read is that which shows it.
+  /// The reason why one operation is before another.
   enum Reason {
     case process
     case reads
@@ -20,14 +20,16 @@ struct CausalOrder {
 
   let accesses: RegisterAccesses
   let sources: [Int32]
-  /// Writes that did not happen.
+  /// Whether each operation is a write that did not happen. It is empty if all happened.
   let isAbsent: [Bool]
   private(set) var edges: [PrecedenceGraph.Edge] = []
   private(set) var clocks: [Int32]
   private let width: Int
 
   init(_ accesses: RegisterAccesses, sources: [Int32], isAbsent: [Bool] = []) {
-    (self.accesses, self.sources, self.isAbsent) = (accesses, sources, isAbsent)
+    self.accesses = accesses
+    self.sources = sources
+    self.isAbsent = isAbsent
     width = accesses.processCount
     clocks = []
     for process in accesses.byProcess {
@@ -63,7 +65,7 @@ struct CausalOrder {
     }
   }
 
-  /// Adds that writes are before the reads that return their values.
+  /// Adds an edge to each read from the write whose value it returned.
   mutating func addSources(of reads: some Sequence<Int32>) {
     for read in reads where !accesses.isWrite[Int(read)] && sources[Int(read)] != RegisterAccesses.initial {
       add(sources[Int(read)], read, .reads)
@@ -94,7 +96,7 @@ struct CausalOrder {
     return true
   }
 
-  /// The last write of a line before an operation.
+  /// The last write before an operation, among the writes of one process to one key.
   @inline(__always) func last(_ line: RegisterAccesses.Line, before index: Int32) -> Int32? {
     let limit = clocks[Int(index) * width + Int(line.process)]
     let low = line.writes.bisect { accesses.positions[Int(accesses.lineWrites[$0])] >= limit }
@@ -107,12 +109,12 @@ struct CausalOrder {
     return write
   }
 
-  /// How many writes of a line are before an operation, or are it.
+  /// The number of writes of a line that are before an operation, including the operation itself.
   func count(_ line: RegisterAccesses.Line, before index: Int32) -> Int {
     line.writes.count { accesses.lineWrites[$0] == index || isBefore(accesses.lineWrites[$0], index) }
   }
 
-  /// The first write of a line after an operation, or after the beginning.
+  /// The first write of a line after an operation, or after the initial state.
   func first(_ line: RegisterAccesses.Line, after index: Int32) -> Int32? {
     let low = line.writes.bisect { index == RegisterAccesses.initial || isBefore(index, accesses.lineWrites[$0]) }
     guard low < line.writes.upperBound else { return nil }
@@ -120,12 +122,12 @@ struct CausalOrder {
     return !isAbsent.isEmpty && isAbsent[Int(write)] ? nil : write
   }
 
-  /// Adds what follows from what these reads returned, until nothing new follows.
+  /// Adds the edges that follow from the results of these reads, until nothing new follows.
   ///
-  /// A write before a read is also before the one that the read is from.
+  /// A write that is before a read is also before the write that the read returned.
   ///
-  /// - Parameter isTotal: Whether the order is to be one that all operations have: then a read is also before the writes that
-  ///   follow the one it is from.
+  /// - Parameter isTotal: Whether all operations must share one order. A read is then also before the writes that
+  ///   follow the write it returned.
   /// - Returns: `impossible` if the order now has a cycle.
   mutating func saturate(_ reads: [Int32], isTotal: Bool = false, isStopped: () -> Bool) -> SerialAnswer {
     while true {

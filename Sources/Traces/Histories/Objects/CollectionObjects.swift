@@ -1,11 +1,12 @@
-/// A queue: first in, first out. A step takes time in its length.
+/// A first-in, first-out queue. A step takes time proportional to its length.
 struct QueueObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
   var states: NumberedStates<[Int32]> = .init(initial: [])
 
   mutating func state(after operation: Int, in state: Int) -> Int {
-    let (kind, value) = (effects[operation].kind, effects[operation].value)
+    let kind = effects[operation].kind
+    let value = effects[operation].value
     if kind == .put { return states.number(of: states[state] + [value]) }
     guard let first = states[state].first else { return value < 0 ? state : impossible }
     guard value == first || value == Names.unknown else { return impossible }
@@ -13,7 +14,7 @@ struct QueueObject: SequentialSpecification {
   }
 }
 
-/// A stack: last in, first out. Each state is the top and the number of the state below it.
+/// A last-in, first-out stack. Each state is the top value and the number of the state below it.
 struct StackObject: SequentialSpecification {
   struct Pair: Hashable {
     var below: Int
@@ -25,7 +26,8 @@ struct StackObject: SequentialSpecification {
   var states: NumberedStates<Pair> = .init(initial: Pair(below: 0, top: Names.none))
 
   mutating func state(after operation: Int, in state: Int) -> Int {
-    let (kind, value) = (effects[operation].kind, effects[operation].value)
+    let kind = effects[operation].kind
+    let value = effects[operation].value
     if kind == .take {
       return value == states[state].top || value == Names.unknown ? states[state].below : impossible
     }
@@ -33,7 +35,7 @@ struct StackObject: SequentialSpecification {
   }
 }
 
-/// A set that is also read as a whole. Where it never is, each element is an object of its own: ``ElementObject``.
+/// A set that is also read as a whole. In a set that is not, each element is a separate ``ElementObject``.
 struct SetObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
@@ -65,7 +67,7 @@ struct SetObject: SequentialSpecification {
   }
 }
 
-/// A register of which a read may return any of the last values: its state is these, the latest last.
+/// A register whose reads may return any of the most recent values. Its state lists these values, the latest last.
 struct StaleRegisterObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
@@ -73,7 +75,8 @@ struct StaleRegisterObject: SequentialSpecification {
   var states: NumberedStates<[Int32]> = .init(initial: [Names.none])
 
   mutating func state(after operation: Int, in state: Int) -> Int {
-    let (kind, value) = (effects[operation].kind, effects[operation].value)
+    let kind = effects[operation].kind
+    let value = effects[operation].value
     if kind == .read { return states[state].contains(value) ? state : impossible }
     return states.number(of: (states[state] + [value]).suffix(versions))
   }

@@ -3,12 +3,13 @@ struct CycleExplainer {
   let history: RecordedHistory
   let order: CausalOrder
 
-  /// A shortest cycle in an order, and all operations that it follows from.
+  /// Reports a shortest cycle in the order, with all operations that it follows from.
   func violation() -> Violation {
     let accesses = order.accesses
     guard let cycle = PrecedenceGraph(count: accesses.count, edges: order.edges).shortCycle() else {
       return Violation(core: [], summary: "the operations have no order")
     }
+
     // An edge that follows from others is explained by a path that was known before it.
     var core = Set(cycle.flatMap { [$0.from, $0.to] })
     var open = cycle
@@ -33,12 +34,15 @@ struct CycleExplainer {
         }
       }
     }
+
     for index in core where !accesses.isWrite[Int(index)] && order.sources[Int(index)] >= 0 {
       core.insert(order.sources[Int(index)])
     }
+
     var violation = Violation(core: core.map(accesses.historyIndex).sorted(), summary: "")
     for edge in cycle {
-      let (from, to) = (accesses.historyIndex(edge.from), accesses.historyIndex(edge.to))
+      let from = accesses.historyIndex(edge.from)
+      let to = accesses.historyIndex(edge.to)
       let reason = reason(edge, accesses)
       // Consecutive operations of a process are shown as one edge.
       if case .process = CausalOrder.reason(edge), let last = violation.edges.last, last.reason == reason {

@@ -3,24 +3,28 @@ import DistCheckLogs
 
 /// The key-value store of etcd, for the records of its robustness tests: revisions, transactions, ranges, leases and compaction.
 ///
-/// Each change has a revision of its own, and replies name revisions. So a request with unknown outcome can only have made a
-/// revision that no reply gives to another. That keeps the search small, even with hundreds of them.
+/// Each change has its own revision, and replies name revisions. So a request with an unknown outcome can only have
+/// created a revision that no reply attributes to another request. That keeps the search small, even with hundreds of
+/// such requests.
 final class EtcdStore: ExternalObject, @unchecked Sendable {
   private struct Entry: Hashable {
     var value: String
-    var (revision, version, lease): (Int, Int, Int)
+    var revision: Int
+    var version: Int
+    var lease: Int
   }
 
   private struct State: Hashable {
-    var (revision, compacted): (Int, Int) = (1, -1)
-    /// These three are maps of `maps`: from keys to entries, of the leases that exist, and from the revisions
-    /// that somebody reads to their entries.
+    var revision: Int = 1
+    var compacted: Int = -1
+    /// These three properties are maps in `maps`: the entry of each key, the leases that exist, and the entries at each
+    /// revision that a request reads.
     var entries: Int = 0
     var leases: Int = 0
     var snapshots: Int = 0
   }
 
-  /// The errors that say something of the store, by a part of their text.
+  /// The errors that reveal something about the store, identified by a part of their text.
   private enum Refusal: String, CaseIterable {
     case compacted = "has been compacted"
     case future = "future rev"
@@ -33,16 +37,17 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   let name: String = "etcd"
   private let file: String
   private var operations: [(request: JSON, reply: JSON?)] = []
-  /// By operation, what rules out most states at once: the revision of its reply, or else the values that it may put.
+  /// For each operation, a quick filter that rules out most states: the revision of its reply, or else the values that
+  /// it may put.
   private var hints: [(revision: Int, values: [String]?)] = []
   private var states: NumberedStates<State> = .init(initial: State())
-  /// The revisions that puts with a known outcome have made, and by revision a value that somebody has read.
+  /// The revisions created by requests with a known outcome. `seen` has, for each revision, a value that was read.
   private var claimed: Set<Int> = []
   private var seen: [Int: String] = [:]
   private(set) var lastRevision = 1
   private var maps: PersistentMaps = PersistentMaps(capacity: 0)
   private var entries: NumberedStates<Entry?> = NumberedStates(initial: nil)
-  /// The keys that are put. During a search they are sorted and distinct.
+  /// The keys that requests put. During a search they are sorted and distinct.
   private var keys: [[UInt8]] = []
   private var keysOfLeases: [Int: Set<String>] = [:]
   private var leaseNumbers: [Int: Int] = [:]
@@ -54,7 +59,8 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
 
   func add(_ json: String, line: Int) throws(LogError) -> (key: String, isReadOnly: Bool) {
     let call = JSON(parsing: json) ?? .null
-    let (request, reply) = (call["value"], call["result"] == .null ? nil : call["result"])
+    let request = call["value"]
+    let reply = call["result"] == .null ? nil : call["result"]
     let type = request["Type"].string ?? ""
     let branches = [request["Txn"]["OperationsOnSuccess"].array, request["Txn"]["OperationsOnFailure"].array]
     guard ["range", "txn", "leaseGrant", "leaseRevoke", "compact", "defragment"].contains(type),
@@ -65,12 +71,14 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       throw LogError(
         "this is no request of etcd's robustness tests; --object reads other types", file: file, line: line)
     }
+
     operations.append((request, reply))
     for put in branches.joined().filter({ $0["Type"] == "put-operation" }).map({ $0["Put"] }) {
       keys.append(Array(put["Key"].text.utf8))
       if put["LeaseID"].whole != 0 { keysOfLeases[put["LeaseID"].whole, default: []].insert(put["Key"].text) }
     }
     if type == "leaseGrant" { _ = leaseNumbers.number(of: request["LeaseGrant"]["LeaseID"].whole) }
+
     let hasResults = reply?["Txn"].isNull == false
     let steps = hasResults ? branches[reply!["Txn"]["Failure"] == true ? 1 : 0] : Array(branches.joined())
     let isAnswered = type != "compact" && type != "defragment" && reply?.error == ""
@@ -79,6 +87,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
         isAnswered ? reply!["Revision"].whole : 0,
         reply == nil && type == "txn" ? steps.map { $0["Put"]["Value"].stored } : nil
       ))
+
     if let reply {
       _ = snapshotNumbers.number(of: request["Range"]["Revision"].whole)
       hasVersions = hasVersions || reply["Range"]["KVs"].array.contains { $0["Version"].whole > 0 }
@@ -93,6 +102,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
         seen[pair["ModRevision"].whole] = pair["Value"].stored
       }
     }
+
     return ("", ["range", "txn", "defragment"].contains(type) && steps.allSatisfy { $0["Type"] == "range-operation" })
   }
 
@@ -111,13 +121,18 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     {
       return nil
     }
+
     let (request, reply) = operations[operation]
-    let (before, fits) = (state, apply(request, to: &state, reply ?? .null))
+    let before = state
+    let fits = apply(request, to: &state, reply ?? .null)
     if state.revision > before.revision, let snapshot = snapshotNumbers[state.revision] {
       maps.set(snapshot, to: state.entries, in: &state.snapshots)
     }
-    if reply != nil { return !fits ? nil : state == before ? number : states.number(of: state) }
-    // To have changed nothing is the same as not to have happened.
+    if reply != nil {
+      guard fits else { return nil }
+      return state == before ? number : states.number(of: state)
+    }
+    // An unanswered request that changes nothing is the same as one that did not happen.
     return state == before ? nil : states.number(of: state)
   }
 
@@ -162,6 +177,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       return reply.error.isEmpty
     default: return reply.error.isEmpty
     }
+
     let isPartial = reply["PartialResponse"] == true && reply["Range"].isNull && reply["Txn"].isNull
     return (fits || isPartial) && reply.error.isEmpty && reply["Revision"].whole == state.revision
   }
@@ -170,7 +186,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     leaseNumbers[lease].map { maps.value(of: $0, in: state.leases) } == 1
   }
 
-  /// How many of the keys come before a text.
+  /// The number of keys that sort before a text.
   private func rank(_ text: String) -> Int { keys.partitionIndex { !$0.lexicographicallyPrecedes(text.utf8) } }
 
   private func entry(_ key: String, in state: State) -> Entry? {
@@ -205,7 +221,9 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   }
 
   private func isResult(_ result: JSON, of range: JSON, in map: Int) -> Bool {
-    let (start, end, limit) = (range["Start"].text, range["End"].text, range["Limit"].whole)
+    let start = range["Start"].text
+    let end = range["End"].text
+    let limit = range["Limit"].whole
     let first = rank(start)
     let found = maps.entries(
       in: first..<max(first, end == "\0" ? keys.count : rank(end.isEmpty ? start + "\0" : end)), of: map)
@@ -218,7 +236,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       }
   }
 
-  /// A request and its reply in few words.
+  /// A short description of a request and its reply.
   static func text(of call: WrittenCall) -> String {
     let request = JSON(parsing: call.argument) ?? .null
     func step(_ step: JSON) -> String {
@@ -227,6 +245,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
         ? "delete \(step["Delete"]["Key"].text)"
         : "get \(step["Range"]["Start"].text)\(step["Range"]["End"].text.isEmpty ? "" : "…")"
     }
+
     let steps = (request["Type"] == "range" ? [request] : request["Txn"]["OperationsOnSuccess"].array).map(step)
     let conditions = request["Txn"]["Conditions"].array.map {
       $0["ExpectedVersion"].whole > 0
@@ -236,6 +255,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     let head =
       (steps.isEmpty ? call.function : steps.joined(separator: ", ")) + conditions.joined()
       + (revision > 0 ? " at revision \(revision)" : "")
+
     guard let reply = call.result.flatMap({ JSON(parsing: $0) }) else { return "\(head) → ?" }
     guard reply.error.isEmpty else { return "\(head) → \(reply.error)" }
     let pairs = ([reply["Range"]] + reply["Txn"]["Results"].array).flatMap { $0["KVs"].array }.map {
@@ -246,7 +266,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   }
 }
 
-// Go leaves out what is zero or empty.
+// Accessors with defaults, since Go leaves out fields that are zero or empty.
 extension JSON {
   fileprivate var whole: Int { integer ?? 0 }
   fileprivate var text: String { string ?? "" }

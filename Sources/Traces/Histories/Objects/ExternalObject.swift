@@ -1,9 +1,10 @@
 import DistCheckJSON
 import DistCheckLogs
 
-/// A sequential type that a user has written, and that another library runs.
+/// A sequential data type that a user has written, and that another library runs.
 ///
-/// Operations and states are numbers. The library keeps what they stand for, so one thread uses it at a time.
+/// Operations and states are identified by numbers. The library stores what the numbers stand for, so only one thread
+/// may use it at a time.
 public protocol ExternalObject: AnyObject, Sendable {
   /// The name of the type in reports.
   var name: String { get }
@@ -11,18 +12,19 @@ public protocol ExternalObject: AnyObject, Sendable {
   /// Decodes an operation, which gets the next number from 0.
   ///
   /// - Parameter json: An object with `f`, `key` and `value`, and with `result` if the outcome is known.
-  /// - Returns: The key of the independent part of the state that it uses, and whether it never changes the state.
+  /// - Returns: The key of the independent part of the state that the operation uses, and whether the operation never
+  ///   changes the state.
   func add(_ json: String, line: Int) throws(LogError) -> (key: String, isReadOnly: Bool)
 
   /// Forgets all states but the initial one, which has the number 0.
   func forgetStates()
 
-  /// The state after an operation; nil if the operation cannot have returned what it did.
+  /// The state after an operation, or nil if the operation cannot have returned its recorded result.
   func state(after operation: Int, in state: Int) -> Int?
 }
 
 extension RecordedHistory {
-  /// Lets a user's type decode the operations. Those that do and return the same get the same number.
+  /// Lets a user's type decode the operations. Identical calls with identical results get the same number.
   public mutating func use(_ object: any ExternalObject) throws(LogError) {
     guard workload == .object, case .operations(var operations) = content else { return }
     var known: [WrittenCall: (number: Int32, key: Int32, isReadOnly: Bool)] = [:]
@@ -35,7 +37,7 @@ extension RecordedHistory {
         known[call] = (Int32(known.count), keys.number(of: key), isReadOnly)
       }
       let (number, key, isReadOnly) = known[call]!
-      // The searches know a read by its result, and everything else by its argument.
+      // The searches identify a read by its result, and every other operation by its argument.
       operations[index] = Operation(
         span: operations[index].span, key: key, call: isReadOnly ? .read : .write(number), result: number)
     }
@@ -49,7 +51,8 @@ extension RecordedHistory {
     guard case .operations(let own) = content else { return }
     content = .operations(
       zip(decoded, own).map { Operation(span: $1.span, key: $0.key, call: $0.call, result: $0.result) })
-    (self.object, self.keys) = (object, keys)
+    self.object = object
+    self.keys = keys
     for index in rivals.indices { rivals[index].history.adopt(decoded, of: object, keys) }
   }
 }
@@ -68,7 +71,8 @@ struct UserObject: SequentialSpecification {
   let initial = 0
 
   init(effects: [Effect], _ object: any ExternalObject) {
-    (self.effects, self.object) = (effects, object)
+    self.effects = effects
+    self.object = object
     object.forgetStates()
   }
 

@@ -1,13 +1,13 @@
-/// Remembers which configurations a search has seen, by 128 bits of each.
+/// Remembers the configurations that a search has seen, by a 128-bit fingerprint of each.
 ///
-/// Two configurations are taken for the same if these agree. Of a billion different ones that happens to any two with a
-/// chance of less than 10⁻²⁰. Sixteen bytes a configuration, at most half of the table is used.
+/// Two configurations count as equal if their fingerprints are. Among a billion different configurations, the chance of
+/// any collision is less than 10⁻²⁰. Each fingerprint takes sixteen bytes, and the table is at most half full.
 struct FingerprintSet {
   struct Fingerprint: Equatable {
     var first: UInt64 = 0
     var second: UInt64 = 0
 
-    /// Adds what is not in it, and removes what is.
+    /// Adds a number to the fingerprinted set if it is absent, and removes it if it is present.
     @inline(__always) mutating func toggle(_ number: Int, _ role: UInt64 = 0) {
       let mixed = Self.mix(UInt64(bitPattern: Int64(number)) &+ (role &+ 1) &* 0x9e37_79b9_7f4a_7c15)
       first ^= mixed
@@ -26,7 +26,7 @@ struct FingerprintSet {
   private(set) var count = 0
   private var slots = [Fingerprint](repeating: Fingerprint(), count: 64)
 
-  /// - Returns: Whether it is new.
+  /// - Returns: Whether the fingerprint is new.
   mutating func insert(_ fingerprint: Fingerprint) -> Bool {
     var fingerprint = fingerprint
     // Zeros mean that a slot is free.

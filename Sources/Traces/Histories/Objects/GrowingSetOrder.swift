@@ -1,13 +1,13 @@
-/// Sequential consistency of sets whose elements are added once and never removed.
+/// Checks sequential consistency of sets whose elements are added once and never removed.
 ///
-/// The reads of such a set form a chain under inclusion. Each add stands between the last read that lacks its element
-/// and the first one that has it. So all constraints are known, and the model holds if they have no cycle with the
-/// order of the processes. Linear in what was read.
+/// The reads of such a set form a chain under inclusion. Each add comes between the last read that lacks its element
+/// and the first read that has it. So all constraints are known, and the model holds if they form no cycle with the
+/// order of the processes. The check is linear in the total size of the reads.
 struct GrowingSetOrder {
   let history: RecordedHistory
   let operations: [RecordedHistory.Operation]
 
-  /// Nil if an element is added twice, or removed.
+  /// The verdict, or nil if an element is added twice or removed.
   func verdict(isStopped: () -> Bool) -> Verdict? {
     var adds: [KeyedValue: Int] = [:]
     var reads: [Int32: [Int]] = [:]
@@ -19,18 +19,23 @@ struct GrowingSetOrder {
       default: break
       }
     }
+
     func violated(_ core: [Int]) -> Verdict {
       .violated(Violation(core: Set(core).sorted(), summary: SequentialCheck.summary))
     }
-    // A node after the operations stands for each link of a chain: "all reads up to this size are over".
+
+    // Each link of a chain gets an extra node, which means "all reads up to this size have happened".
     let readCount = reads.values.reduce(0) { $0 + $1.count }
-    var (graph, nodes) = (CommitGraph(count: operations.count + readCount), operations.count)
+    var graph = CommitGraph(count: operations.count + readCount)
+    var nodes = operations.count
     var lastLinks: [Int32: Int] = [:]
     var placed: Set<KeyedValue> = []
     for (key, some) in reads.sorted(by: { $0.key < $1.key }) {
       let sets = some.map { (read: $0, elements: Set(history.elements(operations[$0].result))) }
         .sorted { $0.elements.count < $1.elements.count }
-      var (smaller, link, lower) = (sets[0], Int?.none, [Int]())
+      var smaller = sets[0]
+      var link: Int?
+      var lower: [Int] = []
       for (position, set) in sets.enumerated() {
         guard smaller.elements.isSubset(of: set.elements) else { return violated([smaller.read, set.read]) }
         if position == 0 || set.elements.count > smaller.elements.count {
@@ -43,7 +48,8 @@ struct GrowingSetOrder {
             graph.add(add, set.read)
             lower.append(add)
           }
-          (link, nodes) = (nodes, nodes + 1)
+          link = nodes
+          nodes += 1
         } else {
           for earlier in lower { graph.add(earlier, set.read) }
         }
@@ -52,6 +58,7 @@ struct GrowingSetOrder {
       }
       lastLinks[key] = link
     }
+
     var lastOfProcess: [Int32: Int] = [:]
     for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
       if let last = lastOfProcess.updateValue(index, forKey: operation.span.process) { graph.add(last, index) }
@@ -67,9 +74,11 @@ struct GrowingSetOrder {
       default: break
       }
     }
+
     if graph.order(preferring: Array(0..<Int32(graph.count))) != nil { return .holds }
     let cycle = graph.cycle(isStopped: isStopped).map { Int(graph.sources[$0]) }
-    // Of what one process did in a row, only the first and the last operation matter.
+
+    // In a run of consecutive operations of one process, only the first and the last matter.
     func process(_ place: Int) -> Int32? {
       let node = cycle[(place + cycle.count) % cycle.count]
       return node < operations.count ? operations[node].span.process : nil
@@ -90,5 +99,8 @@ struct KeyedValue: Hashable {
   var key: Int32
   var value: Int32
 
-  init(_ key: Int32, _ value: Int32) { (self.key, self.value) = (key, value) }
+  init(_ key: Int32, _ value: Int32) {
+    self.key = key
+    self.value = value
+  }
 }

@@ -1,17 +1,17 @@
 import DistCheckRuntime
 
-/// Which session guarantees can have held together.
+/// A set of session guarantees.
 ///
-/// Alone each says little about a register, because a read shows only one value. If a process writes 1, writes 2 and
-/// then reads 1, either it did not read its last write, or the store changed the order of its writes.
+/// Each guarantee alone says little about a register, because a read shows only one value. If a process writes 1,
+/// writes 2 and then reads 1, either it did not read its last write, or the store changed the order of its writes.
 struct SessionGuarantees: OptionSet, Hashable {
   let rawValue: Int
 
   static let readYourWrites = SessionGuarantees(rawValue: 1)
   static let monotonicReads = SessionGuarantees(rawValue: 2)
-  /// A process that has a write has the writer's earlier writes before it.
+  /// A process that sees a write also sees the writer's earlier writes before it.
   static let monotonicWrites = SessionGuarantees(rawValue: 4)
-  /// A process that has a write has the writes that the writer had read before it.
+  /// A process that sees a write also sees, before it, the writes that the writer had read.
   static let writesFollowReads = SessionGuarantees(rawValue: 8)
 
   static let names = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"]
@@ -26,7 +26,7 @@ struct GuaranteeSearch {
   /// Histories with more operations are not checked, because memory grows with the square of their number.
   static let mostOperations = 20_000
 
-  /// The greatest sets, or nothing if there was not enough time.
+  /// The maximal sets of guarantees, or nil if there was not enough time.
   func greatestSets(isStopped: () -> Bool) -> [SessionGuarantees]? {
     if accesses.unwritten != nil { return [] }
     var possible: [SessionGuarantees] = []
@@ -45,7 +45,7 @@ struct GuaranteeSearch {
   }
 
   private func hold(_ some: SessionGuarantees, _ sources: [Int32], _ isAbsent: [Bool]) -> Bool {
-    // Reads stand for all that their process had read by then.
+    // The node of a read stands for everything that its process had read by then.
     var edges: [PrecedenceGraph.Edge] = []
     func link(_ from: Int32, _ to: Int32) {
       if from >= 0 { edges.append(PrecedenceGraph.Edge(from: from, to: to, reason: 0)) }
@@ -65,6 +65,7 @@ struct GuaranteeSearch {
         }
       }
     }
+
     let graph = PrecedenceGraph(count: accesses.count, edges: edges)
     let order = graph.topologicalOrder()
     guard order.count == accesses.count else { return false }
@@ -74,6 +75,7 @@ struct GuaranteeSearch {
       if accesses.isWrite[Int(index)] { mine.insert(Int(index)) }
       for edge in graph.edges(from: Int(index)) { past[Int(edge.to)].formUnion(mine) }
     }
+
     for process in accesses.byProcess {
       var known = BitSet(capacity: accesses.count)
       for index in process {

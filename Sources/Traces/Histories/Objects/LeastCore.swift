@@ -7,13 +7,13 @@ struct LeastCore {
   private(set) var isLeast = true
   private(set) var core: [Int]
 
-  /// The end of a summary, if the core may not be minimal.
+  /// Text to append to a summary if the core may not be minimal.
   var caveat: String { isLeast ? "" : "; fewer may be enough, which there was no time to try" }
 
   /// - Parameters:
-  ///   - elements: Earlier ones are removed in preference to later ones.
-  ///   - isSmall: Whether to leave out single elements only.
-  ///   - isImpossible: The test of a subset; nil if it has no answer.
+  ///   - elements: The impossible set. Earlier elements are removed in preference to later ones.
+  ///   - isSmall: Whether to remove only single elements, rather than chunks.
+  ///   - isImpossible: Tests a subset, and returns nil if it has no answer.
   init(of elements: [Int], isSmall: Bool = false, isStopped: () -> Bool, isImpossible: ([Int]) -> Bool?) {
     core = elements
     var size = isSmall ? 1 : max(1, core.count / 2)

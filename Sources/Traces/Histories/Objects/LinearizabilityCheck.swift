@@ -1,19 +1,20 @@
-/// Whether the operations can be ordered, each at a moment within its time, so that all results are right.
+/// Checks whether the operations can be ordered, each at a moment within its interval, so that all results are right.
 ///
-/// Herlihy and Wing 1990. Where values are written once, registers take O(n log n) (``ValueZones``) and so do queues
-/// (``QueueOrder``). Stacks have ``StackOrder``, and sets ``SetOrder``. All else is searched (``LinearizationSearch``).
+/// The model is from Herlihy and Wing 1990. If values are written only once, registers
+/// (``ValueZones``) and queues (``QueueOrder``) take O(n log n). Stacks use ``StackOrder``, and sets use ``SetOrder``. Everything else needs a ``LinearizationSearch``.
 struct LinearizabilityCheck {
   let objects: ObjectHistory
 
   /// - Parameter explains: Whether a violation needs its core.
   func verdict(explains: Bool = true, isStopped: () -> Bool) -> Verdict {
     var first: (part: ObjectPart, end: Int64)?
-    // One hard key must not hide a violation in another. So the keys take turns, with a budget that grows.
-    var (open, effort) = (objects.parts(), 1)
+    // One hard key must not hide a violation in another, so the keys take turns, with a growing budget.
+    var open = objects.parts()
+    var effort = 1
     while !open.isEmpty, first == nil, effort == 1 || !isStopped() {
       let isAlone = open.count == 1
       open = open.filter { part in
-        // Only what breaks earlier than what is known is of interest.
+        // Only a violation that is earlier than the known one is of interest.
         let part = first.map { part.beginning(until: $0.end - 1) } ?? part
         let most = isAlone ? .max : effort * (Self.firstBudget + 5 * part.effects.count)
         switch breaking(part, most: most, isStopped: isStopped) {
@@ -26,6 +27,7 @@ struct LinearizabilityCheck {
       }
       effort *= 16
     }
+
     guard let first else {
       return open.isEmpty
         ? .holds : .unknown("there was not enough time to find an order of the operations, or that there is none")
@@ -35,7 +37,7 @@ struct LinearizabilityCheck {
     return .violated(explainer.violation(first.part, end: first.end, isFirst: open.isEmpty, isStopped: isStopped))
   }
 
-  /// How many configurations of one key are visited before the other keys get their turn.
+  /// The number of configurations of one key to visit before the other keys get their turn.
   private static let firstBudget = 1000
 
   private enum Outcome {
@@ -54,18 +56,20 @@ struct LinearizabilityCheck {
     case .impossible(let blocked, _):
       let end = part.intervals[blocked].end
       guard objects.type == .kv || objects.hasWholeSets else { return .violated(end) }
-      // These searches look ahead, and give up before the history breaks.
+      // These searches look ahead, so they may fail before the moment at which the history actually breaks.
       return .violated(firstEnd(of: part, from: end) { search($0, isStopped: isStopped).isImpossible == true })
     }
   }
 
-  /// The first end of an operation from which on the operations cannot be ordered, or the last one if that is not found out.
+  /// The earliest end of an operation by which the operations cannot be ordered, or the last end if the search cannot
+  /// tell.
   private func firstEnd(of part: ObjectPart, from least: Int64 = .min, isImpossible: (ObjectPart) -> Bool) -> Int64 {
     let ends = part.intervals.map(\.end).filter { $0 != .max && $0 >= least }.sorted()
     return ends[(0..<ends.count - 1).bisect { isImpossible(part.beginning(until: ends[$0])) }]
   }
 
-  /// Some operations that cannot be ordered, where that is decided without a search: none if all can.
+  /// Decides a part without a search, if possible. It returns some operations that cannot be ordered, an empty list if
+  /// all can, or nil if a search is needed.
   func quickConflict(_ part: ObjectPart) -> [Int]? {
     switch objects.type {
     case .register where objects.history.object == nil && !objects.hasAnswers:
@@ -80,7 +84,7 @@ struct LinearizabilityCheck {
     }
   }
 
-  /// - Parameter most: How many configurations to visit.
+  /// - Parameter most: The maximum number of configurations to visit.
   func search(
     _ part: ObjectPart, most: Int = .max, keepsOrders: Bool = false, isStopped: () -> Bool
   ) -> LinearizationAnswer {

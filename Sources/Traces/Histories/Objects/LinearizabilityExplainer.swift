@@ -3,12 +3,12 @@ struct LinearizabilityExplainer {
   let check: LinearizabilityCheck
   private var objects: ObjectHistory { check.objects }
 
-  /// How many configurations a search for a smaller core may visit.
+  /// The number of configurations that a search for a smaller core may visit.
   private static let mostConfigurations = 20_000
 
   /// - Parameters:
   ///   - whole: Operations that cannot be ordered.
-  ///   - end: The moment from which on they cannot.
+  ///   - end: The first moment by which they cannot be ordered.
   ///   - isFirst: Whether it is known that no other part breaks earlier.
   func violation(_ whole: ObjectPart, end: Int64, isFirst: Bool, isStopped: () -> Bool) -> Violation {
     var part = whole.beginning(until: end)
@@ -19,6 +19,7 @@ struct LinearizabilityExplainer {
     let least = core(of: part, isStopped: isStopped)
     let historyIndices = Set(least.core + sources(of: least.core, in: part)).map { Int(part.historyIndices[$0]) }
       .sorted()
+
     var summary = "no order within their times explains what they returned"
     if let last, isFirst {
       summary += "; all that was over before \(objects.history.label(last)) ended can be explained"
@@ -29,6 +30,7 @@ struct LinearizabilityExplainer {
         ? "; \(counted(unknown, "pop")) with unknown outcome cannot take all that is in the way in time"
         : "; older values account for \(counted(unknown, "dequeue")) with unknown outcome"
     }
+
     var violation = Violation(core: historyIndices, summary: summary + least.caveat)
     violation.breaksAt = isFirst ? last : nil
     let shown = Set(historyIndices)
@@ -36,13 +38,15 @@ struct LinearizabilityExplainer {
     return violation
   }
 
-  /// The last operations of a long history of a register, if they have no order whatever value the register had before.
+  /// Shortens a long history of a register to its last operations, if these have no order whatever the register's
+  /// earlier value was.
   private func shortestEnding(of part: ObjectPart, isStopped: () -> Bool) -> ObjectPart {
     guard objects.type == .register || objects.type == .casRegister, objects.history.object == nil, !objects.hasAnswers
     else { return part }
     for length in sequence(first: 64, next: { 4 * $0 }).prefix(while: { 4 * $0 < part.effects.count }) {
       let start = part.intervals[part.effects.count - length].begin
-      var (ending, lastWrites) = (ObjectPart(), [Int32: Int]())
+      var ending = ObjectPart()
+      var lastWrites: [Int32: Int] = [:]
       for (index, (effect, interval)) in zip(part.effects, part.intervals).enumerated() {
         if interval.begin >= start {
           ending.append(part.historyIndices[index], effect, interval)
@@ -55,13 +59,16 @@ struct LinearizabilityExplainer {
           lastWrites[effect.kind == .write ? effect.value : effect.other] = index
         }
       }
+
       ending = objects.withoutUnnoticed(ending)
-      // Each earlier value that somebody needs may still be there.
+      // Any earlier value that an operation needs may still be in the register.
       let needed = Set(ending.effects.filter { $0.kind != .write }.map(\.value))
       var window = ObjectPart()
       for (value, index) in lastWrites.sorted(by: { $0.value < $1.value }) where needed.contains(value) {
         var write = part.effects[index]
-        (write.kind, write.value, write.other) = (.write, value, 0)
+        write.kind = .write
+        write.value = value
+        write.other = 0
         window.append(part.historyIndices[index], write, Interval(begin: start - 1, end: start - 1, isRequired: false))
       }
       for index in ending.effects.indices {
@@ -72,7 +79,8 @@ struct LinearizabilityExplainer {
     return part
   }
 
-  /// How many dequeues with unknown outcome a reader might miss in a conflict that has a value without a dequeue.
+  /// The number of dequeues with an unknown outcome that are not in the conflict. The user might wonder about them if
+  /// the conflict has a value that is never dequeued.
   private func unknownTakes(_ part: ObjectPart, besides conflict: [Int]) -> Int {
     let effects = conflict.map { part.effects[$0] }
     guard effects.count(where: { $0.kind == .put }) > effects.count(where: { $0.kind == .take && $0.value >= 0 }) else {
@@ -91,11 +99,12 @@ struct LinearizabilityExplainer {
     return orders.filter { $0.count == most }.map { $0.map { Int(part.historyIndices[Int($0)]) } }
   }
 
-  /// The operations of a part on which one has to insist, so that there is no order.
+  /// Finds a minimal set of operations of a part that have no order if they are required to happen.
   ///
-  /// One on which nobody insists happened as it is recorded, or not at all. So leaving out a release does not make it
-  /// impossible to acquire a lock, nor leaving out a write to read its value: only what contradicts the others stays.
-  /// Every operation of the result is needed: if it alone may not have happened, there is an order.
+  /// An operation that is not required happened either as recorded or not at all. So leaving out a release does not
+  /// make it impossible to acquire a lock, and leaving out a write does not make it impossible to read its value. Only
+  /// the operations that contradict the others remain. Each of them is needed: if it alone is optional, there is an
+  /// order.
   private func core(of part: ObjectPart, isStopped: () -> Bool) -> LeastCore {
     let required = part.historyIndices.indices.filter { part.intervals[$0].isRequired }
     func isImpossible(_ some: [Int]) -> Bool? {
@@ -109,6 +118,7 @@ struct LinearizabilityExplainer {
       }
       return check.search(rest, most: Self.mostConfigurations, isStopped: isStopped).isImpossible
     }
+
     let first = LeastCore(of: required, isStopped: isStopped, isImpossible: isImpossible)
     // Reads are shown with their writes. Requiring such a write in place of another read gives a shorter report.
     let shown = Set(first.core + sources(of: first.core, in: part).filter { part.intervals[$0].isRequired }).sorted()
@@ -119,7 +129,7 @@ struct LinearizabilityExplainer {
     return first.isLeast && second.isLeast ? second : first
   }
 
-  /// Where the values come from that these operations found: of several writes the last that can have been it.
+  /// The writes of the values that these operations found. If there are several candidates, it picks the last.
   private func sources(of core: [Int], in part: ObjectPart) -> [Int] {
     guard objects.type != .counter, objects.type != .kv, objects.history.object == nil else { return [] }
     return core.suffix(100).compactMap { index in

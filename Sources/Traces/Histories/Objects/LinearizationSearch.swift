@@ -1,9 +1,9 @@
-/// When an operation can take effect: any moment from `begin` to `end`.
+/// The time in which an operation can take effect: any moment from `begin` to `end`.
 struct Interval {
   var begin: Int64
-  /// `Int64.max` if there is no latest moment.
+  /// The latest moment, or `Int64.max` if there is none.
   var end: Int64
-  /// Whether it took effect for certain. One with unknown outcome did or did not.
+  /// Whether the operation certainly took effect. An operation with an unknown outcome may or may not have.
   var isRequired: Bool
 }
 
@@ -13,7 +13,7 @@ enum LinearizationAnswer {
   /// No order gets past the end of the operation `blocked`. If the search keeps its dead ends, `orders` has them.
   case impossible(blocked: Int, orders: [[Int32]])
 
-  /// Nil if the search was stopped.
+  /// Whether there is no order, or nil if the search was stopped.
   var isImpossible: Bool? {
     switch self {
     case .possible: false
@@ -23,14 +23,16 @@ enum LinearizationAnswer {
   }
 }
 
-/// Looks for an order of operations, each at a moment within its time, in which the object can have answered as it did.
+/// Looks for an order of operations, each at a moment within its interval, in which the object gives the recorded
+/// answers.
 ///
-/// The search of Wing and Gong (1993) with the memory of Lowe (2017): the events are a linked list from which operations are
-/// taken as they are ordered, and no set of ordered operations is visited twice with the same state. Besides,
-/// - a read-only operation is ordered as soon as it can have seen what it did, without an alternative;
-/// - of operations that do the same only the one that has to be over first is tried.
+/// This is the search of Wing and Gong (1993) with the memoisation of Lowe (2017). The events form a linked list, from
+/// which operations are removed as they are ordered. No set of ordered operations is visited twice with the same state.
+/// In addition:
+/// - A read-only operation is ordered as soon as it can return its result, and no alternative is tried.
+/// - Among operations with the same effect, only the one that has to end first is tried.
 ///
-/// Exponential in the number of operations at the same time, and linear in all others.
+/// The search is exponential in the number of concurrent operations, and linear in the length of the history.
 struct LinearizationSearch<Object: SequentialSpecification> {
   private struct Step {
     var operation: Int32
@@ -43,35 +45,37 @@ struct LinearizationSearch<Object: SequentialSpecification> {
   }
 
   private var object: Object
-  /// Of each event its operation, or the complement of it where it ends. Then the end of the list, and its head.
+  /// The operation of each event, or its bitwise complement if the event is its end. Two more entries follow: the end
+  /// of the list and its head.
   private var events: [Int32]
   private var next: [Int32]
   private var previous: [Int32]
   private var begins: [Int32]
   private var ends: [Int32]
   private var isRequired: [Bool]
-  /// Whether it changes nothing, whenever it happens.
+  /// Whether each operation changes nothing, whenever it happens.
   private let isReadOnly: [Bool]
-  /// Those that do the same, by their ends: the first of each kind, and the next of each operation.
+  /// The class of each operation. Operations with the same effect form a class, which is a linked list sorted by their
+  /// ends.
   private var classes: [Int32]
   private var firstOfClass: [Int32]
   private var nextOfClass: [Int32]
   private var previousOfClass: [Int32]
   private let head: Int
-  /// Whether an operation that need not happen has a latest moment. Then, of each number of events, the last among them
-  /// that is such a moment.
+  /// Whether any optional operation has a latest moment, or deadline. If so, `lastDeadline` has the last deadline in
+  /// each prefix of the events.
   private var hasDeadlines = false
   private var lastDeadline: [Int32] = []
   private var left = 0
-  /// How many read-only operations are left that have to happen.
+  /// The number of required read-only operations that are not yet ordered.
   private var readOnlyLeft = 0
 
   private var steps: [Step] = []
-  /// Which operations are ordered; without those that could no longer happen anyway.
+  /// The fingerprint of the ordered operations, except for those that could no longer happen anyway.
   private var done = FingerprintSet.Fingerprint()
   private var isOrdered: [Bool]
   private var seen = FingerprintSet()
-  /// Whether each order is tried to its end and kept, which is for few operations.
+  /// Whether each order is followed to its end and kept. This is practical only for a few operations.
   var keepsOrders = false
   private var orders: [[Int32]] = []
 
@@ -85,6 +89,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
       if interval.end != .max { moments.append((interval.end &* 2 + 1, ~Int32(operation))) }
     }
     moments.sort { $0.moment < $1.moment }
+
     events = moments.map(\.event) + [-1, 0]
     head = moments.count + 1
     begins = [Int32](repeating: 0, count: count)
@@ -94,6 +99,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     isOrdered = [Bool](repeating: false, count: count)
     next = [Int32](repeating: 0, count: events.count)
     previous = next
+
     var last = head
     for (event, operation) in events.dropLast().enumerated() {
       if event < moments.count {
@@ -144,14 +150,15 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     for event in events.dropLast(2) where event >= 0 && ends[Int(event)] == .max { add(event) }
   }
 
-  /// - Parameter most: How many configurations to visit.
+  /// - Parameter most: The maximum number of configurations to visit.
   mutating func run(most: Int = .max, isStopped: () -> Bool) -> LinearizationAnswer {
     var state = object.initial
-    // The last event at which an ordered operation began: what had to be over by then can no longer happen.
+    // The last event at which an ordered operation began. An operation that had to end earlier can no longer happen.
     var latest: Int32 = -1
     var furthest: Int32 = -1
     var tries = 0
     let settlesAllReads = !hasDeadlines && !Object.learnsFromReads
+
     while true {
       let limit = settle(state, &latest)
       if left == 0 { return .possible }
@@ -167,6 +174,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
       } else if seen.count & 63 == 0, seen.count >= most || isStopped() {
         return .stopped
       }
+
       var end = limit
       while true {
         if event == end {
@@ -177,11 +185,13 @@ struct LinearizationSearch<Object: SequentialSpecification> {
             return .impossible(blocked: Int(~events[Int(furthest)]), orders: orders)
           }
           undo()
-          (state, latest, end) = (step.state, step.latest, step.limit)
+          state = step.state
+          latest = step.latest
+          end = step.limit
           event = next[Int(begins[Int(step.operation)])]
           continue
         }
-        // With thousands of unknown outcomes, even one configuration takes long.
+        // With thousands of unknown outcomes, even one configuration takes a long time.
         tries += 1
         if tries & 1023 == 0, isStopped() { return .stopped }
         let operation = Int(events[Int(event)])
@@ -202,7 +212,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
 
   /// Orders the read-only operations that can happen now.
   ///
-  /// - Returns: The first event at which an operation ends that is not ordered.
+  /// - Returns: The first event that is the end of an unordered operation.
   private mutating func settle(_ state: Int, _ latest: inout Int32) -> Int32 {
     var event = next[head]
     // The earliest end of an optional operation. Ordering a read that begins later would rule that operation out.
@@ -219,7 +229,7 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     return event
   }
 
-  /// Whether another operation does the same and is the better choice.
+  /// Whether another operation has the same effect and is the better choice.
   private func hasBetter(_ operation: Int, before limit: Int32, _ latest: Int32) -> Bool {
     var other = Int(firstOfClass[Int(classes[operation])])
     while other != operation {
@@ -241,14 +251,15 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     done.toggle(operation)
     forget(from: latest, to: begins[operation])
     latest = max(latest, begins[operation])
-    // The end first: then what follows the beginning is still in the list.
+    // Unlink the end first, so that the beginning's successor is still in the list.
     if isRequired[operation], ends[operation] != .max {
       unlink(ends[operation])
       left -= 1
       if isReadOnly[operation] { readOnlyLeft -= 1 }
     }
     unlink(begins[operation])
-    let (before, after) = (previousOfClass[operation], nextOfClass[operation])
+    let before = previousOfClass[operation]
+    let after = nextOfClass[operation]
     if before < 0 { firstOfClass[Int(classes[operation])] = after } else { nextOfClass[Int(before)] = after }
     if after >= 0 { previousOfClass[Int(after)] = before }
   }
@@ -259,7 +270,8 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     forget(from: step.latest, to: begins[operation])
     done.toggle(operation)
     isOrdered[operation] = false
-    let (before, after) = (previousOfClass[operation], nextOfClass[operation])
+    let before = previousOfClass[operation]
+    let after = nextOfClass[operation]
     if before < 0 {
       firstOfClass[Int(classes[operation])] = Int32(operation)
     } else {

@@ -30,6 +30,7 @@ extension Dictionary where Value: FixedWidthInteger {
 }
 
 extension Array {
-  /// The index of the first element that passes a test which all later elements pass too; or the count. O(log n).
+  /// The index of the first element that passes a test which all later elements pass too, or `count` if none does.
+  /// O(log n).
   func partitionIndex(where isPast: (Element) -> Bool) -> Int { indices.bisect { isPast(self[$0]) } }
 }

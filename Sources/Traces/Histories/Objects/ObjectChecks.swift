@@ -1,7 +1,8 @@
 /// Checks histories of single objects, or of stores in which each key is one, against consistency models.
 ///
-/// All objects can be linearizable or sequentially consistent. The other models are about registers that are read and
-/// written. Definitions and sources are at the checks, and in `Tests/Oracles/consistency.py` in their shortest form.
+/// Any object can be checked for linearizability and sequential consistency. The other models apply only to registers
+/// that are read and written. Each check documents its definition and source, and `Tests/Oracles/consistency.py` has
+/// the definitions in their shortest form.
 public struct ObjectChecks {
   /// All models of single objects, stronger ones first.
   public static let models = [
@@ -16,7 +17,7 @@ public struct ObjectChecks {
 
   /// Whether a history satisfies a model.
   ///
-  /// - Parameter isStopped: Asked now and then whether to give up.
+  /// - Parameter isStopped: Polled periodically to find out whether to give up.
   public func verdict(
     of history: RecordedHistory, for model: ConsistencyModel, isStopped: () -> Bool = { false }
   ) -> Verdict {
@@ -28,24 +29,26 @@ public struct ObjectChecks {
     return RegisterCheck(objects, model: model.name).verdict(isStopped: isStopped)
   }
 
-  /// The least number of versions for which each read can have returned one of the last: 1 if the history is linearizable.
+  /// The smallest k such that each read can have returned one of the last k versions. It is 1 if the history is
+  /// linearizable.
   public func versionsStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
     guard let objects = ObjectHistory(history), objects.hasRegisters else { return .unknown(Self.onlyRegisters) }
     return StalenessCheck(objects: objects).versionsStale(isStopped: isStopped)
   }
 
-  /// For how long a value can have been overwritten when it was read, at least: 0 if the history is linearizable.
+  /// The smallest bound on the time between overwriting a value and reading it that explains all reads. It is 0 if the
+  /// history is linearizable.
   ///
-  /// In the unit of the history's times, or in events if it has none.
+  /// The result is in the unit of the history's times, or in events if it has none.
   public func timeStale(of history: RecordedHistory, isStopped: () -> Bool = { false }) -> Staleness {
     guard let objects = ObjectHistory(history), objects.hasRegisters else { return .unknown(Self.onlyRegisters) }
     return StalenessCheck(objects: objects).timeStale(isStopped: isStopped)
   }
 
-  /// The greatest sets of session guarantees that can have held together; all four together are causal consistency.
+  /// The maximal sets of session guarantees that can have held together. All four together are causal consistency.
   ///
-  /// Where a set is not all four, the history does not tell which of the guarantees was broken. Nothing if that was not
-  /// found out.
+  /// If no set has all four, the history does not show which guarantee was broken. The result is nil if the sets could
+  /// not be determined.
   public func sessionGuaranteesTogether(
     of history: RecordedHistory, isStopped: () -> Bool = { false }
   ) -> [[ConsistencyModel]]? {

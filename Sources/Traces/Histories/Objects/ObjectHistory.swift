@@ -1,13 +1,14 @@
-/// The operations of a history of single objects, with the type of those objects. All their checks start from it.
+/// The operations of a history of single objects, with the type of those objects. Every check of objects starts from
+/// it.
 struct ObjectHistory {
   let history: RecordedHistory
   let operations: [RecordedHistory.Operation]
-  /// Where no operation tells another type, objects are registers.
+  /// The type of the objects. They are registers unless an operation shows otherwise.
   let type: RecordedHistory.ObjectType
-  /// Whether it has sets that are read as a whole; else each of their elements is an object.
+  /// Whether the history has sets that are read as a whole. Otherwise each element of a set is a separate object.
   let hasWholeSets: Bool
 
-  /// Whether some reply to a change says what it has found. Only the searches understand that.
+  /// Whether any reply to an update reports what the update found. Only the searches can use such replies.
   let hasAnswers: Bool
 
   /// Whether the objects are registers that are read and written, for which most models are defined.
@@ -15,11 +16,13 @@ struct ObjectHistory {
 
   var keyCount: Int { Int(operations.lazy.map(\.key).max() ?? -1) + 1 }
 
-  /// Nil if the history has transactions.
+  /// Fails if the history has transactions.
   init?(_ history: RecordedHistory) {
     guard case .operations(let operations) = history.content else { return nil }
-    (self.history, self.operations) = (history, operations)
+    self.history = history
+    self.operations = operations
     hasAnswers = operations.contains { $0.answer != Names.none }
+
     var type = RecordedHistory.ObjectType.register
     search: for operation in operations {
       switch operation.call {
@@ -38,12 +41,15 @@ struct ObjectHistory {
     hasWholeSets = self.type == .set && operations.contains { $0.call == .read && $0.span.outcome == .ok }
   }
 
-  /// The parts, without operations that say nothing: failed ones, and those with unknown outcome that nobody noticed.
+  /// Splits the history into independent parts. It drops the operations that say nothing: failed ones, and those with
+  /// an unknown outcome that nothing observed.
   func parts() -> [ObjectPart] {
     let isSplit = type == .set && !hasWholeSets
     var parts: [ObjectPart] = []
     var numbers: [UInt64: Int] = [:]
-    var (lastKey, last) = (UInt64.max, 0)
+
+    var lastKey = UInt64.max
+    var last = 0
     for (historyIndex, operation) in operations.enumerated() where operation.span.outcome != .failed {
       let effect = Effect(operation)
       let isKnown = operation.span.outcome == .ok
@@ -61,7 +67,7 @@ struct ObjectHistory {
     return parts.map(withoutUnnoticed)
   }
 
-  /// Leaves out what has an unknown outcome and puts values there that no other operation needs.
+  /// Drops the operations with an unknown outcome that store values which no other operation needs.
   func withoutUnnoticed(_ part: ObjectPart) -> ObjectPart {
     guard [.register, .casRegister, .queue, .stack].contains(type), history.object == nil,
       part.intervals.contains(where: { !$0.isRequired })
@@ -73,7 +79,7 @@ struct ObjectHistory {
         needed.insert(effect.value)
       }
       if hasAnswers {
-        // A refusal can notice such a value, but cannot tell it from another.
+        // A refusal can observe such a value, but cannot distinguish it from any other.
         for (index, effect) in part.effects.enumerated() where !part.intervals[index].isRequired {
           if effect.kind == .write, !needed.contains(effect.value) { part.effects[index].value = .max }
         }

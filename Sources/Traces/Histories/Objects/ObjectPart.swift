@@ -1,8 +1,8 @@
-/// Operations that only depend on each other: those of one key, or of one element of a set.
+/// Operations that depend only on each other: those of one key, or of one element of a set.
 ///
 /// A history is linearizable if each of its parts is (Herlihy and Wing 1990; for elements of sets Horn and Kroening 2015).
 struct ObjectPart {
-  /// Their indices in the history.
+  /// The index of each operation in the history.
   var historyIndices: [Int32] = []
   var effects: [Effect] = []
   var intervals: [Interval] = []
@@ -28,8 +28,9 @@ struct ObjectPart {
       var interval = intervals[index]
       if interval.end > moment {
         if effects[index].isReadOnly { continue }
-        // To take something as the very last is the same as not to take it.
-        (interval.end, interval.isRequired) = (.max, false)
+        // An unfinished operation may take effect last of all, which is the same as not taking effect.
+        interval.end = .max
+        interval.isRequired = false
       }
       result.append(historyIndices[index], effects[index], interval)
     }

@@ -1,12 +1,12 @@
 /// Immutable maps between natural numbers, as binary tries that share their nodes (hash consing).
 ///
-/// A map is a number, and equal maps have equal numbers. The map 0 is empty, and the value 0 is absent.
-/// A change takes time and memory in the logarithm of the capacity.
+/// A map is identified by a number, and equal maps have equal numbers. The map 0 is empty, and the value 0 means
+/// absent. A change takes time and memory logarithmic in the capacity.
 struct PersistentMaps {
   private var nodes: NumberedStates<SIMD2<Int32>> = NumberedStates(initial: .zero)
   private let depth: Int
 
-  /// - Parameter capacity: No key is greater.
+  /// - Parameter capacity: An upper bound on the keys.
   init(capacity: Int) { depth = Int.bitWidth - capacity.leadingZeroBitCount }
 
   func value(of key: Int, in map: Int) -> Int { (0..<depth).reversed().reduce(map) { Int(nodes[$0][key >> $1 & 1]) } }
@@ -21,7 +21,7 @@ struct PersistentMaps {
     return nodes.number(of: children)
   }
 
-  /// In the order of the keys.
+  /// The entries of a map in a range of keys, sorted by key.
   func entries(in keys: Range<Int>, of map: Int) -> [(key: Int, value: Int)] {
     var found: [(key: Int, value: Int)] = []
     func visit(_ node: Int, from first: Int, _ height: Int) {

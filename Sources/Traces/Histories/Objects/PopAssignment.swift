@@ -1,18 +1,20 @@
-/// Gives the pops with unknown outcome, which are numbered as they begin, to the values that no pop returned.
+/// Assigns the pops with an unknown outcome to the *orphans*, which are the values that no pop returned. The pops are
+/// numbered in the order in which they begin.
 ///
-/// A value with the limit k needs one of the first k pops. By Hall's theorem all get one if, for each k, at most k values have a
-/// limit of k or less. Where a demand has alternatives, a search with conflict-directed backjumping picks one (Prosser 1993).
+/// A value with the limit k needs one of the first k pops. By Hall's theorem, every value gets one if, for each k, at
+/// most k values have a limit of k or less. If a demand has alternatives, a search with conflict-directed backjumping
+/// picks one (Prosser 1993).
 struct PopAssignment {
-  /// One of these values is to have at most its limit.
+  /// A demand is met if any one of these values gets at most the limit next to it.
   typealias Demand = [(orphan: Int, limit: Int)]
 
-  /// A value that needs no pop has the limit `slack.count`.
+  /// The limit of each value. A value that needs no pop has the limit `slack.count`.
   private var limits: [Int]
-  /// By k, how many more values can have a limit of k or less.
+  /// For each k, the number of further values that can have a limit of k or less.
   private var slack: [Int]
   private var demands: [Demand] = []
-  /// For the first demands: how many alternatives were tried, what the last one changed, and which earlier choices the others
-  /// failed for.
+  /// For each demand met so far: the number of alternatives tried, the change that the last one made, and the earlier
+  /// choices that made the others fail.
   private var choices: [(tried: Int, change: (orphan: Int, range: Range<Int>)?, culprits: Set<Int>)] = []
   private var workLeft = 2_000_000_000
 
@@ -23,7 +25,7 @@ struct PopAssignment {
     for k in slack.indices.dropFirst() { slack[k] += slack[k - 1] }
   }
 
-  /// By value, its pop. The lowest limit comes first.
+  /// The pop assigned to each value. Values with lower limits get earlier pops.
   var pops: [Int?] {
     var pops = [Int?](repeating: nil, count: limits.count)
     for (pop, orphan) in limits.indices.sorted(by: { limits[$0] < limits[$1] }).prefix(slack.count - 1).enumerated() {
@@ -41,7 +43,9 @@ struct PopAssignment {
     guard slack.allSatisfy({ $0 >= 0 }) else { return false }
     demands = demands.map { $0.sorted { limits[$0.orphan] - $0.limit < limits[$1.orphan] - $1.limit } }
       .sorted { $0.map(\.limit).max() ?? 0 < $1.map(\.limit).max() ?? 0 }
-    var (tried, culprits) = (0, Set<Int>())
+
+    var tried = 0
+    var culprits: Set<Int> = []
     while choices.count < demands.count {
       workLeft -= 100 + slack.count + choices.count
       guard workLeft > 0 else { return nil }
@@ -57,10 +61,12 @@ struct PopAssignment {
         }
         choices.append((tried, (orphan, limit..<limits[orphan]), culprits))
         lower(orphan, to: limit)
-        (tried, culprits) = (0, [])
+        tried = 0
+        culprits = []
       } else {
         guard let last = culprits.max() else { return false }
-        (tried, culprits) = (choices[last].tried, choices[last].culprits.union(culprits).subtracting([last]))
+        tried = choices[last].tried
+        culprits = choices[last].culprits.union(culprits).subtracting([last])
         undo(from: last)
       }
     }

@@ -1,6 +1,6 @@
 import DistCheckGraphs
 
-/// Which operations must come before which. A cycle shows that the operations have no order.
+/// A graph of which operations must come before which. A cycle shows that the operations have no order.
 struct PrecedenceGraph {
   struct Edge: GraphEdge, Equatable {
     var from: Int32
@@ -23,7 +23,7 @@ struct PrecedenceGraph {
 
   func edges(from node: Int) -> ArraySlice<Edge> { rows[node] }
 
-  /// Leaves out the nodes on cycles, and those that cycles lead to.
+  /// A topological order, without the nodes that are on cycles or reachable from them.
   func topologicalOrder() -> [Int32] { rows.topologicalOrder() }
 
   /// A cycle, if there is one. It is a shortest one if few nodes are on cycles.

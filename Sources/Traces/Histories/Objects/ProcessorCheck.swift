@@ -1,25 +1,28 @@
-/// PRAM in which all processes see the writes of each key in the same order.
+/// Checks processor consistency, which is PRAM in which all processes see the writes of each key in the same order.
 ///
-/// Ahamad, Bazzi, John, Kohli and Neiger 1993, for Goodman's processor consistency.
+/// This is Goodman's model, as defined by Ahamad, Bazzi, John, Kohli and Neiger 1993.
 struct ProcessorCheck {
   let accesses: RegisterAccesses
 
-  /// An order in which one process saw two writes of a key holds for all. Where that does not decide, both orders
-  /// are tried: exponential at worst, and no polynomial algorithm is known to us.
+  /// If one process saw two writes of a key in some order, all processes must. If that does not decide a pair of
+  /// writes, both orders are tried. This is exponential at worst, and we know of no polynomial algorithm.
   func finding(isStopped: () -> Bool) -> RegisterFinding {
     var common = CausalOrder(accesses, sources: accesses.sources)
     guard common.close() else { return .cycle(common) }
     let first = agree(&common, isStopped: isStopped)
     guard case .holds = first else { return first }
-    // Most histories are nearly linearizable. Then values were current one after the other, each from when the first of
-    // its operations was over to when the last began, or the other way round (see ValueZones).
-    var (ends, begins) = (accesses.intervals.map(\.end), accesses.intervals.map(\.begin))
+
+    // Most histories are nearly linearizable, so try the likely order first. In it, each value is current between the
+    // earliest end and the latest beginning of its operations (see ValueZones).
+    var ends = accesses.intervals.map(\.end)
+    var begins = accesses.intervals.map(\.begin)
     for index in 0..<accesses.count where !accesses.isWrite[index] && accesses.sources[index] >= 0 {
       let source = Int(accesses.sources[index])
       ends[source] = min(ends[source], ends[index])
       begins[source] = max(begins[source], begins[index])
     }
     func turn(_ write: Int32) -> Int32 { min(ends[Int(write)], begins[Int(write)]) }
+
     var likely = common
     for lines in accesses.lines {
       let writes = lines.flatMap { accesses.lineWrites[$0.writes] }.sorted { turn($0) < turn($1) }
@@ -42,10 +45,11 @@ struct ProcessorCheck {
     return .unexplained
   }
 
-  /// Two writes of a key that are in no order, the first to begin first.
+  /// Two writes of a key that are not yet ordered, or nil if all are.
   private func undecided(_ order: CausalOrder) -> (Int32, Int32)? {
     for lines in accesses.lines where lines.count > 1 {
-      // Neighbours in an order that contains the known one are in that order, if all are.
+      // Sort the writes consistently with the known order. They are totally ordered exactly if all neighbours are
+      // ordered.
       var writes: [(write: Int32, before: Int)] = []
       for write in lines.flatMap({ accesses.lineWrites[$0.writes] }) {
         if !order.isAbsent.isEmpty, order.isAbsent[Int(write)] { continue }
@@ -59,7 +63,7 @@ struct ProcessorCheck {
     return nil
   }
 
-  /// Adds what each process shows to the common order, until nothing new follows.
+  /// Adds the write orders that each process observed to the common order, until nothing new follows.
   private func agree(_ common: inout CausalOrder, isStopped: () -> Bool) -> RegisterFinding {
     while true {
       let known = common.edges.count
@@ -87,9 +91,9 @@ struct ProcessorCheck {
     }
   }
 
-  /// The same where a value can be from several writes: each order of the writes of a key is tried.
+  /// Checks a history in which a value can come from several writes, by trying each order of the writes of a key.
   func search(isStopped: () -> Bool) -> SerialAnswer {
-    // Which writes with unknown outcome happened.
+    // Try each subset of the writes with an unknown outcome as the ones that happened.
     let unknown = accesses.all.filter { !accesses.isKnown[Int($0)] }
     guard unknown.count < 20 else { return .stopped }
     for chosen in 0..<(1 << unknown.count) {
@@ -106,7 +110,7 @@ struct ProcessorCheck {
     var order = order
     guard order.close() else { return .impossible }
     if isStopped() { return .stopped }
-    // Without an order of all writes, a process for which there is none already refutes it.
+    // If some process has no valid order even under this partial order, no extension of it can help.
     let answer = accesses.searchMemory(order: order, isSettled: true, isStopped: isStopped)
     guard answer == .possible, let (one, other) = undecided(order) else { return answer }
     for (first, second) in [(one, other), (other, one)] {

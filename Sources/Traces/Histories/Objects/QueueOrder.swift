@@ -1,20 +1,21 @@
-/// Queues whose values are enqueued once.
+/// Checks linearizability of queues in which each value is enqueued only once.
 ///
-/// Such a history is linearizable if none of four patterns is in it (Henzinger, Sezgin and Vafeiadis 2013): a value
-/// that was dequeued twice, or before it was enqueued, or never enqueued; one that was dequeued although an earlier one
-/// was still there; and a queue found empty while something was in it all the time. O(n log n).
+/// Such a history is linearizable if it has none of four patterns (Henzinger, Sezgin and Vafeiadis 2013). A value is
+/// dequeued twice; or it is dequeued before it is enqueued, or without being enqueued; or it is dequeued while an
+/// earlier value is still there; or the queue is found empty although it held a value all the time. The check takes O(n
+/// log n).
 struct QueueOrder {
   private struct Value {
     var put: Int
     var take: Int?
-    /// The operations whose beginning and end bound the moment of `put`. Only a drain makes them others than `put`.
+    /// The operations whose beginning and end bound the moment of `put`. They differ from `put` only in a drain.
     var notBefore: Int
     var notAfter: Int
   }
 
   private let part: ObjectPart
   private var values: [Value] = []
-  /// The dequeues that found nothing, each with the operation before whose beginning it cannot have happened.
+  /// The dequeues that found the queue empty, each with the operation whose beginning is its earliest moment.
   private var emptiness: [(take: Int, notBefore: Int)] = []
   private var wrong: [Int]?
 
@@ -25,6 +26,7 @@ struct QueueOrder {
       if numbers.updateValue(values.count, forKey: effect.value) != nil { return nil }
       values.append(Value(put: index, notBefore: index, notAfter: index))
     }
+
     var unknown: [Int] = []
     // The values that the current drain has returned so far.
     var drained: [Int] = []
@@ -39,15 +41,16 @@ struct QueueOrder {
         drained.append(numbers[effect.value]!)
       }
     }
-    // A dequeue with unknown outcome helps only by taking a value that nobody returned. The oldest value is needed out
-    // of the way soonest, so it gets the first of these dequeues.
+
+    // A dequeue with an unknown outcome helps only by taking a value that no dequeue returned. The oldest value has to
+    // leave soonest, so it gets the first of these dequeues.
     let left = values.indices.filter { values[$0].take == nil }.sorted { putEnd(values[$0]) < putEnd(values[$1]) }
     for (number, take) in zip(left, unknown.sorted { begin($0) < begin($1) }) { values[number].take = take }
   }
 
   /// - Returns: Whether the dequeue now counts as the one that took the value.
   private mutating func take(_ number: Int?, by index: Int) -> Bool {
-    // One that need not have happened may as well come last, which is the same.
+    // An optional dequeue may as well come last, which is the same as not happening.
     let isRequired = part.intervals[index].isRequired
     guard let number else {
       if isRequired { wrong = [index] }
@@ -63,8 +66,8 @@ struct QueueOrder {
     return true
   }
 
-  /// The values of a drain were enqueued in its order, which narrows their times. With these times any order of the
-  /// drain's dequeues can be sorted by swapping values, so the patterns need not know of drains.
+  /// Narrows the enqueue times of a drain's values, which must have been enqueued in the drain's order. With these
+  /// times, swapping values can sort any order of the drain's dequeues, so the patterns need not know about drains.
   private mutating func keepOrder(of drained: [Int]) {
     for (first, second) in zip(drained, drained.dropFirst()) {
       values[second].notBefore = later(values[first].notBefore, values[second].notBefore)
@@ -78,7 +81,7 @@ struct QueueOrder {
     }
   }
 
-  /// Some operations that cannot be ordered, or nothing.
+  /// Some operations that cannot be ordered, or nil if all can.
   func conflict() -> [Int]? { (wrong ?? overtaken() ?? falselyEmpty()).map { Set($0).sorted() } }
 
   private func begin(_ index: Int) -> Int64 { part.intervals[index].begin }
@@ -94,10 +97,10 @@ struct QueueOrder {
     return ([value] + bounding).flatMap { [$0.put, $0.take].compactMap { $0 } }
   }
 
-  /// A value that was dequeued before one that had been enqueued earlier.
+  /// Finds a value that was dequeued before one that had been enqueued earlier.
   private func overtaken() -> [Int]? {
     let sorted = values.sorted { putEnd($0) < putEnd($1) }
-    // Of each beginning of these the value that was dequeued last.
+    // For each prefix of `sorted`, the value that was dequeued last.
     var last: [Value] = []
     for value in sorted {
       last.append(last.last.map { takeBegin($0) >= takeBegin(value) ? $0 : value } ?? value)
@@ -112,11 +115,11 @@ struct QueueOrder {
     return nil
   }
 
-  /// A dequeue that found nothing, and the values one of which was there at each moment of it.
+  /// Finds a dequeue that found the queue empty, along with values that kept the queue non-empty throughout.
   private func falselyEmpty() -> [Int]? {
     guard !emptiness.isEmpty else { return nil }
     let sorted = values.filter { putEnd($0) < takeBegin($0) }.sorted { putEnd($0) < putEnd($1) }
-    // Times in which something was there, without gaps, and the values that filled them.
+    // The maximal periods in which the queue was non-empty, and the values that filled them.
     var filled: [(begin: Int64, end: Int64, values: Range<Int>)] = []
     for (rank, value) in sorted.enumerated() {
       if let last = filled.last, putEnd(value) <= last.end {
@@ -125,15 +128,19 @@ struct QueueOrder {
         filled.append((putEnd(value), takeBegin(value), rank..<rank + 1))
       }
     }
+
     for (take, notBefore) in emptiness {
       let earlier = filled.partitionIndex { $0.begin > begin(notBefore) }
       guard earlier > 0, filled[earlier - 1].end >= end(take) else { continue }
-      // Few of them are enough: always the one that stays longest.
-      var (there, covered, rest) = ([Value](), begin(notBefore), sorted[filled[earlier - 1].values])
+      // Cover the dequeue with few values, by always picking the one that stays longest.
+      var there: [Value] = []
+      var covered = begin(notBefore)
+      var rest = sorted[filled[earlier - 1].values]
       while covered < end(take) {
         let arrived = rest.prefix { putEnd($0) <= covered }
         there.append(arrived.max { takeBegin($0) < takeBegin($1) }!)
-        (covered, rest) = (takeBegin(there.last!), rest.dropFirst(arrived.count))
+        covered = takeBegin(there.last!)
+        rest = rest.dropFirst(arrived.count)
       }
       let last = values.filter { $0.put == notBefore }
       return (there + last).flatMap(operations) + [take]

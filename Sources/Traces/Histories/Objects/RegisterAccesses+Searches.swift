@@ -24,8 +24,9 @@ extension RegisterAccesses {
   /// Whether each process has an order of its own reads and all writes, as PRAM and causal memory require.
   ///
   /// - Parameters:
-  ///   - order: What the orders are to contain besides.
-  ///   - isSettled: Whether writes that are absent in it did not happen; else each process may see them or not.
+  ///   - order: Further constraints that the orders must respect.
+  ///   - isSettled: Whether the writes that `order` marks as absent did not happen. Otherwise each process may or may
+  ///     not see them.
   func searchMemory(order: CausalOrder? = nil, isSettled: Bool = false, isStopped: () -> Bool) -> SerialAnswer {
     let isAbsent = order?.isAbsent ?? []
     for process in 0..<Int32(processCount) {
@@ -40,7 +41,7 @@ extension RegisterAccesses {
     return .possible
   }
 
-  /// Tries each way to say which write each of some reads is from, until one will do.
+  /// Tries each assignment of writes to the given reads, until `isRight` accepts one.
   func anySources(
     of some: [Int32]? = nil, isStopped: () -> Bool,
     _ isRight: (_ sources: [Int32], _ isAbsent: [Bool]) -> SerialAnswer
@@ -56,6 +57,7 @@ extension RegisterAccesses {
       }
       return candidates[read]!.sorted { likelihood($0) > likelihood($1) }
     }
+
     var choice = [Int](repeating: 0, count: reads.count)
     while true {
       for (slot, read) in reads.enumerated() { sources[Int(read)] = options[slot][choice[slot]] }

@@ -1,9 +1,9 @@
-/// Reads and writes of registers, and where each read can have its value from.
+/// The reads and writes of registers, and the writes that each read can have its value from.
 struct RegisterAccesses {
-  /// Reads whose value is the initial one have this in place of a write.
+  /// The source of a read that returns the initial value.
   static let initial: Int32 = -1
 
-  /// Writes of one process to one key, in its order.
+  /// The writes of one process to one key, in program order.
   struct Line {
     var process: Int32
     var writes: Range<Int>
@@ -12,30 +12,30 @@ struct RegisterAccesses {
   /// The index of each operation in the history. Operations are in the order in which they began.
   var historyIndices: [Int32] = []
   var isWrite: [Bool] = []
-  /// Whether the outcome is known.
+  /// Whether the outcome of each operation is known.
   var isKnown: [Bool] = []
   var keys: [Int32] = []
   var values: [Int32] = []
   var intervals: [(begin: Int32, end: Int32)] = []
-  /// Numbered from 0 on.
+  /// The process of each operation, numbered from 0.
   var processes: [Int32] = []
-  /// How many operations its process had before.
+  /// The position of each operation among those of its process.
   var positions: [Int32] = []
   private(set) var processCount = 0
   private(set) var keyCount = 0
 
   /// The operations of each process.
   private(set) var byProcess: [[Int32]] = []
-  /// Of each key, its writes as ``Line``s.
+  /// The writes of each key, grouped by process.
   private(set) var lines: [[Line]] = []
   /// The writes of all lines, concatenated.
   private(set) var lineWrites: [Int32] = []
 
-  /// Of each read the writes of its value, ``initial`` for the initial one.
+  /// The possible sources of each read that has several. ``initial`` stands for the initial value.
   private(set) var candidates: [Int32: [Int32]] = [:]
-  /// The write of each read, where there is only one for each value.
+  /// The source of each read. It is certain only if the value was written once.
   private(set) var sources: [Int32] = []
-  /// Whether no key has a value that was written twice.
+  /// Whether no value was written twice to the same key.
   private(set) var isUnique = true
   /// The first read of a value that nobody wrote.
   private(set) var unwritten: Violation?
@@ -45,7 +45,7 @@ struct RegisterAccesses {
 
   func historyIndex(_ access: Int32) -> Int { Int(historyIndices[Int(access)]) }
 
-  /// - Parameter isComplete: Whether writes with unknown outcome also count if nobody read them.
+  /// - Parameter isComplete: Whether to include writes with an unknown outcome that no read returned.
   init(_ objects: ObjectHistory, isComplete: Bool = false) {
     var read: Set<UInt64> = []
     if !isComplete, objects.operations.contains(where: { $0.span.outcome == .unknown }) {
@@ -53,6 +53,7 @@ struct RegisterAccesses {
         read.insert(packed(operation.key, operation.result))
       }
     }
+
     var processNumbers: [Int32: Int32] = [:]
     var keyNumbers: [Int32: Int32] = [:]
     for (historyIndex, operation) in objects.operations.enumerated() where operation.span.outcome != .failed {
@@ -72,7 +73,9 @@ struct RegisterAccesses {
       intervals.append((operation.span.begin, isKnown ? operation.span.end : .max))
       processes.append(process)
     }
-    (processCount, keyCount) = (processNumbers.count, keyNumbers.count)
+
+    processCount = processNumbers.count
+    keyCount = keyNumbers.count
     findSources()
     findLines()
   }
@@ -94,6 +97,7 @@ struct RegisterAccesses {
         }
       }
     }
+
     sources = [Int32](repeating: Self.initial, count: count)
     for index in 0..<count where !isWrite[index] {
       let name = packed(keys[index], values[index])

@@ -1,4 +1,4 @@
-/// The result of a check of registers, before it is explained. Numbers are indices in the history.
+/// The result of a check of registers, before it is explained. The numbers are indices in the history.
 enum RegisterFinding {
   case holds, stopped
   /// An order of the operations that follows from the model, with a cycle.
@@ -7,10 +7,10 @@ enum RegisterFinding {
   case few([Int])
   /// Some of these operations contradict each other.
   case among([Int])
-  /// The model is violated, and any operation may have a part in that.
+  /// The model is violated, and any operation may be involved.
   case unexplained
 
-  /// Nil if the check was stopped.
+  /// Whether the model is violated, or nil if the check was stopped.
   var isViolated: Bool? {
     switch self {
     case .holds: false
@@ -74,10 +74,14 @@ struct RegisterCheck {
       return model == "eventual" ? sessions.disagreement(in: objects.operations).map { .few($0) } ?? .holds : .holds
     default: break
     }
+
     guard CausalOrder.fits(accesses) else { return .stopped }
     guard accesses.isUnique else {
-      let answer = search(isStopped: isStopped)
-      return answer == .possible ? .holds : answer == .stopped ? .stopped : .unexplained
+      switch search(isStopped: isStopped) {
+      case .possible: return .holds
+      case .stopped: return .stopped
+      case .impossible: return .unexplained
+      }
     }
     if model == "processor" { return ProcessorCheck(accesses: accesses).finding(isStopped: isStopped) }
     var check = CausalCheck(order: CausalOrder(accesses, sources: accesses.sources))
@@ -85,7 +89,7 @@ struct RegisterCheck {
     return check.memory(isCausal: model == "causal-memory", isStopped: isStopped)
   }
 
-  /// Decides the model where a value was written twice, so that a read can be from several writes.
+  /// Decides the model if a value was written twice, so that a read can come from several writes.
   private func search(isStopped: () -> Bool) -> SerialAnswer {
     // A linearizable history satisfies all models, and that check is quick.
     if LinearizabilityCheck(objects: objects).verdict(explains: false, isStopped: isStopped).isHolding {
@@ -103,9 +107,9 @@ struct RegisterCheck {
     }
   }
 
-  /// Few of some operations that already violate a model, where no cycle shows it.
+  /// Shrinks a set of operations that violate the model, for violations that no cycle shows.
   ///
-  /// A write is only left out together with the reads that have its value from no other write.
+  /// Leaving out a write also leaves out the reads whose value no other write provides.
   private func shrunk(_ historyIndices: [Int], isStopped: () -> Bool) -> Violation {
     let operations = objects.operations
     func closed(_ some: [Int]) -> [Int] {
@@ -120,6 +124,7 @@ struct RegisterCheck {
           || written.contains(packed(operations[$0].key, operations[$0].result))
       }
     }
+
     let least = LeastCore(of: historyIndices.filter { operations[$0].span.outcome != .failed }, isStopped: isStopped) {
       some in
       var history = objects.history

@@ -1,7 +1,8 @@
-/// Regular registers: a read returns the last write that was over when it began, or one that overlaps it.
+/// Checks regular registers: a read returns the last write that had ended when it began, or a write that overlaps it.
 ///
-/// Lamport 1986 for one writer; for several Viotti and Vukolić 2016 and Shao, Welch, Pierce and Lee 2011: all reads
-/// agree on an order of the writes. O(n log n) where values are written once.
+/// The model is from Lamport 1986 for one writer. For several writers we follow Viotti and Vukolić 2016, and Shao,
+/// Welch, Pierce and Lee 2011: all reads agree on an order of the writes. The check takes O(n log n) if values are
+/// written once.
 struct RegularCheck {
   let accesses: RegisterAccesses
   /// Whether a read that overlaps a write may return anything. The accesses must then include all writes.
@@ -13,6 +14,7 @@ struct RegularCheck {
     for index in 0..<accesses.count where !isSafe && !accesses.isWrite[index] {
       reads[Int(accesses.keys[index])].append(Int32(index))
     }
+
     for key in 0..<accesses.keyCount {
       if let read = reads[key].first(where: { read in
         accesses.sources[Int(read)] == RegisterAccesses.initial && accesses.values[Int(read)] != Names.none
@@ -38,8 +40,8 @@ struct RegularCheck {
     return .holds
   }
 
-  /// Some operations of a key that have no order, as in ``ValueZones``: but only the write of a value has to be over
-  /// before that of the next, not its reads.
+  /// Some operations of a key that have no order. This works like ``ValueZones``, except that only a value's write, and
+  /// not its reads, has to precede the next write.
   private func conflict(_ key: Int, _ reads: [Int32], _ sources: [Int32]) -> [Int32] {
     var numbers: [Int32: Int] = [RegisterAccesses.initial: 0]
     var zones = [ValueZones.Zone(end: .min, begin: .min, first: -1, last: -1, write: -1)]
@@ -53,6 +55,7 @@ struct RegularCheck {
             last: Int(write), write: Int(write)))
       }
     }
+
     for read in reads {
       let source = sources[Int(read)]
       if source >= 0, accesses.intervals[Int(read)].end < accesses.intervals[Int(source)].begin {
@@ -60,10 +63,14 @@ struct RegularCheck {
       }
       let number = numbers[source]!
       let begin = Int64(accesses.intervals[Int(read)].begin)
-      if begin > zones[number].begin { (zones[number].begin, zones[number].last) = (begin, Int(read)) }
+      if begin > zones[number].begin {
+        zones[number].begin = begin
+        zones[number].last = Int(read)
+      }
     }
+
     guard let (one, other) = ValueZones.conflict(zones) else { return [] }
-    // A read only matters where its write alone does not show that the value came later.
+    // A read matters only if its write alone does not show that the value came later.
     let core = [(one, other), (other, one)].flatMap { zone, before in
       zone.write >= 0 && accesses.intervals[zone.write].begin > before.end ? [zone.write] : [zone.last, zone.write]
     }

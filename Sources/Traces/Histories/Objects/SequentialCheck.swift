@@ -1,4 +1,5 @@
-/// Sequential consistency: one order of all operations that keeps the order of each process. Lamport 1979. NP-complete.
+/// Checks sequential consistency (Lamport 1979): there is one order of all operations that keeps the order of each
+/// process. The problem is NP-complete.
 struct SequentialCheck {
   static let summary: String = "no order that keeps that of each process explains what they returned"
 
@@ -8,7 +9,7 @@ struct SequentialCheck {
     if objects.hasRegisters, !objects.hasAnswers { return registerVerdict(isStopped: isStopped) }
     let sets = GrowingSetOrder(history: objects.history, operations: objects.operations)
     if objects.type == .set, let verdict = sets.verdict(isStopped: isStopped) { return verdict }
-    // Most histories are linearizable, and for queues and stacks that is far easier to see.
+    // Most histories are linearizable, which is far easier to check for queues and stacks.
     var patience = 50_000
     let stronger = LinearizabilityCheck(objects: objects).verdict(explains: false) {
       patience -= 1
@@ -23,6 +24,7 @@ struct SequentialCheck {
     guard accesses.isUnique, CausalOrder.fits(accesses) else {
       return explained(accesses.searchOrder(of: Array(accesses.all), isStopped: isStopped), isStopped: isStopped)
     }
+
     // The order that the values imply refutes most histories without a search. Otherwise it guides the search.
     var order = CausalOrder(accesses, sources: accesses.sources)
     order.addSources(of: accesses.all)
@@ -32,7 +34,8 @@ struct SequentialCheck {
     return explained(answer, isStopped: isStopped)
   }
 
-  /// A violation gets a core: a few operations that have no order, whether the others happened or not.
+  /// Converts an answer to a verdict. A violation gets a core: a few operations that have no order, whether or not the
+  /// others happened.
   private func explained(_ answer: SerialAnswer, isStopped: () -> Bool) -> Verdict {
     guard answer == .impossible else { return answer == .possible ? .holds : .unknown(Verdict.noTime) }
     let known = objects.operations.indices.filter { objects.operations[$0].span.outcome == .ok }
@@ -43,11 +46,12 @@ struct SequentialCheck {
     return .violated(Violation(core: least.core, summary: Self.summary + least.caveat))
   }
 
-  /// - Parameter required: The operations that must have happened; by default all that succeeded.
+  /// - Parameter required: The operations that must have happened. By default, these are all that succeeded.
   private func search(requiring required: Set<Int>? = nil, most: Int = .max, isStopped: () -> Bool) -> SerialAnswer {
     let history = objects.history
     var effects: [Effect] = []
-    var (processNumbers, keyNumbers) = ([Int32: Int](), [Int32: Int32]())
+    var processNumbers: [Int32: Int] = [:]
+    var keyNumbers: [Int32: Int32] = [:]
     var processes: [[SerialCall]] = []
     for (index, operation) in objects.operations.enumerated() where operation.span.outcome != .failed {
       let effect = Effect(operation)
@@ -60,6 +64,7 @@ struct SequentialCheck {
         SerialCall(operation: Int32(effects.count), key: key, begin: operation.span.begin, isRequired: isCertain))
       effects.append(effect)
     }
+
     func run<Object: SequentialSpecification>(_ object: Object) -> SerialAnswer {
       var search = SerialSearch(object, effects: effects, processes: processes, keys: keyNumbers.count)
       return search.run(most: most, isStopped: isStopped)

@@ -1,16 +1,16 @@
 /// The sequential specification of an object: how each operation changes its state when they happen one at a time.
 ///
-/// States are numbers, and equal states have equal numbers. What a number means is the object's own affair.
+/// States are numbers, and equal states have equal numbers. Each object decides what its numbers mean.
 protocol SequentialSpecification {
   var initial: Int { get }
 
-  /// The state after an operation, or ``impossible`` if it cannot have returned what it did.
+  /// The state after an operation, or ``impossible`` if the operation cannot have returned its recorded result.
   mutating func state(after operation: Int, in state: Int) -> Int
 
   /// Whether no read-only operation can happen in this state or in any later one.
   func isLost(_ state: Int) -> Bool
 
-  /// Whether a read can change the state, by telling what was not known of it.
+  /// Whether a read can change the state, by revealing a part that was unknown.
   static var learnsFromReads: Bool { get }
 }
 
@@ -19,26 +19,27 @@ extension SequentialSpecification {
   static var learnsFromReads: Bool { false }
 }
 
-/// No state: the operation cannot have happened there.
+/// The result that replaces a state if the operation cannot have happened.
 let impossible = Int.min
 
-/// The call and the result of an operation, in a form that is quick to compare. Equal ones are interchangeable.
+/// The call and the result of an operation, in a form that is quick to compare. Operations with equal effects are
+/// interchangeable.
 struct Effect: Hashable {
   enum Kind: UInt8 {
-    /// `value` is what it returned.
+    /// `value` is the result of the read.
     case read
     case write
-    /// From `value` to `other`.
+    /// Changes the state from `value` to `other`.
     case compareAndSet
-    /// A `cas` or an operation of a lock that was refused, since the state was not `value`.
+    /// A `cas` or a lock operation that was refused because the state was not `value`.
     case mismatch
     case append
     case add, remove
-    /// `other` is 1 if `value` was there.
+    /// `other` is 1 if `value` was in the set.
     case contains
-    /// To the end of a queue, or on top of a stack.
+    /// Adds to the end of a queue, or to the top of a stack.
     case put
-    /// `value` is what it returned: `Names.none` where nothing was there, `Names.unknown` where that is not known.
+    /// `value` is the result: `Names.none` if the container was empty, or `Names.unknown` if the result is not known.
     case take
     case acquire, release
     /// `value` and `other` are the two halves of a number.
@@ -48,26 +49,50 @@ struct Effect: Hashable {
   var kind: Kind
   var value: Int32
   var other: Int32 = 0
-  /// As in the operation.
+  /// The operation's `answer`.
   var answer: Int32 = Names.none
 
   init(_ operation: RecordedHistory.Operation) {
     answer = operation.answer
     switch operation.call {
-    case .read: (kind, value) = (.read, operation.result)
-    case .write(let new): (kind, value) = (.write, new)
-    case .compareAndSet(let expected, let new): (kind, value, other) = (.compareAndSet, expected, new)
-    case .append(let text): (kind, value) = (.append, text)
-    case .add(let element): (kind, value) = (.add, element)
-    case .remove(let element): (kind, value) = (.remove, element)
-    case .contains(let element): (kind, value, other) = (.contains, element, operation.result)
-    case .enqueue(let new), .push(let new): (kind, value) = (.put, new)
+    case .read:
+      kind = .read
+      value = operation.result
+    case .write(let new):
+      kind = .write
+      value = new
+    case .compareAndSet(let expected, let new):
+      kind = .compareAndSet
+      value = expected
+      other = new
+    case .append(let text):
+      kind = .append
+      value = text
+    case .add(let element):
+      kind = .add
+      value = element
+    case .remove(let element):
+      kind = .remove
+      value = element
+    case .contains(let element):
+      kind = .contains
+      value = element
+      other = operation.result
+    case .enqueue(let new), .push(let new):
+      kind = .put
+      value = new
     case .dequeue, .pop:
-      (kind, value) = (.take, operation.span.outcome == .ok ? operation.result : Names.unknown)
-    case .acquire: (kind, value) = (.acquire, 0)
-    case .release: (kind, value) = (.release, 0)
+      kind = .take
+      value = operation.span.outcome == .ok ? operation.result : Names.unknown
+    case .acquire:
+      kind = .acquire
+      value = 0
+    case .release:
+      kind = .release
+      value = 0
     case .increment(let amount):
-      (kind, value) = (.increment, Int32(truncatingIfNeeded: amount))
+      kind = .increment
+      value = Int32(truncatingIfNeeded: amount)
       other = Int32(truncatingIfNeeded: amount >> 32)
     }
     guard answer == 0, kind == .compareAndSet || kind == .acquire || kind == .release else { return }
@@ -82,24 +107,24 @@ struct Effect: Hashable {
     value = number
   }
 
-  /// Of an increment.
+  /// The amount of an increment.
   var amount: Int { Int(other) << 32 | Int(UInt32(bitPattern: value)) }
 
-  /// Whether it never changes anything. Without a known answer such an operation says nothing.
+  /// Whether the operation never changes anything. Such an operation says nothing unless its result is known.
   var isQuery: Bool { kind == .read || kind == .contains || kind == .mismatch }
 
-  /// The new state, if the reply rightly says whether that is a change.
+  /// Returns the new state, or ``impossible`` if the reply is wrong about whether the state changed.
   func answered(from state: Int, to new: Int) -> Int {
     answer < 0 || (answer == 1) == (state != new) ? new : impossible
   }
 
-  /// Whether it changes nothing, given what it returned.
+  /// Whether the operation changes nothing, given its result.
   var isReadOnly: Bool {
     isQuery || kind == .take && value == Names.none || kind == .compareAndSet && value == other
   }
 }
 
-/// A register, also with compare-and-set. Its state is its value.
+/// A register, with or without compare-and-set. Its state is its value.
 struct RegisterObject: SequentialSpecification {
   let effects: [Effect]
   let initial = Int(Names.none)
@@ -115,7 +140,7 @@ struct RegisterObject: SequentialSpecification {
   }
 }
 
-/// One element of a set: 1 if it is there.
+/// One element of a set. Its state is 1 if the element is present.
 struct ElementObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
@@ -130,7 +155,7 @@ struct ElementObject: SequentialSpecification {
   }
 }
 
-/// A lock that anyone may release: 1 if it is held.
+/// A lock that anyone may release. Its state is 1 if it is held.
 struct MutexObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0
@@ -144,12 +169,12 @@ struct MutexObject: SequentialSpecification {
   }
 }
 
-/// A number that is added to.
+/// A counter that supports increments and reads.
 struct CounterObject: SequentialSpecification {
   let effects: [Effect]
   /// The total that each operation returned.
   private let totals: [Int128?]
-  /// A state is its sum, unless a sum may need more than 63 bits.
+  /// The numbering of the sums, if they may need more than 63 bits. Otherwise a state is the sum itself.
   private var large: NumberedStates<Int128>?
   let initial: Int
 

@@ -3,21 +3,23 @@ enum SerialAnswer { case possible, impossible, stopped }
 
 /// An operation of a process in a ``SerialSearch``.
 struct SerialCall {
-  /// Its index among the object's effects, and in the ``CausalOrder`` if there is one.
+  /// The operation's index among the object's effects, and in the ``CausalOrder`` if there is one.
   var operation: Int32
   var key: Int32
   var begin: Int32
-  /// Whether it happened for certain.
+  /// Whether the operation certainly happened.
   var isRequired: Bool
-  /// A number for the value that a register has after it, and of each key for the initial value; else -1.
+  /// A number that identifies the key and the value of a register after the operation, or -1 if values have no numbers.
   var value: Int32 = -1
 }
 
-/// Looks for an order of operations that contains the order of each process, in which all objects answer as they did.
+/// Looks for an order of operations that keeps the order of each process, and in which all objects give the recorded
+/// answers.
 ///
-/// The next operation of some process is executed until all are, and no configuration is visited twice: how far each
-/// process is, and the state of each object. Exponential at worst, as the problem is NP-complete. A read-only operation
-/// is executed as soon as it can be, and no value is overwritten that is still to be read and is not written again.
+/// The search repeatedly executes the next operation of some process. It never visits a configuration twice, where a
+/// configuration is the position of each process and the state of each object. It is exponential at worst, as the
+/// problem is NP-complete. A read-only operation is executed as soon as possible, and a value is never overwritten if
+/// it still has to be read and is not written again.
 struct SerialSearch<Object: SequentialSpecification> {
   private struct Step {
     var process: Int32
@@ -35,25 +37,28 @@ struct SerialSearch<Object: SequentialSpecification> {
   private var positions: [Int]
   private var states: [Int]
   private var values: [Int32]
-  /// How many operations are left that read or write each value.
+  /// The number of remaining operations that read each value. `writers` counts those that write it.
   private var readers: [Int32]
   private var writers: [Int32]
   private var left = 0
-  /// How many read-only operations are left on each key.
+  /// The number of remaining read-only operations on each key.
   private var readOnlyLeft: [Int32]
   private var steps: [Step] = []
   private var configuration = FingerprintSet.Fingerprint()
   private var seen = FingerprintSet()
 
   /// - Parameters:
-  ///   - processes: What each does, in its order.
-  ///   - values: The number of each key's initial value; empty if values have no numbers.
-  ///   - order: Contains the order of each process, and is kept to.
+  ///   - processes: The operations of each process, in order.
+  ///   - values: The number of each key's initial value. It is empty if values have no numbers.
+  ///   - order: A partial order that the search must respect. It contains the order of each process.
   init(
     _ object: Object, effects: [Effect], processes: [[SerialCall]], keys: Int, values: [Int32] = [],
     order: CausalOrder? = nil
   ) {
-    (self.object, self.processes, self.order, self.values) = (object, processes, order, values)
+    self.object = object
+    self.processes = processes
+    self.order = order
+    self.values = values
     isReadOnly = effects.map(\.isReadOnly)
     positions = [Int](repeating: 0, count: processes.count)
     states = [Int](repeating: object.initial, count: keys)
@@ -73,11 +78,12 @@ struct SerialSearch<Object: SequentialSpecification> {
     if isRead { readers[Int(call.value)] += change } else { writers[Int(call.value)] += change }
   }
 
-  /// - Parameter most: How many configurations to visit.
+  /// - Parameter most: The maximum number of configurations to visit.
   mutating func run(most: Int = .max, isStopped: () -> Bool) -> SerialAnswer {
     while true {
       settle()
       if left == 0 { return .possible }
+
       // Processes are tried in the order in which their next operations began.
       var tried: (begin: Int32, isSkipped: Bool) = (-1, true)
       if !seen.insert(configuration) {
@@ -85,6 +91,7 @@ struct SerialSearch<Object: SequentialSpecification> {
       } else if seen.count & 63 == 0, seen.count >= most || isStopped() {
         return .stopped
       }
+
       while !tryNext(after: tried) {
         while let step = steps.last, step.isForced { undo() }
         guard let step = steps.last else { return .impossible }
@@ -115,7 +122,7 @@ struct SerialSearch<Object: SequentialSpecification> {
     var (begin, isSkipped) = tried
     while true {
       if !isSkipped {
-        // The operation that was executed last may also not have happened.
+        // Try skipping the operation that was executed last, since it may not have happened.
         isSkipped = true
         if let process = next(from: begin), processes[process][positions[process]].begin == begin {
           let call = processes[process][positions[process]]
@@ -127,7 +134,8 @@ struct SerialSearch<Object: SequentialSpecification> {
       }
       guard begin < .max, let process = next(from: begin + 1) else { return false }
       let call = processes[process][positions[process]]
-      (begin, isSkipped) = (call.begin, false)
+      begin = call.begin
+      isSkipped = false
       guard isFree(call, process) else {
         isSkipped = true
         continue
@@ -143,18 +151,21 @@ struct SerialSearch<Object: SequentialSpecification> {
     }
   }
 
-  /// The process whose next operation was the first to begin, of those that began from then on.
+  /// The process whose next operation began earliest, among those that began at or after `begin`.
   private func next(from begin: Int32) -> Int? {
     var best: Int?
     var earliest = Int32.max
     for process in processes.indices where positions[process] < processes[process].count {
       let other = processes[process][positions[process]].begin
-      if other >= begin, other < earliest { (best, earliest) = (process, other) }
+      if other >= begin, other < earliest {
+        best = process
+        earliest = other
+      }
     }
     return best
   }
 
-  /// Whether all is over that is to be before it.
+  /// Whether all operations that must precede this one have been executed.
   private func isFree(_ call: SerialCall, _ process: Int) -> Bool {
     guard let order else { return true }
     for other in processes.indices where other != process && positions[other] < processes[other].count {
@@ -163,7 +174,7 @@ struct SerialSearch<Object: SequentialSpecification> {
     return true
   }
 
-  /// Whether it would overwrite a value that is still to be read, and that nobody writes again.
+  /// Whether the call would overwrite a value that still has to be read, and that is not written again.
   private func isStillNeeded(_ call: SerialCall) -> Bool {
     guard call.value >= 0, !values.isEmpty else { return false }
     let current = Int(values[Int(call.key)])

@@ -1,22 +1,25 @@
-/// The session guarantees of Terry et al. 1994, each on its own, and eventual consistency.
+/// Checks each of the session guarantees of Terry et al. 1994 on its own, and eventual consistency.
 ///
-/// Each read is done by some server, which has a set of writes in some order and returns the last for the key.
+/// In their model, each read is served by a server that holds some writes in some order, and returns the last one for
+/// the key.
 struct SessionCheck {
   let accesses: RegisterAccesses
 
-  /// The server has the earlier writes of the process.
+  /// Checks that the server has the earlier writes of the process.
   ///
-  /// It may have them before the one that it returns. So this alone is only broken by reading the initial value.
+  /// The server may order those writes before the one that it returns. So on its own, this guarantee is broken only by
+  /// reading the initial value.
   func readYourWrites() -> [Int]? {
     initialRead { accesses.isWrite[Int($0)] }
   }
 
-  /// The server has the writes that earlier reads of the process returned. Again it may have them in any order.
+  /// Checks that the server has the writes that the process has read before. Again, it may have them in any order.
   func monotonicReads() -> [Int]? {
     initialRead { !accesses.isWrite[Int($0)] && accesses.values[Int($0)] != Names.none }
   }
 
-  /// A read of the initial value after an operation of the same process that excludes it, and that operation. O(operations).
+  /// Finds a read of the initial value after an operation of the same process that rules it out, and returns both.
+  /// O(operations).
   private func initialRead(after isKnowing: (Int32) -> Bool) -> [Int]? {
     var last = [Int32](repeating: -1, count: accesses.keyCount)
     for process in accesses.byProcess {
@@ -33,9 +36,10 @@ struct SessionCheck {
     return nil
   }
 
-  /// Whether nothing is its own cause: a write is after what its process had read before. O(operations).
+  /// Whether no operation is its own cause, given that a write follows everything its process had read. O(operations).
   ///
-  /// This is what *writes follow reads* alone comes to. Each process goes on until it reads what is not written yet.
+  /// This is all that *writes follow reads* requires on its own. Each process runs until it reads a value that has not
+  /// been written yet.
   func hasCauses() -> Bool {
     var written: Set<UInt64> = []
     var waiting: [UInt64: [Int]] = [:]
@@ -60,22 +64,24 @@ struct SessionCheck {
     return left == 0
   }
 
-  /// Eventual consistency, where a finite history can show it: final reads of a key return the last write in one order.
+  /// Checks the part of eventual consistency that a finite history can show: the final reads of a key return the last
+  /// write in one common order.
   ///
-  /// Viotti and Vukolić 2016. Of writes with unknown outcome each final read may see any or none.
+  /// See Viotti and Vukolić 2016. Each final read may see any of the writes with an unknown outcome, or none.
   ///
-  /// - Returns: Final reads that do not agree, and nothing if they do.
+  /// - Returns: Final reads that disagree, or nil if all agree.
   func disagreement(in operations: [RecordedHistory.Operation]) -> [Int]? {
     var finals: [[Int32]] = Array(repeating: [], count: accesses.keyCount)
     for index in 0..<accesses.count
     where operations[Int(accesses.historyIndices[index])].span.isFinal && !accesses.isWrite[index] {
       finals[Int(accesses.keys[index])].append(Int32(index))
     }
+
     for (key, reads) in finals.enumerated() where !reads.isEmpty {
       let writes = accesses.lines[key].flatMap { accesses.lineWrites[$0.writes] }
       let known = Set(writes.filter { accesses.isKnown[Int($0)] }.map { accesses.values[Int($0)] })
       let unknown = Set(writes.filter { !accesses.isKnown[Int($0)] }.map { accesses.values[Int($0)] })
-      // All but one value must be of writes with unknown outcome.
+      // All values but one must come from writes with an unknown outcome.
       var settled: Int32?
       for read in reads where !unknown.contains(accesses.values[Int(read)]) {
         let value = accesses.values[Int(read)]

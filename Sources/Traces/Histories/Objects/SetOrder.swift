@@ -1,25 +1,31 @@
-/// Linearizability of a set that is read as a whole, and whose elements are added once and removed at most once.
+/// Checks linearizability of a set that is read as a whole, and whose elements are added once and removed at most once.
 ///
 /// Adds and removes of different elements commute, so only the *observations* are ordered: reads and `contains`. Each
-/// takes the earliest moment at which its elements allow it. An add or a remove needs no place in the order, only a
-/// bound on these moments. So one with unknown outcome costs no more than another.
+/// takes the earliest moment that its elements allow. An add or a remove needs no place in the order, and only bounds
+/// these moments. So an unknown outcome costs nothing extra.
 ///
-/// Without removes there is never a choice, and the time is linear in what was read, times the number of concurrent
+/// Without removes there is never a choice, and the time is the total size of the reads times the number of concurrent
 /// reads. With removes, the orders of concurrent reads are searched.
 struct SetOrder {
   private struct Element {
     var add: Interval?
     var remove: Interval?
-    /// Observations that are not ordered yet: reads that have it, `contains` that found it, and those that did not.
-    var (readsLeft, foundLeft, missedLeft) = (0, 0, 0)
-    /// When the first ordered observation had it.
+    /// The number of unordered reads that have the element.
+    var readsLeft: Int = 0
+    /// The number of unordered calls of `contains` that found the element.
+    var foundLeft: Int = 0
+    /// The number of unordered calls of `contains` that did not find the element.
+    var missedLeft: Int = 0
+    /// The moment of the first ordered observation that has the element.
     var firstSeen: Int64?
-    /// The last beginning and the last end of the observations that have it.
-    var (lastBegin, lastEnd) = (Int64.min, Int64.min)
+    /// The last beginning of an observation that has the element.
+    var lastBegin: Int64 = .min
+    /// The last end of an observation that has the element.
+    var lastEnd: Int64 = .min
 
     var isPresentLeft: Bool { readsLeft + foundLeft > 0 }
 
-    /// Whether it may be there after its remove has ended, because the remove came before the add.
+    /// Whether the element may be present after its remove has ended, because the remove came before the add.
     var mayOutliveRemove: Bool {
       guard let add, let remove else { return false }
       return remove.isRequired && remove.begin < add.end && lastEnd > remove.end
@@ -29,7 +35,7 @@ struct SetOrder {
   private struct Observation {
     var index: Int
     var interval: Interval
-    /// Ascending.
+    /// The elements that were found, in ascending order.
     var present: [Int32]
     /// The element that a `contains` did not find.
     var missed: Int32?
@@ -45,17 +51,19 @@ struct SetOrder {
   private typealias Move = (observation: Int, moment: Int64)
 
   private var elements: [Element] = []
-  /// In the order in which they began, and linked while they are not ordered. The last link is the head.
+  /// The observations, in the order in which they began. The unordered ones form a linked list, whose head is the last
+  /// link.
   private var observations: [Observation] = []
   private var next: [Int] = []
   private var previous: [Int] = []
   private var readsLeft = 0
-  /// The elements whose add happened for certain, by its end.
+  /// The elements whose add certainly happened, sorted by the end of the add.
   private var byAddEnd: [Int32] = []
   private var steps: [(move: Move, alternatives: [Move], newlySeen: [Int32])] = []
   private var configuration = FingerprintSet.Fingerprint()
 
-  /// Nil if an element that is removed is also added or removed twice, or if a reply says that it has changed the set.
+  /// Fails if an element that is removed is also added or removed twice, or if a reply says that its operation changed
+  /// the set.
   init?(_ part: ObjectPart, lists: [[Int32]]) {
     guard part.effects.allSatisfy({ $0.answer != 1 }) else { return nil }
     var numbers: [Int32: Int32] = [:]
@@ -66,6 +74,7 @@ struct SetOrder {
       elements.append(Element())
       return Int32(elements.count - 1)
     }
+
     for (index, (effect, interval)) in zip(part.effects, part.intervals).enumerated() {
       switch effect.kind {
       case .add:
@@ -82,7 +91,8 @@ struct SetOrder {
         guard elements[element].remove == nil else { return nil }
         elements[element].remove = interval
       case .contains:
-        let (element, isFound) = (number(effect.value), effect.other == 1)
+        let element = number(effect.value)
+        let isFound = effect.other == 1
         observations.append(
           Observation(
             index: index, interval: interval, present: isFound ? [element] : [], missed: isFound ? nil : element,
@@ -93,11 +103,12 @@ struct SetOrder {
         observations.append(Observation(index: index, interval: interval, present: present, isWhole: true))
       }
     }
+
     guard repeated.allSatisfy({ elements[Int($0)].remove == nil }) else { return nil }
     prepare()
   }
 
-  /// When the first of two adds took effect; nil if that is no interval.
+  /// The time in which the first of two adds took effect, or nil if that is not an interval.
   private static func first(of one: Interval, _ other: Interval) -> Interval? {
     let ends = [one, other].map { $0.isRequired ? $0.end : .max }
     guard [one, other].allSatisfy({ $0.isRequired || $0.end == .max }) else { return nil }
@@ -137,11 +148,12 @@ struct SetOrder {
 
   // MARK: The search
 
-  /// - Parameter most: How many choices to visit.
+  /// - Parameter most: The maximum number of choices to visit.
   mutating func run(most: Int = .max, isStopped: () -> Bool) -> LinearizationAnswer {
     let head = observations.count
     var seen = FingerprintSet()
-    var (blocked, rounds) = (next[head], 0)
+    var blocked = next[head]
+    var rounds = 0
     while next[head] != head {
       rounds += 1
       if rounds & 63 == 0, seen.count >= most || isStopped() { return .stopped }
@@ -163,12 +175,14 @@ struct SetOrder {
     return .possible
   }
 
-  /// A moment stands for the time just after the event with this number.
+  /// The moment of the last step. A moment stands for the time just after the event with that number.
   private var now: Int64 { steps.last?.move.moment ?? -1 }
 
-  /// The observations that begin before any other one that is left has ended.
+  /// The remaining observations that begin before any remaining observation has ended.
   private func ready() -> [Int] {
-    var (ready, deadline, number) = ([Int](), Int64.max, next[observations.count])
+    var ready: [Int] = []
+    var deadline = Int64.max
+    var number = next[observations.count]
     while number != observations.count, observations[number].interval.begin < deadline {
       ready.append(number)
       deadline = min(deadline, observations[number].interval.end)
@@ -177,7 +191,7 @@ struct SetOrder {
     return ready
   }
 
-  /// The possible moves, the earliest first. A move that is the earliest and rules out nothing has no alternative.
+  /// The possible moves, earliest first. If the earliest move rules out nothing, it is the only one returned.
   private func moves(_ ready: [Int], before deadline: Int64) -> [Move] {
     var moves: [(move: Move, isHarmless: Bool)] = []
     for number in ready {
@@ -198,7 +212,7 @@ struct SetOrder {
     return moves.prefix(moves.first?.isHarmless == true ? 1 : .max).map(\.move)
   }
 
-  /// Whether no other observation can want to precede the adds of these elements; nil if one has to.
+  /// Whether no other observation might need to precede the adds of these elements. It is nil if one certainly does.
   private func isHarmless(toAdd new: [Int32], for number: Int) -> Bool? {
     var isHarmless = true
     for element in new where isAbsentLeft(elements[Int(element)]) {
@@ -224,7 +238,7 @@ struct SetOrder {
       guard let add = elements[Int(element)].add else { return nil }
       moment = max(moment, add.begin)
     }
-    /// Waits for the remove of an element that has been added by now. False if that does not help.
+    /// Waits for the remove of an element that has been added by now. Returns false if waiting does not help.
     func waitUntilGone(_ number: Int32) -> Bool {
       let element = elements[Int(number)]
       guard let add = element.add, element.firstSeen != nil || add.isRequired && add.end <= moment,
@@ -234,8 +248,9 @@ struct SetOrder {
       moment = max(moment, remove.begin)
       return true
     }
+
     if observation.isWhole {
-      // An element that the last read lacked is either gone for good, or was not due yet.
+      // An element that the last read lacked is either gone for good, or did not have to be added yet.
       let lastRead = steps.lastIndex { observations[$0.move.observation].isWhole }
       for step in steps[(lastRead ?? 0)...] {
         guard observations[step.move.observation].present.allSatisfy(waitUntilGone) else { return nil }
@@ -249,11 +264,13 @@ struct SetOrder {
     } else if let missed = observation.missed, !waitUntilGone(missed) {
       return nil
     }
+
     guard moment < deadline else { return nil }
     return observation.present.allSatisfy { canBePresent(elements[Int($0)], at: moment) } ? moment : nil
   }
 
-  /// After its remove has ended, an element is there only if the remove did nothing. Then it stays for ever.
+  /// Whether an element can be present at a moment. After its remove has ended, that requires that the remove did
+  /// nothing, and the element then stays forever.
   private func canBePresent(_ element: Element, at moment: Int64) -> Bool {
     guard let remove = element.remove, remove.end <= moment else { return true }
     return !isAbsentLeft(element)
@@ -270,7 +287,7 @@ struct SetOrder {
     previous[next[move.observation]] = previous[move.observation]
   }
 
-  /// - Returns: What else could have been done instead of the last step.
+  /// - Returns: The untried alternatives to the last step.
   private mutating func undo() -> [Move] {
     let (move, alternatives, new) = steps.removeLast()
     for element in new { elements[Int(element)].firstSeen = nil }

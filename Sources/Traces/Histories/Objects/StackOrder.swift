@@ -1,16 +1,18 @@
-/// Stacks whose values are pushed once.
+/// Checks linearizability of stacks in which each value is pushed only once.
 ///
-/// A value is surely on the stack from the end of its push to the beginning of its pop. A history is linearizable unless such
-/// times cover a pop that found nothing, or join into a stretch that none of their values can enclose (Lee and Mathur 2025). One
-/// sweep finds both, in time O(n (log n + clients)).
+/// A value is certainly on the stack from the end of its push to the beginning of its pop. A history is linearizable
+/// unless such periods cover a pop that found the stack empty, or join into a stretch that none of their values can
+/// enclose (Lee and Mathur 2025). One sweep finds both, in time O(n (log n + clients)).
 ///
-/// A pop with unknown outcome may have taken any *orphan*, a value that no pop returned. Each conflict of the sweep says that one
-/// of its orphans needs an earlier pop. ``PopAssignment`` meets these demands, and the sweep is repeated.
+/// A pop with an unknown outcome may have taken any *orphan*, a value that no pop returned. Each conflict in the sweep
+/// means that one of its orphans needs an earlier pop. ``PopAssignment`` meets these demands, and the sweep is
+/// repeated.
 struct StackOrder {
   private struct Value {
     var put: Int
     var take: Int?
-    var (putBegin, putEnd): (Int64, Int64)
+    var putBegin: Int64
+    var putEnd: Int64
     var takeBegin: Int64 = .max
     var orphan: Int?
   }
@@ -19,9 +21,9 @@ struct StackOrder {
   private typealias Conflict = (take: Int, chain: [(value: Int, until: Int64)])
 
   private let part: ObjectPart
-  /// In the order in which their pushes begin.
+  /// The values, in the order in which their pushes begin.
   private var values: [Value] = []
-  /// The pops that have ended, in that order, each with its value.
+  /// The pops that have ended, in the order of their ends, each with its value.
   private var takes: [(index: Int, value: Int?)] = []
   private var unknownBegins: [Int64] = []
   private var wrong: [Int]?
@@ -34,8 +36,10 @@ struct StackOrder {
       if numbers.updateValue(values.count, forKey: part.effects[index].value) != nil { return nil }
       values.append(Value(put: index, putBegin: part.intervals[index].begin, putEnd: part.intervals[index].end))
     }
+
     for index in order where part.effects[index].kind == .take {
-      let (result, interval) = (part.effects[index].value, part.intervals[index])
+      let result = part.effects[index].value
+      let interval = part.intervals[index]
       if result == Names.unknown { unknownBegins.append(interval.begin) }
       if interval.isRequired { takes.append((index, numbers[result])) }
       guard let number = numbers[result] else {
@@ -47,21 +51,28 @@ struct StackOrder {
         if part.intervals[other].isRequired { wrong = [values[number].put, other, index] }
       }
       if interval.end < values[number].putBegin { wrong = [values[number].put, index] }
-      (values[number].take, values[number].takeBegin) = (index, interval.begin)
+      values[number].take = index
+      values[number].takeBegin = interval.begin
     }
+
     takes.sort { part.intervals[$0.index].end < part.intervals[$1.index].end }
-    // A value whose pop overlaps its push can go at once, and is in nobody's way.
+    // A value whose pop overlaps its push can be popped at once, and so blocks nothing.
     takes.removeAll { [values] in $0.value.map { values[$0].takeBegin < values[$0].putEnd } ?? false }
   }
 
-  /// Some operations that cannot be ordered; none if all can. Nil if the unknown outcomes take too much work.
+  /// Some operations that cannot be ordered, or an empty list if all can. It is nil if the unknown outcomes take too
+  /// much work.
   mutating func conflict() -> [Int]? {
     if let wrong { return wrong }
     let orphans = values.indices.filter { values[$0].take == nil }
-    for (orphan, number) in orphans.enumerated() { (values[number].orphan, values[number].takeBegin) = (orphan, .min) }
-    // At first each orphan goes as soon as it is in the way, which gives it a deadline.
+    for (orphan, number) in orphans.enumerated() {
+      values[number].orphan = orphan
+      values[number].takeBegin = .min
+    }
+    // First remove each orphan as soon as it blocks a pop, which gives it a deadline.
     let (certain, deadlines) = sweep()
     if let first = certain.first { return operations(first) }
+
     let begins = unknownBegins
     func pops(before moment: Int64) -> Int { begins.partitionIndex { $0 > moment } }
     var assignment = PopAssignment(pops: begins.count, limits: orphans.map { deadlines[$0].map(pops) })
@@ -85,12 +96,13 @@ struct StackOrder {
     return Set([conflict.take] + all.flatMap { [values[$0].put, values[$0].take].compactMap { $0 } }).sorted()
   }
 
-  /// Takes the pops in the order of their ends. Each removes its value and all that must lie above it. Their stretch of time is
-  /// then closed to the other values, which can all enclose it or follow it.
+  /// Processes the pops in the order of their ends. Each pop removes its value and all values that must lie above it.
+  /// Their stretch of time is then closed to the other values, which can all enclose it or follow it.
   ///
-  /// - Returns: Also, by value, the end of the pop that has removed it.
+  /// - Returns: The conflicts and, for each value, the end of the pop that removed it.
   private func sweep() -> (conflicts: [Conflict], deadlines: [Int64?]) {
-    var (conflicts, deadlines) = ([Conflict](), [Int64?](repeating: nil, count: values.count))
+    var conflicts: [Conflict] = []
+    var deadlines = [Int64?](repeating: nil, count: values.count)
     var closed: [(begin: Int64, end: Int64)] = []
     // A union-find structure that skips removed values.
     var next = values.indices.map { values[$0].putEnd == .max ? $0 + 1 : $0 } + [values.count]
@@ -106,25 +118,32 @@ struct StackOrder {
       let index = closed.partitionIndex { $0.end >= moment }
       return index < closed.count && closed[index].begin <= moment ? closed[index] : (moment, moment)
     }
+
     var work = 0
     for (take, own) in takes where own.map({ deadlines[$0] == nil }) ?? true {
       let interval = part.intervals[take]
-      if let own { (deadlines[own], next[own]) = (interval.end, own + 1) }
+      if let own {
+        deadlines[own] = interval.end
+        next[own] = own + 1
+      }
       let begin = own.map { stretch(around: values[$0].putEnd).begin } ?? .min
       let first = values.partitionIndex { $0.putBegin > begin }
-      var (end, before) = (interval.begin, Int64.min)
+      var end = interval.begin
+      var before = Int64.min
       while end != before {
         before = end
         end = stretch(around: end).end
         var number = present(from: first)
         while number < values.count, values[number].putBegin < end {
           if values[number].putEnd < end {
-            (deadlines[number], next[number]) = (interval.end, number + 1)
+            deadlines[number] = interval.end
+            next[number] = number + 1
             end = min(interval.end, max(end, values[number].takeBegin))
           }
           number = present(from: number + 1)
         }
       }
+
       if end == interval.end {
         conflicts.append(
           (take, chain(from: own == nil ? interval.begin : begin, to: end, isEnclosed: own != nil, deadlines)))
@@ -139,7 +158,8 @@ struct StackOrder {
     return (conflicts, deadlines)
   }
 
-  /// Few of the removed values that cover a stretch. An orphan is taken only where no other value goes on.
+  /// Picks a few of the removed values that cover a stretch. It picks an orphan only if no other value extends the
+  /// chain.
   private func chain(from begin: Int64, to end: Int64, isEnclosed: Bool, _ deadlines: [Int64?]) -> [(
     value: Int, until: Int64
   )] {
@@ -147,7 +167,10 @@ struct StackOrder {
       deadlines[$0] != nil && values[$0].takeBegin > begin && (!isEnclosed || values[$0].putEnd >= begin)
     }
     .sorted { values[$0].putEnd < values[$1].putEnd }[...]
-    var (chain, covered, lastKnown, lastOrphan) = ([Int](), begin, Int?.none, Int?.none)
+    var chain: [Int] = []
+    var covered = begin
+    var lastKnown: Int?
+    var lastOrphan: Int?
     func reach(_ number: Int?) -> Int64 { number.map { values[$0].takeBegin } ?? .min }
     while covered < end {
       while let number = rest.first, values[number].putEnd <= covered {

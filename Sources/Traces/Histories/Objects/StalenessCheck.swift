@@ -1,7 +1,7 @@
-/// How old values can have been when they were read.
+/// A bound on how old values were when they were read.
 public enum Staleness: Equatable, Sendable {
   case atMost(Int)
-  /// A read returned what nobody had written by then.
+  /// A read returned a value that had not been written by then.
   case unbounded
   case unknown(String)
 }
@@ -11,9 +11,10 @@ struct StalenessCheck {
   let objects: ObjectHistory
 
   /// The least k for which the history is k-atomic: there is an order, within the times of the operations, in which
-  /// each read returns one of the last k values. 1 is linearizability.
+  /// each read returns one of the last k values. Linearizability is k = 1.
   ///
-  /// Aiyer, Alvisi and Bazzi 2005; Golab, Li and Shah 2011. The initial value counts as one. Exponential at worst.
+  /// See Aiyer, Alvisi and Bazzi 2005, and Golab, Li and Shah 2011. The initial value counts as one of the values. The
+  /// search is exponential at worst.
   func versionsStale(isStopped: () -> Bool) -> Staleness {
     var most = 1
     for part in objects.parts() {
@@ -23,7 +24,7 @@ struct StalenessCheck {
         return search.run(isStopped: isStopped).isImpossible
       }
       guard isAfterWrites(part) else { return .unbounded }
-      // Twice as many until there are enough, and then between.
+      // Double the number of versions until it is enough, and then bisect.
       var low = most - 1
       var high = most
       while true {
@@ -38,17 +39,19 @@ struct StalenessCheck {
     return .atMost(most)
   }
 
-  /// The least time for which the history is linearizable if each read begins that much earlier: no read returned a
-  /// value that was overwritten longer ago.
+  /// The least time by which all reads must begin earlier to make the history linearizable. No read returned a value
+  /// that had been overwritten longer ago than that.
   ///
-  /// Delta-atomicity of Golab, Li and Shah 2011. In the unit of the history's times, or in events if it has none.
-  /// O(n log n · log time) where values are written once.
+  /// This is the delta-atomicity of Golab, Li and Shah 2011. The result is in the unit of the history's times, or in
+  /// events if it has none. It takes O(n log n · log time) if values are written once.
   func timeStale(isStopped: () -> Bool) -> Staleness {
     let times = objects.history.times
     guard zip(times, times.dropFirst()).allSatisfy({ $0 <= $1 }) else { return .unknown("the clock ran backwards") }
     func time(_ event: Int64) -> Int64 {
-      event == .max ? .max : times.isEmpty ? event : times[Int(event)] - times[0]
+      if event == .max { return .max }
+      return times.isEmpty ? event : times[Int(event)] - times[0]
     }
+
     var most: Int64 = 0
     for part in objects.parts() {
       guard isAfterWrites(part) else { return .unbounded }
@@ -73,7 +76,7 @@ struct StalenessCheck {
     return .atMost(Int(most))
   }
 
-  /// Bisects between a bound that some read exceeds and one that none does; nil if a test has no answer.
+  /// Bisects between a bound that some read exceeds and one that none does. It returns nil if a test has no answer.
   private func leastBound<T: BinaryInteger>(above low: T, upTo high: T, _ isExceeded: (T) -> Bool?) -> T? {
     guard high - low > 1 else { return high }
     let middle: T = low + (high - low) / 2
@@ -81,7 +84,7 @@ struct StalenessCheck {
     return leastBound(above: isLow ? middle : low, upTo: isLow ? high : middle, isExceeded)
   }
 
-  /// Whether each value that was read had begun to be written when the read ended.
+  /// Whether a write of each value had begun by the time a read of that value ended.
   private func isAfterWrites(_ part: ObjectPart) -> Bool {
     var begins: [Int32: Int64] = [Names.none: .min]
     for (effect, interval) in zip(part.effects, part.intervals) where effect.kind == .write {

@@ -1,11 +1,12 @@
-/// A whole store as one object, whose operations are transactions: for histories in which a value is written several times.
+/// A whole store as one object, whose operations are transactions. It is for histories in which a value is written
+/// several times.
 ///
-/// Then no read tells which transaction it is from, and graphs of dependencies are of no use. What is left is to search
-/// for an order in real time, which is strict serializability.
+/// In such a history, a read does not identify its writer, so dependency graphs are of no use. All that remains is to
+/// search for an order in real time, which checks strict serializability.
 struct StoreObject: SequentialSpecification {
   let initial = 0
   private let transactions: [ArraySlice<RecordedHistory.Access>]
-  /// The value of each key, by the number of the state.
+  /// The value of each key in each numbered state.
   private var states: NumberedStates<[Int32]>
 
   init(_ transactions: [ArraySlice<RecordedHistory.Access>], keyCount: Int) {
@@ -29,7 +30,8 @@ struct StoreObject: SequentialSpecification {
 extension RecordedHistory {
   /// Whether the transactions can be ordered, each at a moment within its time, so that all reads are right.
   ///
-  /// Exponential in the number of transactions at the same time, and linear in all others. Registers and banks only.
+  /// The search is exponential in the number of concurrent transactions, and linear in the length of the history. It
+  /// supports only registers and banks.
   func strictSerializability(isStopped: () -> Bool) -> Verdict {
     guard case .registerTransactions(let transactions) = content else { return .unknown("these are no registers") }
     let historyIndices = transactions.indices.filter { historyIndex in
@@ -40,10 +42,10 @@ extension RecordedHistory {
     case .possible: return .holds
     case .stopped: return .unknown("there was not enough time to order the transactions")
     case .impossible(let blocked, _):
-      // Transactions that began later have no part in the violation.
+      // Transactions that began later play no part in the violation.
       let end = transactions[historyIndices[blocked]].span.end
       let early = historyIndices.filter { transactions[$0].span.begin <= end }
-      // Without its transfers a bank would be wrong for no reason, and so would a read without its writer.
+      // Keep all transfers of a bank, and the writer of each read, since dropping them would create a false violation.
       let fixed = type == .bank ? early.filter { writes(transactions[$0]) } : []
       let core = LeastCore(of: early.filter { type != .bank || !writes(transactions[$0]) }, isStopped: isStopped) {
         rest in
@@ -70,17 +72,19 @@ extension RecordedHistory {
     _ historyIndices: [Int], _ transactions: [Transaction], isStopped: () -> Bool
   ) -> LinearizationAnswer {
     let parts = historyIndices.map { accesses(of: transactions[$0]) }
-    // Those that do the same are interchangeable.
+    // Transactions with the same accesses are interchangeable.
     var classes: [[Int32]: Int32] = [:]
     let effects = historyIndices.indices.map { index in
       let content = parts[index].flatMap { [Int32($0.kind.rawValue), $0.key, $0.value] }
       return Effect(isQuery: !writes(transactions[historyIndices[index]]), number: classes.number(of: content))
     }
+
     let intervals = historyIndices.map { historyIndex in
       let span = transactions[historyIndex].span
       let isKnown = span.outcome == .ok
       return Interval(begin: Int64(span.begin), end: isKnown ? Int64(span.end) : .max, isRequired: isKnown)
     }
+
     func run(_ object: some SequentialSpecification) -> LinearizationAnswer {
       var search = LinearizationSearch(object, effects: effects, intervals: intervals)
       return search.run(isStopped: isStopped)

@@ -2,22 +2,22 @@ import Foundation
 
 /// A text that is appended to, replaced, and read as a whole.
 ///
-/// Of a text only this can matter: which of those that are read it is a beginning of. So its state is the first of
-/// these, in alphabetical order, and its own length; and all texts that no read begins with are one state. A step takes
-/// time in the length of what is appended, not of the text.
+/// All that matters about a text is which of the texts that were read it is a prefix of. So a state is the first such
+/// text in alphabetical order, together with the current length. All texts that are a prefix of no read share one
+/// state. A step takes time proportional to the appended part, not to the whole text.
 struct TextObject: SequentialSpecification {
-  /// No read returns anything that begins with it.
+  /// The state of a text that is a prefix of no read.
   static let lost = -1
 
   let effects: [Effect]
   let initial: Int
   /// The texts that were read, in alphabetical order, without those that are prefixes of others.
   private let found: [[UInt8]]
-  /// How many bytes each has in common with the one before.
+  /// The length of the prefix that each text in `found` shares with the previous one.
   private let common: [Int]
   /// The bytes that each operation appends.
   private var added: [[UInt8]]
-  /// For a read the state in which it can happen, for a write the one that it leaves.
+  /// For a read, the state in which it can happen. For a write, the state that it leaves.
   private var states: [Int]
   private let isReplaced: Bool
 
@@ -34,6 +34,7 @@ struct TextObject: SequentialSpecification {
       if let last = found.last, text.starts(with: last) { found.removeLast() }
       found.append(text)
     }
+
     let common = found.indices.map { index in
       index == 0 ? 0 : zip(found[index - 1], found[index]).prefix { $0 == $1 }.count
     }
@@ -41,7 +42,9 @@ struct TextObject: SequentialSpecification {
       let low = found.partitionIndex { !$0.lexicographicallyPrecedes(text) }
       return low < found.count && found[low].starts(with: text) ? low << 32 | text.count : Self.lost
     }
-    (self.found, self.common) = (found, common)
+
+    self.found = found
+    self.common = common
     isReplaced = effects.contains { $0.kind == .write }
     initial = found.isEmpty ? Self.lost : 0
     added = effects.map { $0.kind == .append ? text($0.value) : [] }
@@ -55,7 +58,8 @@ struct TextObject: SequentialSpecification {
     default: break
     }
     guard state != Self.lost else { return state }
-    let (first, length) = (state >> 32, state & 0xffff_ffff)
+    let first = state >> 32
+    let length = state & 0xffff_ffff
     let new = added[operation]
     var index = first
     repeat {

@@ -1,25 +1,27 @@
-/// Registers whose values are written once: each value has a time in which it must have been current.
+/// Checks linearizability of registers whose values are written only once, using the period in which each value must
+/// have been current.
 ///
-/// A value is current from its write to its last read. So it is no later than `end`, where the first of these
-/// operations is over, and no earlier than `begin`, where the last of them begins. One value must be before another if
-/// its `end` is before the other's `begin`. The history is linearizable if no two values must each be before the other:
-/// a longer cycle contains such a pair, because the value in it with the least `end` must be before all others. These
-/// are the zones of Gibbons and Korach (1997). O(n log n).
+/// A value is current from its write to its last read. So it becomes current no later than `end`, when the first of
+/// these operations ends, and stays current at least until `begin`, when the last of them begins. One value must
+/// precede another if its `end` is before the other's `begin`. The history is linearizable if no two values must each
+/// precede the other. A longer cycle always contains such a pair, because its value with the least `end` must precede
+/// all others. These are the zones of Gibbons and Korach (1997). O(n log n).
 struct ValueZones {
   struct Zone {
     var end: Int64
     var begin: Int64
-    /// The operations that set these, and the write: indices, -1 for the initial value.
+    /// The index of the operation that sets `end`. `last` sets `begin`, and `write` is the write. All are -1 at first
+    /// for the initial value.
     var first: Int
     var last: Int
     var write: Int
   }
 
   private var zones: [Zone] = []
-  /// Operations that nothing can explain: a read, with its write if it was later.
+  /// A read that nothing can explain, together with its write if that came later.
   private var wrong: [Int]?
 
-  /// Nil if a value is written twice.
+  /// Fails if a value is written twice, or if an operation is neither a read nor a write.
   init?(_ part: ObjectPart) {
     var numbers: [Int32: Int] = [Names.none: 0]
     zones.append(Zone(end: .min, begin: .min, first: -1, last: -1, write: -1))
@@ -29,6 +31,7 @@ struct ValueZones {
       let interval = part.intervals[index]
       zones.append(Zone(end: interval.end, begin: interval.begin, first: index, last: index, write: index))
     }
+
     for (index, effect) in part.effects.enumerated() where effect.kind == .read {
       let interval = part.intervals[index]
       guard let number = numbers[effect.value] else {
@@ -39,19 +42,25 @@ struct ValueZones {
         wrong = [zones[number].write, index]
         return
       }
-      if interval.end < zones[number].end { (zones[number].end, zones[number].first) = (interval.end, index) }
-      if interval.begin > zones[number].begin { (zones[number].begin, zones[number].last) = (interval.begin, index) }
+      if interval.end < zones[number].end {
+        zones[number].end = interval.end
+        zones[number].first = index
+      }
+      if interval.begin > zones[number].begin {
+        zones[number].begin = interval.begin
+        zones[number].last = index
+      }
     }
   }
 
-  /// Some operations that cannot be ordered, at most six, or nothing.
+  /// At most six operations that cannot be ordered, or nil if all can.
   func conflict() -> [Int]? {
     if let wrong { return wrong }
     guard let (one, other) = Self.conflict(zones) else { return nil }
     return Set([one, other].flatMap { [$0.first, $0.last, $0.write] }).subtracting([-1]).sorted()
   }
 
-  /// Two zones each of which must be before the other.
+  /// Finds two zones that must each precede the other.
   static func conflict(_ zones: [Zone]) -> (Zone, Zone)? {
     let zones = zones.sorted { $0.end < $1.end }
     // The latest `begin` so far, to find the first zone that begins after a moment.

@@ -1,6 +1,8 @@
-/// The replies to operations that change something. Some only acknowledge, and some say what the operation has found.
+/// Collects the replies to updates. Some replies only acknowledge an update, and others are *answers*, which say what
+/// it found.
 ///
-/// Only the whole file tells which: `true` is an answer if the function also says `false`, and `1` may repeat an argument.
+/// Only the whole file shows which is which: `true` is an answer if the function also returns `false`, and `1` may just
+/// repeat an argument.
 struct Answers {
   typealias Operation = RecordedHistory.Operation
 
@@ -12,8 +14,8 @@ struct Answers {
   private var replies: [Function: [(index: Int, reply: Reply)]] = [:]
 
   /// For each function, the first reply that may be an answer, but has no known form.
-  private var strangers: [Function: String] = [:]
-  private var strangeOperations: [(index: Int, function: Function)] = []
+  private var unrecognisedReplies: [Function: String] = [:]
+  private var unrecognisedOperations: [(index: Int, function: Function)] = []
   /// Whether a reply has fields that its function never sets, as in Go's structs.
   var hasZeroValues: Bool = false
 
@@ -32,6 +34,7 @@ struct Answers {
     let hasElement = function == .add || function == .remove
     let repeats = hasElement && isArgument(whole, effect.value)
     let reply = hasElement && !repeats ? event.membership(whole)?.answer ?? whole : whole
+
     if !function.isConditional, let number = Int64(event.string(reply)) {
       add(.number(number, repeatsArgument: repeats), to: function, at: index)
     } else if event.kind(reply) == .boolean, !repeats {
@@ -47,35 +50,38 @@ struct Answers {
         || function == .cas && !hasZeroValues && event.integer(reply) == 0
     {
       noteStranger(reply, in: event, to: function)
-      strangeOperations.append((index, function))
+      unrecognisedOperations.append((index, function))
     }
   }
 
   mutating func noteStranger(_ reply: EventText.Value, in event: EventText, to function: Function) {
-    strangers[function] = strangers[function] ?? "\(event.shown(reply).prefix(60)) in line \(event.line)"
+    unrecognisedReplies[function] =
+      unrecognisedReplies[function] ?? "\(event.shown(reply).prefix(60)) in line \(event.line)"
   }
 
   mutating func add(_ reply: Reply, to function: Function, at index: Int) {
     replies[function, default: []].append((index, reply))
   }
 
-  /// Gives the operations their answers. Replies that may be either go into a rival.
+  /// Attaches the answers to their operations. Replies that may or may not be answers go into a rival interpretation.
   func apply(to history: inout RecordedHistory, _ options: ReadingOptions) {
     let heeded = Function.allCases.filter { !options.acknowledged.contains("\($0.name)") }
     for function in heeded {
-      if let reply = strangers[function] { history.leaveUnchecked(reply, to: function) }
+      if let reply = unrecognisedReplies[function] { history.leaveUnchecked(reply, to: function) }
     }
-    guard case .operations(var sure) = history.content, !replies.isEmpty || !strangers.isEmpty else { return }
-    for (index, function) in strangeOperations where heeded.contains(function) {
+
+    guard case .operations(var sure) = history.content, !replies.isEmpty || !unrecognisedReplies.isEmpty else { return }
+    for (index, function) in unrecognisedOperations where heeded.contains(function) {
       sure[index].span.outcome = .unknown
       sure[index].span.end = .max
     }
+
     var doubtful: [(index: Int, answer: Int32)] = []
     var doubted: [String] = []
     for function in Function.allCases {
       guard let all = replies[function] else { continue }
       guard heeded.contains(function) else {
-        // A refusal that is not to be checked is still no success.
+        // Even a refusal that should not be checked is not a success.
         for (index, _) in all where function.isConditional { sure[index].span.outcome = .failed }
         continue
       }
@@ -95,11 +101,13 @@ struct Answers {
         doubted.append("\(function.name)")
       }
     }
+
     var strict = sure
     for (index, answer) in doubtful { strict[index].take(answer, of: history.type) }
     Self.dropTrivial(&sure)
     Self.dropTrivial(&strict)
     history.content = .operations(sure)
+
     guard doubtful.contains(where: { strict[$0.index].answer != Names.none }) else { return }
     var rival = history
     rival.content = .operations(strict)
@@ -124,6 +132,7 @@ struct Answers {
         areRepetitions = areRepetitions && repeats
       }
     }
+
     if areRepetitions || hasZeroValues && numbers.allSatisfy({ $0.number == 0 }) { numbers = [] }
     if history.type == .counter {
       if truths.contains(where: { $0.answer == 0 }) { history.leaveUnchecked("false", to: function) }
@@ -136,8 +145,8 @@ struct Answers {
     return truths
   }
 
-  /// The only add of an element cannot have found it, and the checks are faster without such answers.
-  /// A lock may refuse a release from anybody but its holder.
+  /// Removes answers that say nothing, because the checks are faster without them. The only add of an element cannot
+  /// have found it, and a lock may refuse a release from anybody but its holder.
   private static func dropTrivial(_ operations: inout [Operation]) {
     var adds: [KeyedValue: Int] = [:]
     var holders: Set<KeyedValue> = []
@@ -151,6 +160,7 @@ struct Answers {
       default: break
       }
     }
+
     for (index, operation) in operations.enumerated() {
       if case .add(let value) = operation.call, adds[KeyedValue(operation.key, value)] == 1 {
         operations[index].answer = Names.none
@@ -167,7 +177,7 @@ extension RecordedHistory {
 }
 
 extension RecordedHistory.Operation {
-  /// An add or a remove that has changed nothing has only looked.
+  /// Attaches an answer. An add or a remove that changed nothing becomes a `contains`.
   fileprivate mutating func take(_ answer: Int32, of type: RecordedHistory.ObjectType) {
     self.answer = answer
     guard answer == 0, type == .set else { return }

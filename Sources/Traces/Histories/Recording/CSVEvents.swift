@@ -3,8 +3,8 @@ import DistCheckLogs
 
 /// A table with one event in each row, whose header names the fields.
 ///
-/// Cells have no types. One that is a number, a truth value, or a list or map in JSON or EDN counts as that, and all
-/// others are texts.
+/// Cells have no types. A cell that parses as a number, a Boolean, or a list or map in JSON or EDN is read as such. All
+/// other cells are strings.
 struct CSVEvents {
   private let table: CSV
   private var names: [String] { table.names }

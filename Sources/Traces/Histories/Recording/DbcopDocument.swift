@@ -1,8 +1,8 @@
 import DistCheckLogs
 
-/// The JSON of dbcop: a list of transactions for each session, alone or as the `data` of an object.
+/// Reads the JSON format of dbcop: a list of transactions for each session, either alone or as the `data` of an object.
 ///
-/// A read of null finds the initial state. So does a read of version 0, unless somebody writes that version.
+/// A read of null returns the initial value. So does a read of version 0, unless a transaction writes that version.
 struct DbcopDocument {
   private typealias Access = (isWrite: Bool, key: EventText.Value, version: EventText.Value)
 
@@ -21,6 +21,7 @@ struct DbcopDocument {
     func damaged(_ value: EventText.Value, _ what: String) -> LogError {
       builder.error("\(text.json(value).prefix(60)) is no \(what) of dbcop", text.line)
     }
+
     for (number, session) in text.elements(data).enumerated() {
       guard text.kind(session) == .array else { throw damaged(session, "session") }
       for transaction in text.elements(session) {
@@ -36,8 +37,10 @@ struct DbcopDocument {
         }
       }
     }
+
     let zeroed = Set(
       all.flatMap(\.accesses).filter { $0.isWrite && text.integer($0.version) == 0 }.map { text.shown($0.key) })
+
     for (index, transaction) in all.enumerated() {
       var accesses: [RecordedHistory.Access] = []
       for (isWrite, name, version) in transaction.accesses {

@@ -1,14 +1,15 @@
 import DistCheckLogs
 
-/// The binary histories of dbcop (Biswas and Enea 2019), which PolySI reads too.
+/// Reads the binary histories of dbcop (Biswas and Enea 2019), which PolySI uses too.
 ///
-/// Numbers have eight bytes, the lowest first, and a list or a text begins with its length. The file has five numbers, three
-/// texts, and a list of sessions. A session is a list of transactions, each a list of events and a byte for its commit. An event
-/// is a byte for a write, a key, a value, and a byte for its success. Every key begins with 0.
+/// Numbers have eight bytes, little-endian, and a list or a string begins with its length. The file has five numbers,
+/// three strings, and a list of sessions. A session is a list of transactions, each a list of events and a byte for its
+/// commit. An event is a byte for a write, a key, a value, and a byte for its success. Every key has the initial value
+/// 0.
 struct DbcopFile {
   private let input: LogInput
 
-  /// Nil for another file. The format has no signature, but no text has four zero bytes in a row.
+  /// Fails for a file in another format. The format has no signature, but no text file has four zero bytes in a row.
   init?(_ input: LogInput) throws(LogError) {
     let header = try input.bytes(48, advances: false)
     guard header.count == 48, (8..<48).allSatisfy({ $0 % 8 < 4 || header[$0] == 0 }) else { return nil }
@@ -31,13 +32,16 @@ struct DbcopFile {
       guard case let byte = try number(size: 1), byte <= 1 else { throw damaged("is damaged") }
       return byte == 1
     }
+
     _ = try input.bytes(40)
     for _ in 0..<3 { for _ in 0..<(try number()) { _ = try number(size: 1) } }
     for session in 0..<(try number()) {
       for _ in 0..<(try number()) {
         var accesses: [RecordedHistory.Access] = []
         for _ in 0..<(try number()) {
-          let (isWrite, key, value) = (try flag(), try number(), try number())
+          let isWrite = try flag()
+          let key = try number()
+          let value = try number()
           guard try flag() else { continue }
           accesses.append(
             RecordedHistory.Access(
@@ -50,6 +54,7 @@ struct DbcopFile {
         if builder.transactions.count % 1024 == 0, isStopped() { throw damaged("was stopped") }
       }
     }
+
     guard try input.bytes(1).isEmpty else { throw damaged("has more bytes") }
     builder.remarks.append("The file is binary, so each transaction counts as a line.")
     var history = try builder.finish()

@@ -1,7 +1,7 @@
 extension [RecordedHistory.Operation] {
-  /// A drain dequeues until the queue is empty. It becomes these dequeues, which share its span.
+  /// Replaces each drain, which dequeues until the queue is empty, with individual dequeues that share its span.
   ///
-  /// - Parameter drains: The values that each drain returned, by its index.
+  /// - Parameter drains: The values that each drain returned, keyed by its index.
   func expanding(_ drains: [Int: [Int32]]) -> Self {
     var left: [Int32: Int] = [:]
     for (index, operation) in enumerated() where operation.span.outcome != .failed {
@@ -10,7 +10,7 @@ extension [RecordedHistory.Operation] {
     }
     return enumerated().flatMap { index, operation in
       guard let values = drains[index], operation.span.outcome != .failed else { return [operation] }
-      // The first with unknown outcome may have taken all that nobody else has.
+      // The first drain with an unknown outcome may have taken all values that no other dequeue returned.
       if operation.span.outcome == .unknown {
         return Array(repeating: operation, count: Swift.max(1, left.removeValue(forKey: operation.key) ?? 0))
       }

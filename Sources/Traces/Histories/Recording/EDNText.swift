@@ -1,10 +1,11 @@
 import DistCheckLogs
 
-/// A value in EDN (extensible data notation, which Clojure's tools write) as the flat list of tokens that JSON has as well.
+/// Parses a value in EDN (extensible data notation, which Clojure's tools write) into the same flat list of tokens as
+/// JSON.
 ///
-/// Vectors, lists and sets are arrays, maps are objects whose names may be any value, and keywords, symbols and
-/// characters are strings without what marks them. A tagged value is the value without its tag. Commas are white space,
-/// `;` begins a comment, and `#_` leaves out the value behind it.
+/// Vectors, lists and sets become arrays, and maps become objects whose names may be any value. Keywords, symbols and
+/// characters become strings, without their leading markers. Tags are dropped from tagged values. Commas are white
+/// space, `;` begins a comment, and `#_` discards the value after it.
 ///
 /// Parsing is linear in the length of the text. The grammar is that of <https://github.com/edn-format/edn>.
 struct EDNText {
@@ -13,7 +14,7 @@ struct EDNText {
 
   private(set) var tokens: [Token] = []
 
-  /// Replaces the tokens by those of a text that holds one value, or none.
+  /// Replaces the tokens with those of a text that holds one value, or none.
   mutating func parse(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
     tokens.removeAll(keepingCapacity: true)
     var parser = EDNParser(bytes: bytes)
@@ -28,9 +29,10 @@ struct EDNText {
     if parser.offset < bytes.count { throw parser.failure("a closing bracket has no opening one") }
   }
 
-  /// Where the first value of a text ends; nil if the text begins with none.
+  /// The offset at which the first value of a text ends, or nil if the text does not begin with a value.
   static func lengthOfFirstValue(in bytes: UnsafeRawBufferPointer) -> Int? {
-    var (parser, tokens) = (EDNParser(bytes: bytes), [Token]())
+    var parser = EDNParser(bytes: bytes)
+    var tokens: [Token] = []
     return (try? parser.value(&tokens, level: 0)) == true ? parser.offset : nil
   }
 }
@@ -80,7 +82,8 @@ private struct EDNParser {
   private mutating func collection(
     _ kind: JSONText.Kind, _ closing: UInt8, _ tokens: inout [Token], _ level: Int
   ) throws(Failure) {
-    let (index, start) = (tokens.count, offset)
+    let index = tokens.count
+    let start = offset
     tokens.append(Token(kind: kind, start: Int32(truncatingIfNeeded: offset), end: 0, next: 0))
     offset += 1
     var count = 0
@@ -166,7 +169,7 @@ private struct EDNParser {
     offset += length
   }
 
-  /// `\a`, `\newline`: the text behind the backslash.
+  /// Parses a character such as `\a` or `\newline` as the text after the backslash.
   private mutating func character(_ tokens: inout [Token]) {
     let start = offset + 1
     offset = min(start + 1, bytes.count)
@@ -201,13 +204,15 @@ private struct EDNParser {
     default:
       let word = UnsafeRawBufferPointer(rebasing: bytes[range])
       let isBoolean = isEqual(word, "true") || isEqual(word, "false")
-      append(isBoolean ? .boolean : isEqual(word, "nil") ? .null : .string, range, &tokens)
+      let kind: JSONText.Kind = if isBoolean { .boolean } else if isEqual(word, "nil") { .null } else { .string }
+      append(kind, range, &tokens)
     }
   }
 
-  /// `12`, `-3`, `+4`, `12N`, `1.5M`, `2/3`: without the letter that says how exact it is, and without a plus.
+  /// Parses a number such as `12`, `-3`, `+4`, `12N`, `1.5M` or `2/3`, dropping a plus sign and a precision suffix.
   private mutating func number(_ range: Range<Int>, _ tokens: inout [Token]) {
-    var (start, end) = (range.lowerBound, range.upperBound)
+    var start = range.lowerBound
+    var end = range.upperBound
     if bytes[start] == UInt8(ascii: "+") { start += 1 }
     if bytes[end - 1] == UInt8(ascii: "N") || bytes[end - 1] == UInt8(ascii: "M") { end -= 1 }
     let isInteger = bytes[start..<end].dropFirst().allSatisfy { $0 &- 48 < 10 }

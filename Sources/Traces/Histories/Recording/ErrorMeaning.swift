@@ -1,15 +1,16 @@
-/// What an error in a reply says of its operation.
+/// What an error in a reply says about its operation.
 package enum ErrorMeaning: String, CaseIterable, Sendable {
-  /// The operation may take effect, or not.
+  /// The operation may or may not take effect.
   case info
-  /// The operation did not happen, and says nothing of the store.
+  /// The operation did not happen, and says nothing about the store.
   case fail
-  /// The store has answered that the key or the element is not there.
+  /// The store answered that the key or the element does not exist.
   case absent
-  /// The store has answered that the condition of a `cas` is false, or that a lock is taken.
+  /// The store answered that the condition of a `cas` is false, or that a lock is taken.
   case mismatch
 
-  /// Parts of usual errors, in letters alone. "Not found" within a longer text may speak of a host or a table.
+  /// Phrases in common errors, reduced to their letters. "Not found" is missing, because in a longer text it may refer
+  /// to a host or a table.
   private static let phrases: [(ErrorMeaning, [String])] = [
     (.absent, ["nokey", "nosuchkey", "keynotfound", "keydoesnotexist", "keynotexist", "redisnil", "norowsinresult"]),
     (.mismatch, ["preconditionfailed", "comparefailed", "conditionalcheckfailed"]),
@@ -25,10 +26,10 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
     "notfound": .absent, "errnotfound": .absent, "eof": .info, "unknown": .info, "true": .info,
   ]
 
-  /// Nil if neither the user nor the usual words tell.
+  /// Fails if neither the user's options nor the common phrases give the error a meaning.
   init?(of text: String, _ options: ReadingOptions) {
     let letters = text.lowercased().filter(\.isLetter).replacing("keyspace", with: "space")
-    // As in `key "leader" not found`.
+    // Recognise errors such as `key "leader" not found`.
     let parts = text.lowercased().split(separator: ": ").last?.split(separator: " ", maxSplits: 2) ?? []
     let namesKey = parts.count == 3 && parts[0] == "key" && ["not found", "does not exist"].contains(parts[2])
     guard

@@ -1,12 +1,13 @@
 import DistCheckLogs
 
-/// The times of the events of a file. The order of the events decides verdicts; times only say how old something was.
+/// The times of the events in a file. Verdicts depend only on the order of the events; times only measure how stale a
+/// value was.
 struct EventClock {
   private var all: [Int64] = []
-  /// The line in which the clock ran backwards, after which times do not count.
+  /// The line in which the clock ran backwards. Times are ignored if there is one.
   private var stepBack: Int?
 
-  /// Nanoseconds for each event; empty if the file has no times that say something.
+  /// The time of each event in nanoseconds. It is empty if the file has no useful times.
   var times: [Int64] { all.last == all.first ? [] : all }
 
   var remark: String? {
@@ -15,7 +16,7 @@ struct EventClock {
     }
   }
 
-  /// - Returns: What is wrong with the time, if anything is.
+  /// - Returns: A description of what is wrong with the time, or nil if nothing is.
   mutating func take(_ value: EventText.Value?, _ event: EventText, index: Int, isStrict: Bool) -> String? {
     guard stepBack == nil else { return nil }
     guard let value else { return all.isEmpty ? nil : "the event has no time, and earlier ones have" }
@@ -25,7 +26,8 @@ struct EventClock {
     guard all.count == index else { return "the event has a time, and earlier ones have not" }
     if let last = all.last, time < last {
       if isStrict { return "the clock runs backwards: \(time) comes after \(last)" }
-      (stepBack, all) = (event.line, [])
+      stepBack = event.line
+      all = []
       return nil
     }
     all.append(time)

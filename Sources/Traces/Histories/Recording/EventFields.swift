@@ -1,4 +1,4 @@
-/// The fields of an event that mean something here.
+/// The fields of an event that the reader understands.
 struct EventFields {
   typealias Value = EventText.Value
 
@@ -9,7 +9,7 @@ struct EventFields {
   var value: Value?
   var time: Value?
   var isFinal = false
-  /// Jepsen's number of the event.
+  /// The number that Jepsen gives the event.
   var index: Value?
   var error: Value?
 
@@ -17,7 +17,7 @@ struct EventFields {
   init(_ event: EventText, renamed: [(field: ReadingOptions.Field, name: String)]) {
     for (token, value) in event.members(0) {
       let name = event.text(token)
-      // Beside `type`, a field `Type` is another one.
+      // If the event has a field `type`, then `Type` is a different field.
       func hasTwin(_ wanted: String) -> Bool {
         event.members(0).contains { $0.name != token && event.string($0.name) == wanted }
       }
@@ -64,7 +64,7 @@ struct EventFields {
 
 /// Collects the fields that no check uses. The author may have meant one as a key, a result or a time.
 struct UnusedFields {
-  /// Only the first events are looked at, since all have about the same fields.
+  /// Only the first events are sampled, since all events have roughly the same fields.
   private static let sampledEvents = 100
 
   private(set) var names: [String] = []

@@ -1,15 +1,15 @@
 import DistCheckLogs
 
-/// Takes the text of one event after the other, in JSON or EDN, and adds them to a history.
+/// Parses events in JSON or EDN one at a time, and adds them to a history.
 ///
 /// A pair such as `[1 5]` may be a key with a value, or one value. So the first pair starts a second builder, which
 /// reads the file the other way. A builder is dropped when an event does not fit it. If both reach the end, the file
 /// leaves the question open.
 struct EventParser {
   var builder: HistoryBuilder
-  /// The builder that takes pairs for keys, while `builder` does not.
+  /// The builder that reads pairs as keys with values, while `builder` does not.
   private var keyed: HistoryBuilder?
-  /// Set if the file has one record for each operation.
+  /// The collected records, if the file has one record for each operation.
   private var records: OperationRecords?
   private var isFirst = true
   private var json = JSONText()
@@ -25,7 +25,7 @@ struct EventParser {
     }
   }
 
-  /// - Parameter line: Where the event begins.
+  /// - Parameter line: The line in which the event begins.
   mutating func take(_ event: UnsafeRawBufferPointer, _ line: Int, isJSON: Bool) throws(LogError) {
     do throws(JSONText.Failure) {
       if isJSON { try json.parse(event) } else { try edn.parse(event) }
@@ -34,7 +34,7 @@ struct EventParser {
       let column = before.count - (before.lastIndex(of: 10).map { $0 + 1 } ?? 0) + 1
       throw builder.error("\(error.reason) (column \(column))", line + before.count { $0 == 10 })
     }
-    // A value that #_ discards is no event.
+    // A value that #_ discards is not an event.
     if !isJSON && edn.tokens.isEmpty { return }
     try (isJSON ? json.tokens : edn.tokens).withUnsafeBufferPointer { tokens throws(LogError) in
       try add(EventText(bytes: event, tokens: tokens, line: line))
@@ -44,11 +44,15 @@ struct EventParser {
   private mutating func add(_ event: EventText) throws(LogError) {
     if builder.hasEvents == false { throw builder.error("there is something behind dbcop's history", event.line) }
     if isFirst, try DbcopDocument(event)?.read(into: &builder) != nil { return }
-    if isFirst { (isFirst, records) = (false, OperationRecords(first: event, &builder)) }
+    if isFirst {
+      isFirst = false
+      records = OperationRecords(first: event, &builder)
+    }
     if try records?.take(event, builder) != nil { return }
+
     let fields = try builder.fields(event)
     if builder.arePairs == nil, let fields, let value = fields.value, event.kind(value) != .null {
-      let isList = builder.isTransaction(event, value) || builder.isKafkaTransaction(event, value)
+      let isList = event.isTransaction(value) || event.isKafkaTransaction(value)
       let isAssignment = fields.f.map { event.isText($0, "assign") || event.isText($0, "subscribe") } ?? false
       if fields.key == nil, event.pair(value) != nil, !isList, !isAssignment, builder.workload == nil {
         keyed = builder
@@ -56,6 +60,7 @@ struct EventParser {
       }
       builder.arePairs = false
     }
+
     guard keyed != nil else { return try builder.add(event, fields) }
     do { try keyed?.add(event, fields) } catch { keyed = nil }
     do { try builder.add(event, fields) } catch {
@@ -77,6 +82,7 @@ struct EventParser {
         }
         return try parser.finish()
       }
+
       var history = try read(overlapping ?? clientOrder)
       if overlapping != nil {
         let question =
@@ -100,6 +106,7 @@ struct EventParser {
       history.reading.processField = records.clientField
       return history
     }
+
     guard var other = keyed.take(), let withKeys = try? other.finish() else { return try builder.finish() }
     guard let plain = try? builder.finish() else { return withKeys }
     var (history, rival) = other.areAllPairs && !other.isStrict ? (withKeys, plain) : (plain, withKeys)

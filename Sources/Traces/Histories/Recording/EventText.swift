@@ -1,13 +1,13 @@
 import DistCheckJSON
 import DistCheckLogs
 
-/// One event of a history as it stands in the file: a value in JSON or EDN, and where it begins.
+/// One event of a history as it appears in the file: a value in JSON or EDN, and the line in which it begins.
 struct EventText {
   let bytes: UnsafeRawBufferPointer
   let tokens: UnsafeBufferPointer<JSONText.Token>
   let line: Int
 
-  /// A value in it, by the index of its token.
+  /// A value in the event, identified by the index of its token.
   typealias Value = Int
 
   func kind(_ value: Value) -> JSONText.Kind { tokens[value].kind }
@@ -33,7 +33,7 @@ struct EventText {
     kind(value) == .integer ? decimalInteger(text(value)).map { Int64($0) } : nil
   }
 
-  /// The elements of a list; nothing for another value.
+  /// The elements of a list. Any other value has none.
   func elements(_ list: Value) -> Elements {
     Elements(event: self, current: list + 1, end: kind(list) == .array ? next(list) : list + 1)
   }
@@ -50,7 +50,7 @@ struct EventText {
     }
   }
 
-  /// The two elements of a list, without an allocation; nil for a list of another length.
+  /// The two elements of a list, without allocating, or nil for a list of another length.
   func pair(_ list: Value) -> (Value, Value)? {
     var all = elements(list)
     guard let first = all.next(), let second = all.next(), all.next() == nil else { return nil }
@@ -62,7 +62,7 @@ struct EventText {
     pair(value).flatMap { kind($1) == .boolean || kind($1) == .null ? ($0, $1) : nil }
   }
 
-  /// The names and values of a map; nothing for another value.
+  /// The names and values of a map. Any other value has none.
   func members(_ map: Value) -> Members {
     Members(event: self, current: map + 1, end: kind(map) == .object ? next(map) : map + 1)
   }
@@ -84,7 +84,7 @@ struct EventText {
 
   func isComposite(_ value: Value) -> Bool { kind(value) == .array || kind(value) == .object }
 
-  /// Whether it is a set of EDN, whose elements have no order.
+  /// Whether a value is an EDN set, whose elements have no order.
   func isSet(_ value: Value) -> Bool { kind(value) == .array && bytes[Int(tokens[value].start)] == UInt8(ascii: "{") }
 
   func isFalse(_ value: Value) -> Bool { kind(value) == .boolean && isEqual(text(value), "false") }
@@ -108,7 +108,7 @@ struct EventText {
     }
   }
 
-  /// The same within a list or a map, where a text needs quotes unless it is a plain word.
+  /// Like `shown(_:)`, but for a value inside a list or a map, where a string needs quotes unless it is a plain word.
   func nested(_ value: Value) -> String {
     let text = shown(value)
     guard isText(value) else { return text }
@@ -117,7 +117,7 @@ struct EventText {
     return isWord && !["nil", "true", "false"].contains(text) ? text : JSON.string(text).description
   }
 
-  /// The value in JSON, whose maps have only texts as names.
+  /// The value in JSON. The keys of maps are converted to strings.
   func json(_ value: Value) -> String {
     switch kind(value) {
     case .array: "[" + elements(value).map(json).joined(separator: ",") + "]"
@@ -130,22 +130,30 @@ struct EventText {
   }
 }
 
-/// A copy of an event, for when only later lines tell what it means.
+/// A copy of an event whose meaning depends on later lines.
 struct SavedEvent {
   private let bytes: [UInt8]
   private let tokens: [JSONText.Token]
   private let line: Int
 
-  init(_ event: EventText) { (bytes, tokens, line) = (Array(event.bytes), Array(event.tokens), event.line) }
+  init(_ event: EventText) {
+    bytes = Array(event.bytes)
+    tokens = Array(event.tokens)
+    line = event.line
+  }
 
-  /// A single value in JSON or EDN; nil if the text is neither.
+  /// Parses a single value in JSON or EDN, and fails if the text is neither.
   init?(parsing text: [UInt8]) {
-    var (json, edn) = (JSONText(), EDNText())
-    let tokens = text.withUnsafeBytes { bytes in
-      (try? json.parse(bytes)) != nil ? json.tokens : (try? edn.parse(bytes)) != nil ? edn.tokens : []
+    var json = JSONText()
+    var edn = EDNText()
+    let tokens: [JSONText.Token] = text.withUnsafeBytes { bytes in
+      if (try? json.parse(bytes)) != nil { return json.tokens }
+      return (try? edn.parse(bytes)) != nil ? edn.tokens : []
     }
     guard !tokens.isEmpty else { return nil }
-    (bytes, self.tokens, line) = (text, tokens, 0)
+    bytes = text
+    self.tokens = tokens
+    line = 0
   }
 
   func withText<Result>(_ body: (EventText) throws(LogError) -> Result) throws(LogError) -> Result {
@@ -163,7 +171,7 @@ func isEqual(_ text: UnsafeRawBufferPointer, _ expected: StaticString) -> Bool {
   return true
 }
 
-/// - Parameter expected: In lower case.
+/// - Parameter expected: The text to compare with, in lower case.
 func isEqualIgnoringCase(_ text: UnsafeRawBufferPointer, _ expected: StaticString) -> Bool {
   guard text.count == expected.utf8CodeUnitCount else { return false }
   for offset in 0..<text.count where text[offset] | 0x20 != expected.utf8Start[offset] { return false }

@@ -70,10 +70,14 @@ enum Function: UInt8, CaseIterable {
 
   /// The workload that has this function, if no type of object has it.
   var workload: RecordedHistory.Workload? {
-    self == .generate ? .uniqueIDs : self == .echo ? .object : types.isEmpty ? .kafka : nil
+    switch self {
+    case .generate: .uniqueIDs
+    case .echo: .object
+    default: types.isEmpty ? .kafka : nil
+    }
   }
 
-  /// Whether its value is what it returned, and not an argument.
+  /// Whether the operation's value is its result, rather than an argument.
   var returnsValue: Bool {
     switch self {
     case .read, .get, .finalRead, .dequeue, .pop, .drain: true
@@ -81,12 +85,12 @@ enum Function: UInt8, CaseIterable {
     }
   }
 
-  /// Whether the store may refuse it.
+  /// Whether the store may refuse the operation.
   var isConditional: Bool { self == .cas || self == .acquire || self == .release }
 
   var takesArgument: Bool { !returnsValue && self != .acquire && self != .release && self != .delete }
 
-  /// `get` and `put` are other words for `read` and `write`.
+  /// Whether two functions are the same, given that `get` and `put` are synonyms of `read` and `write`.
   func isSame(as other: Function) -> Bool {
     self == other || self == .get && other == .read || self == .put && other == .write
   }

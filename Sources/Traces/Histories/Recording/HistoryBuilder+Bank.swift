@@ -1,12 +1,14 @@
 import DistCheckLogs
 
-/// Jepsen's bank: `{:f :transfer, :value {:from 0, :to 1, :amount 5}}`, and reads that return `{0 95, 1 105}`.
+/// Reads Jepsen's bank workload: `{:f :transfer, :value {:from 0, :to 1, :amount 5}}`, and reads that return
+/// `{0 95, 1 105}`.
 ///
 /// Until the end of the file, each operation refers to a list of its accounts and amounts.
 extension HistoryBuilder {
   static let noBalances = "what this read of a bank returned is no map of balances"
 
-  /// The accounts and their balances, one after the other. A list has the accounts from 0 on; a balance of nil is left out.
+  /// Stores the accounts and balances of a read as one alternating list, and returns its number. In an array, accounts
+  /// are numbered from 0. A balance of nil is left out.
   mutating func balances(_ event: Event, _ value: Value) throws(LogError) -> Int32 {
     guard event.isComposite(value) else { throw error(Self.noBalances, event.line) }
     let accounts =
@@ -24,7 +26,8 @@ extension HistoryBuilder {
     return Int32(lists.count - 1)
   }
 
-  /// The source account and its change, then the target account and its change.
+  /// Stores the source account and its change, then the target account and its change, and returns the number of that
+  /// list.
   mutating func transfer(_ event: Event, _ value: Value?) throws(LogError) -> Int32 {
     guard let value, let from = event.member("from", of: value), let to = event.member("to", of: value),
       let amount = event.member("amount", of: value).flatMap(event.integer), amount != .min
@@ -38,7 +41,7 @@ extension HistoryBuilder {
     return Int32(lists.count - 1)
   }
 
-  /// Makes transactions of the operations.
+  /// Converts the operations to transactions.
   mutating func settleBank() {
     for operation in operations {
       let first = Int32(accesses.count)
@@ -51,6 +54,7 @@ extension HistoryBuilder {
       transactions.append(
         RecordedHistory.Transaction(span: operation.span, accesses: first..<Int32(accesses.count)))
     }
-    (operations, lists) = ([], [])
+    operations = []
+    lists = []
   }
 }

@@ -1,13 +1,14 @@
 import DistCheckLogs
 
 extension HistoryBuilder {
-  /// The history. O(operations).
+  /// Builds the history. O(operations).
   mutating func finish() throws(LogError) -> RecordedHistory {
     let type = try workload == nil ? inferredType() : .register
     if workload == .kafka {
       keys = kafka.keys
       names = kafka.values
     }
+
     let content: RecordedHistory.Content
     switch type {
     case .listAppend: content = .listTransactions(transactions)
@@ -16,17 +17,31 @@ extension HistoryBuilder {
       if workload == nil { try settle(type) } else { try settleKeys() }
       content = type == .bank ? .registerTransactions(transactions) : .operations(operations)
     }
+
     var history = RecordedHistory(type, content)
-    (history.accesses, history.lists, history.names, history.keys) = (accesses, lists, names, keys)
-    (history.processes, history.times, history.remarks) = (processes, clock.times, allRemarks)
-    (history.workload, history.calls, history.kafkaSteps) = (workload, calls, kafka.steps)
-    (history.hasRealTime, history.hasBeginnings) = (hasEvents, firstCompletion == nil)
+    history.accesses = accesses
+    history.lists = lists
+    history.names = names
+    history.keys = keys
+    history.processes = processes
+    history.times = clock.times
+    history.remarks = allRemarks
+    history.workload = workload
+    history.calls = calls
+    history.kafkaSteps = kafka.steps
+    history.hasRealTime = hasEvents
+    history.hasBeginnings = firstCompletion == nil
     history.hasUnorderedDrains = hasUnorderedDrains
     history.allowsNegativeBalances = options.allowsNegativeBalances
-    history.reading.keys = hasKeyField ? "field \(options.fields[.key] ?? "key")" : arePairs == true ? "pairs" : nil
+    if hasKeyField {
+      history.reading.keys = "field \(options.fields[.key] ?? "key")"
+    } else {
+      history.reading.keys = arePairs == true ? "pairs" : nil
+    }
     history.reading.processField = namesProcesses == true ? options.fields[.process] ?? "process" : nil
     history.ignoresUnseen = options.ignored.contains("unseen")
     history.unchecked = unchecked
+
     history.divergence = history.findDivergence()
     answers.apply(to: &history, options)
     for index in history.rivals.indices { try complete(&history.rivals[index].history) }
@@ -44,7 +59,7 @@ extension HistoryBuilder {
       history.rivals.append(
         .init(history: history.inOneProcess, question: question, isEssential: !unused.names.isEmpty))
     }
-    // The check of a log follows a client through its unknown outcomes.
+    // The Kafka check itself follows a client through its unknown outcomes.
     if workload != .kafka { history.separate(abandoned) }
   }
 
@@ -68,9 +83,11 @@ extension HistoryBuilder {
 }
 
 extension RecordedHistory {
-  /// The same operations by a single client, which takes a new number only after an unknown outcome.
+  /// The history as if a single client had made all operations, becoming a new process only after an unknown
+  /// outcome.
   fileprivate var inOneProcess: RecordedHistory {
-    var (history, process) = (self, Int32(0))
+    var history = self
+    var process = Int32(0)
     history.changeSpans { _, span in
       span.process = min(process, Int32(processes.count - 1))
       if span.outcome == .unknown { process += 1 }
@@ -78,9 +95,10 @@ extension RecordedHistory {
     return history
   }
 
-  /// An operation that timed out follows the earlier ones of its client, but need not come before the later ones. A process
-  /// cannot have that fork. So one reading takes the operation out of its process, and another one the later operations.
-  /// Either can refute a model. Only a third, which leaves all in place, can confirm it.
+  /// Handles clients that continue after a timeout. The operation that timed out follows the client's earlier
+  /// operations, but need not precede its later ones, and a process cannot express that fork. So one interpretation
+  /// moves the operation out of its process, and another moves the later operations. Either can refute a model. Only a
+  /// third, which leaves everything in place, can confirm it.
   fileprivate mutating func separate(_ abandoned: [Int]) {
     var changing = Set(abandoned)
     if case .operations(let operations) = content, workload == nil {
@@ -90,8 +108,11 @@ extension RecordedHistory {
     remarks.append(
       "Clients go on after unknown outcomes, first after line \(span(first).line). Such an operation counts as a process of its own."
     )
+
     let unchanged = self
-    var (other, names, renamed) = (self, processes, [Int32: Int32]())
+    var other = self
+    var names = processes
+    var renamed: [Int32: Int32] = [:]
     changeSpans { index, span in
       if changing.contains(index) { span.process = names.number(of: "\(names[span.process]) (\(other.label(index)))") }
     }
@@ -100,7 +121,9 @@ extension RecordedHistory {
       own.process = renamed[client] ?? client
       if changing.contains(index) { renamed[client] = span(index).process }
     }
-    (processes, other.processes) = (names, names)
+    processes = names
+    other.processes = names
+
     rivals.append(Rival(history: other, question: "", isEssential: false, role: .fewerOrders))
     let question =
       "an operation that timed out would have to take effect after later ones of its client; give such a client a new process"

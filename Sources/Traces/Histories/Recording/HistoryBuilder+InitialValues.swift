@@ -1,12 +1,12 @@
 import DistCheckLogs
 
-/// Stores that do not begin empty.
+/// Handles stores that do not begin empty.
 extension HistoryBuilder {
   /// Applies the initial value that the user has given or that the file implies, and notes it for the report.
   func setInitialValue(of history: inout RecordedHistory) throws(LogError) {
     guard let text = options.initial else { return inferInitialValue(of: &history) }
     let unfit = LogError("--initial \(text): is not how a \(history.typeName) can begin", file: file)
-    // A shell removes the quotes of a text.
+    // The text may not parse, since a shell removes the quotes of a string.
     let saved = SavedEvent(parsing: Array(text.utf8))
     let (shown, isNil) = try saved?.withText { ($0.shown(0), $0.kind(0) == .null) } ?? (text, false)
     history.reading.initial = shown
@@ -42,7 +42,7 @@ extension HistoryBuilder {
     default: return history.reading.initial = "empty"
     }
     guard hasEvents, let value = history.onlyValueReadBeforeItsWrite().map({ names[$0] }) else { return }
-    // Jepsen's tests of several registers begin with 0, and their histories do not say so.
+    // Jepsen's multi-register tests begin with 0, and their histories do not say so.
     if value == "0", history.type == .rwRegister, !isStrict {
       history.begin(with: value)
       history.reading.initial = "0 (inferred)"
@@ -55,12 +55,17 @@ extension HistoryBuilder {
 }
 
 extension RecordedHistory {
-  /// Makes a value the initial one. The checks know the initial value as `Names.none`, so nil becomes an ordinary value.
+  /// Makes a value the initial one. The checks represent the initial value as `Names.none`, so nil becomes an ordinary
+  /// value.
   mutating func begin(with text: String) {
-    // The space keeps it apart from the text "nil".
-    let (initial, null) = (names.number(of: text), names.number(of: "nil "))
+    // The trailing space distinguishes nil from the string "nil".
+    let initial = names.number(of: text)
+    let null = names.number(of: "nil ")
     names.initialText = text
-    func swapped(_ value: Int32) -> Int32 { value == initial ? Names.none : value == Names.none ? null : value }
+    func swapped(_ value: Int32) -> Int32 {
+      if value == initial { return Names.none }
+      return value == Names.none ? null : value
+    }
     for index in accesses.indices { accesses[index].value = swapped(accesses[index].value) }
     guard case .operations(var operations) = content else { return }
     for index in operations.indices {
@@ -81,11 +86,13 @@ extension RecordedHistory {
       readsNil = readsNil || access.kind == .read && span.outcome == .ok && access.value == Names.none
     }
     guard !readsNil else { return nil }
+
     var firstWrites = VersionTable(values: names.count)
     forEachAccess { access, span in
       guard access.kind == .write, access.value >= 0 else { return }
       firstWrites[access.key, access.value] = min(firstWrites[access.key, access.value], span.begin)
     }
+
     var early: Set<Int32> = []
     forEachAccess { access, span in
       guard access.kind == .read, span.outcome == .ok, firstWrites[access.key, access.value] > span.end else { return }

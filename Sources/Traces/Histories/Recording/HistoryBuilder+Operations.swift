@@ -1,8 +1,8 @@
 import DistCheckLogs
 
-/// Operations on single objects: what they do, and what they returned.
+/// Reads the calls and results of operations on single objects.
 extension HistoryBuilder {
-  /// The key of an operation that names it only in its completion.
+  /// The placeholder key of an operation that names its key only in its completion.
   static let openKey: Int32 = -1
 
   mutating func beginOperation(
@@ -23,13 +23,14 @@ extension HistoryBuilder {
     operations.append(RecordedHistory.Operation(span: span, key: key, call: call, result: result))
   }
 
-  /// Takes the completion of an operation that did not fail.
+  /// Processes the completion of an operation that did not fail.
   mutating func endOperation(_ function: Function, _ index: Int, _ event: Event, _ fields: EventFields) throws(LogError)
   {
     let isKnown = operations[index].span.outcome == .ok
     let hasResult = function.returnsValue || function == .contains
     let lacksArgument = operations[index].call.lacksArgument
     guard isKnown || lacksArgument else { return }
+
     // A reply such as "OK" has no key in front of it.
     let isReply = !hasResult && !lacksArgument && fields.key == nil && fields.value.flatMap(event.pair) == nil
     let (named, value) = isReply ? (nil, fields.value) : try keyAndValue(event, fields)
@@ -39,6 +40,7 @@ extension HistoryBuilder {
       }
       operations[index].key = named
     }
+
     let key = operations[index].key
     if lacksArgument { operations[index].call = try call(function, event, value, key) }
     guard isKnown else { return }
@@ -64,7 +66,7 @@ extension HistoryBuilder {
     return (number(ofKey: key, event), value)
   }
 
-  /// An argument that the event lacks is `Names.unknown`, and the completion has to supply it.
+  /// Decodes the call of an operation. A missing argument becomes `Names.unknown`, and the completion has to supply it.
   private mutating func call(
     _ function: Function, _ event: Event, _ value: Value?, _ key: Int32
   ) throws(LogError) -> RecordedHistory.Call {
@@ -110,14 +112,19 @@ extension HistoryBuilder {
       }
       return event.isFalse(answer) ? 0 : 1
     }
+
     guard let value, event.kind(value) != .null else { return Names.none }
     if function == .drain {
       guard event.kind(value) == .array else { throw error("what this drain returned is no list", event.line) }
       drains[index] = try numbers(event, value, key)
-      // Values get their numbers as they are enqueued, which is the likeliest order.
-      if event.isSet(value) { (hasUnorderedDrains, drains[index]) = (true, drains[index]?.sorted()) }
+      // Values are numbered as they are enqueued, so sorting them gives the likeliest order.
+      if event.isSet(value) {
+        hasUnorderedDrains = true
+        drains[index] = drains[index]?.sorted()
+      }
       return Names.none
     }
+
     guard operations[index].call == .read else { return try number(event, value, key) }
     let isOpen = types.count > 1 && types.contains(.set)
     if isOpen, event.isComposite(value), types.count > 2 {
@@ -140,7 +147,8 @@ extension HistoryBuilder {
 
   static let noSet = "what this read of a set returned is no list; see --type and --keys"
 
-  /// What the store has answered by an error; nil if the error is only a reason why there is no answer.
+  /// The answer that the store has given in the form of an error, or nil if the error only explains why there is no
+  /// answer.
   mutating func answer(in error: String, to function: Function, _ index: Int) -> ErrorMeaning? {
     let meaning = ErrorMeaning(of: error, options)
     if workload != nil { return workload == .object && service == nil && meaning?.isAnswer == true ? meaning : nil }
@@ -170,7 +178,8 @@ extension HistoryBuilder {
     remarks.append("Errors such as \(json.prefix(60)) count as answers. See --error.")
   }
 
-  /// The invocation says what was written. A reply may say what the operation has found.
+  /// Processes the reply to an update. The invocation has said what was written, but the reply may say what the
+  /// operation found.
   private mutating func take(reply: Value, _ function: Function, _ index: Int, _ event: Event) throws(LogError) {
     let call = operations[index].call
     if Answers.functions.contains(function) {
@@ -199,6 +208,7 @@ extension HistoryBuilder {
       let result = try saved.withText { event throws(LogError) in try readResult(event, value, key) }
       operations[index].result = result
     }
+
     if type != .bank { try settleKeys() }
     if type == .bank, hasKeyField || arePairs == true {
       throw error("the operations have keys, and a file can have only one bank; see --keys", line(of: 0))
@@ -207,6 +217,7 @@ extension HistoryBuilder {
       throw error(
         "the operation has no value; if its field has another name, say --field value=NAME", Int(incomplete.span.line))
     }
+
     switch type {
     case .set:
       if let line = earlySimpleRead { throw error(Self.noSet, line) }

@@ -1,25 +1,8 @@
 import DistCheckLogs
 
-/// Transactions: lists of reads, writes and appends.
+/// Reads transactions, which are lists of reads, writes and appends.
 extension HistoryBuilder {
   typealias Access = RecordedHistory.Access
-
-  /// Whether a value is a list such as `[[:r 1 nil] [:w 2 5]]`.
-  func isTransaction(_ event: Event, _ value: Value?) -> Bool {
-    guard let value, event.kind(value) == .array, event.next(value) > value + 1 else { return false }
-    return event.elements(value).allSatisfy { Self.parts(event, $0) != nil }
-  }
-
-  private static func parts(_ event: Event, _ part: Value) -> (kind: Access.Kind, key: Value, value: Value?)? {
-    var all = event.elements(part)
-    guard let name = all.next(), event.isText(name), let key = all.next() else { return nil }
-    let (function, value) = (event.text(name), all.next())
-    guard all.next() == nil else { return nil }
-    if isEqual(function, "r") || isEqual(function, "read") { return (.read, key, value) }
-    guard value != nil else { return nil }
-    if isEqual(function, "w") || isEqual(function, "write") { return (.write, key, value) }
-    return isEqual(function, "append") ? (.append, key, value) : nil
-  }
 
   /// An invocation may leave it to the completion to say what the transaction does.
   mutating func beginTransaction(_ span: RecordedHistory.Span, _ event: Event, _ fields: EventFields) throws(LogError) {
@@ -35,10 +18,11 @@ extension HistoryBuilder {
     guard let value = fields.value, event.kind(value) == .array else {
       throw error("the transaction has no value; if its field has another name, say --field value=NAME", event.line)
     }
+
     var slots = transactions[index].accesses.makeIterator()
     let changed = "the transaction ends with other reads and writes than it began with"
     for part in event.elements(value) {
-      guard let (kind, key, value) = Self.parts(event, part) else { throw noAccess(part, event) }
+      guard let (kind, key, value) = event.access(part) else { throw noAccess(part, event) }
       guard let slot = slots.next().map(Int.init), accesses[slot].kind == kind,
         accesses[slot].key == number(ofKey: key, event)
       else { throw error(changed, event.line) }
@@ -53,13 +37,13 @@ extension HistoryBuilder {
     guard slots.next() == nil else { throw error(changed, event.line) }
   }
 
-  /// Appends the accesses of a transaction, without what it read, and returns their range.
+  /// Appends the accesses of a transaction, without the results of its reads, and returns their range.
   private mutating func appendAccesses(_ event: Event, _ value: Value?) throws(LogError) -> Range<Int32> {
     let first = Int32(accesses.count)
     guard let value, event.kind(value) != .null else { return first..<first }
     guard event.kind(value) == .array else { throw error("the value of a transaction is to be a list", event.line) }
     for part in event.elements(value) {
-      guard let (kind, name, value) = Self.parts(event, part) else { throw noAccess(part, event) }
+      guard let (kind, name, value) = event.access(part) else { throw noAccess(part, event) }
       let key = number(ofKey: name, event)
       guard kind != .read, let value else {
         accesses.append(Access(kind: .read, key: key, value: Names.unknown))
@@ -91,5 +75,27 @@ extension HistoryBuilder {
 
   private func noAccess(_ part: Value, _ event: Event) -> LogError {
     error("\(event.shown(part).prefix(60)) is no part of a transaction, such as [r x nil] or [w x 1]", event.line)
+  }
+}
+
+extension EventText {
+  /// Whether a value is a list such as `[[:r 1 nil] [:w 2 5]]`.
+  func isTransaction(_ value: Value?) -> Bool {
+    guard let value, kind(value) == .array, next(value) > value + 1 else { return false }
+    return elements(value).allSatisfy { access($0) != nil }
+  }
+
+  /// Parses one part of a transaction, such as `[:w 2 5]`. It returns nil for any other value.
+  fileprivate func access(_ part: Value) -> (kind: RecordedHistory.Access.Kind, key: Value, value: Value?)? {
+    var all = elements(part)
+    guard let name = all.next(), isText(name), let key = all.next() else { return nil }
+    let function = text(name)
+    let value = all.next()
+    guard all.next() == nil else { return nil }
+
+    if isEqual(function, "r") || isEqual(function, "read") { return (.read, key, value) }
+    guard value != nil else { return nil }
+    if isEqual(function, "w") || isEqual(function, "write") { return (.write, key, value) }
+    return isEqual(function, "append") ? (.append, key, value) : nil
   }
 }

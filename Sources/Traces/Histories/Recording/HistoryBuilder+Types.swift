@@ -1,6 +1,6 @@
 import DistCheckLogs
 
-/// Which function an event has, and what that says about the type of object.
+/// Determines the function of each event, and infers the type of object from it.
 extension HistoryBuilder {
   mutating func function(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
     // Only the user's type knows its functions.
@@ -10,9 +10,10 @@ extension HistoryBuilder {
     }
     let function = try declaredFunction(event, fields)
     if seen.isEmpty, workload == nil, options.type == nil {
-      workload = function == .txn && isKafkaTransaction(event, fields.value) ? .kafka : function.workload
+      workload = function == .txn && event.isKafkaTransaction(fields.value) ? .kafka : function.workload
       if function == .echo { service = .echo }
     }
+
     guard seen.insert(function).inserted else { return function }
     if let workload {
       guard function.workload == workload || function == .txn && workload == .kafka else {
@@ -35,14 +36,15 @@ extension HistoryBuilder {
 
   private mutating func declaredFunction(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
     guard let name = fields.f else {
-      // Some examples for Elle have nothing but transactions, and leave it out.
+      // Some of Elle's examples contain only transactions, and leave out the function.
       guard let value = fields.value, event.kind(value) == .array else { throw error(Self.noFunction, event.line) }
       return .txn
     }
+
     if let function = renamed(name, event) { return function }
     let function = event.isText(name) ? Function(event.text(name)) : nil
     if function == .txn { return .txn }
-    if workload == nil, isTransaction(event, fields.value) {
+    if workload == nil, event.isTransaction(fields.value) {
       let name = event.shown(name)
       guard operations.isEmpty, types.contains(.rwRegister) || types.contains(.listAppend) else {
         throw error(
@@ -53,6 +55,7 @@ extension HistoryBuilder {
       if !transactionNames.contains(name) { transactionNames.append(name) }
       return .txn
     }
+
     let shown = function == nil || !transactions.isEmpty ? event.shown(name) : ""
     if !transactions.isEmpty {
       throw error(
@@ -91,7 +94,7 @@ extension HistoryBuilder {
     types = left
   }
 
-  /// The type, once all operations are known.
+  /// Infers the type of object, once all operations are known.
   func inferredType() throws(LogError) -> ObjectType {
     if types.count == 1, let type = types.first { return type }
     let (fitting, differ) = try fittingTypes()
@@ -109,7 +112,8 @@ extension HistoryBuilder {
       file: file)
   }
 
-  /// The types that the functions and the values allow, the usual one first, and whether they understand the file differently.
+  /// The types that the functions and the values allow, the most common first, and whether they interpret the file
+  /// differently.
   private func fittingTypes() throws(LogError) -> ([ObjectType], differ: Bool) {
     var areIntegers: Bool { (0..<Int32(names.count)).allSatisfy { Int64(names[$0]) != nil } }
     guard types.contains(.counter) else {
@@ -122,9 +126,11 @@ extension HistoryBuilder {
     }
     // There are only reads.
     if let (_, saved, value) = earlyReads.first {
-      return (
-        try saved.withText { $0.kind(value) == .object ? [.bank] : $0.isSet(value) ? [.set] : [.register, .set] }, true
-      )
+      let fitting: [ObjectType] = try saved.withText { event in
+        if event.kind(value) == .object { return [.bank] }
+        return event.isSet(value) ? [.set] : [.register, .set]
+      }
+      return (fitting, true)
     }
     guard earlySimpleRead != nil else { return ([.register, .set, .counter, .bank], false) }
     let readsOnlyZero = operations.allSatisfy { $0.span.outcome != .ok || names[$0.result] == "0" }

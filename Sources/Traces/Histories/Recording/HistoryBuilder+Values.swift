@@ -1,6 +1,6 @@
 import DistCheckLogs
 
-/// Keys and values get numbers. Equal ones have equal numbers.
+/// Numbers keys and values, so that equal ones have equal numbers.
 extension HistoryBuilder {
   mutating func number(ofKey key: Value, _ event: Event) -> Int32 { keys.number(of: key, in: event) }
 
@@ -8,7 +8,7 @@ extension HistoryBuilder {
     let kind = event.kind(value)
     if kind == .null { return Names.none }
     if valueKinds.isUsual(kind, for: key, line: event.line) { return names.number(of: value, in: event) }
-    // The suffix keeps it apart from a value of the usual kind that is written alike.
+    // The suffix distinguishes the value from one of the usual kind that has the same text.
     return names.number(
       of: (event.isText(value) ? event.json(value) : event.shown(value)) + " (\(ValueKinds.name(kind)))")
   }
@@ -22,7 +22,7 @@ extension HistoryBuilder {
     return numbers
   }
 
-  /// The number of a list of values.
+  /// Stores a list of values, and returns its number.
   mutating func list(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
     let list = try numbers(event, value, key)
     guard !list.isEmpty else { return Names.none }
@@ -40,13 +40,19 @@ extension Names {
   }
 }
 
-/// The first kind of value of each key. Others are allowed, but they often come from a mistake in the file.
+/// Remembers the kind of the first value of each key. Other kinds are allowed, but often indicate a mistake in the
+/// file.
 struct ValueKinds {
   private var kinds: [JSONText.Kind?] = []
   private(set) var remark: String?
 
   mutating func isUsual(_ kind: JSONText.Kind, for key: Int32, line: Int) -> Bool {
-    let kind: JSONText.Kind = kind == .escapedString ? .string : kind == .integer ? .number : kind
+    let kind: JSONText.Kind =
+      switch kind {
+      case .escapedString: .string
+      case .integer: .number
+      default: kind
+      }
     let slot = Int(key - HistoryBuilder.openKey)
     while kinds.count <= slot { kinds.append(nil) }
     // An operation may name its value before its key.

@@ -1,15 +1,15 @@
 import DistCheckLogs
 
-/// An operation as the file has it.
+/// An operation as it is written in the file.
 struct WrittenCall: Hashable, Sendable {
   var function: String
-  /// These three are JSON. There is no result unless the operation is `ok`.
+  /// The key, the argument and the result are in JSON. There is no result unless the operation is `ok`.
   var key = "null"
   var argument = "null"
   var result: String?
 }
 
-/// Operations that are no `Call`: those of unique ids, of Kafka, and of a user's own type.
+/// Reads the operations that are not a `Call`: those of unique ids, of Kafka, and of a user's own type.
 extension HistoryBuilder {
   mutating func beginCall(
     _ function: Function, _ span: RecordedHistory.Span, _ event: Event, _ fields: EventFields
@@ -44,18 +44,21 @@ extension HistoryBuilder {
       guard let value, event.kind(value) != .null else { throw error("generate returned no id", event.line) }
       operations[index].result = try number(event, value, operations[index].key)
     }
-    // An operation with unknown outcome may have learned offsets.
-    if workload == .kafka, [.send, .poll, .txn].contains(function), isKnown || isKafkaTransaction(event, value) {
+    // An operation with an unknown outcome may still have learned offsets.
+    if workload == .kafka, [.send, .poll, .txn].contains(function), isKnown || event.isKafkaTransaction(value) {
       do { try kafka.end(index, event, value, isSure: isKnown || firstCompletion != nil) } catch {
         throw self.error(error.reason, event.line)
       }
     }
   }
+}
 
-  func isKafkaTransaction(_ event: Event, _ value: Value?) -> Bool {
-    guard let value, let step = event.elements(value).first(where: { _ in true }), event.kind(step) == .array,
-      event.next(step) > step + 1
+extension EventText {
+  /// Whether a value is a list whose first element is a Kafka `send` or `poll`.
+  func isKafkaTransaction(_ value: Value?) -> Bool {
+    guard let value, let step = elements(value).first(where: { _ in true }), kind(step) == .array,
+      next(step) > step + 1
     else { return false }
-    return event.isText(step + 1, "send") || event.isText(step + 1, "poll")
+    return isText(step + 1, "send") || isText(step + 1, "poll")
   }
 }

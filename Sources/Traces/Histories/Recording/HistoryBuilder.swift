@@ -25,7 +25,7 @@ struct HistoryBuilder {
   var calls: [WrittenCall] = []
   var kafka: KafkaReader = KafkaReader()
   var answers: Answers = Answers()
-  /// The reads that were told that there is no such key.
+  /// The reads whose reply said that the key does not exist.
   var absentReads: [Int] = []
   var unchecked: String?
 
@@ -33,10 +33,10 @@ struct HistoryBuilder {
   var types: Set<ObjectType>
   var workload: RecordedHistory.Workload?
   var service: RecordedHistory.Service?
-  /// Whether the set is that of the messages which a node has got.
+  /// Whether the set holds the messages that a node has received, as in a broadcast workload.
   var isBroadcast = false
   var seen: Set<Function> = []
-  /// Functions with other names than `txn` whose values are transactions.
+  /// The functions other than `txn` whose values are transactions.
   var transactionNames: [String] = []
   /// Reads that returned a list or a map before the type was known, with the index of the operation.
   var earlyReads: [(index: Int, event: SavedEvent, value: Value)] = []
@@ -46,37 +46,31 @@ struct HistoryBuilder {
   var drains: [Int: [Int32]] = [:]
   var hasUnorderedDrains = false
 
-  /// Whether values are pairs of a key and a value; nil until the file has a value.
+  /// Whether values are pairs of a key and a value, or nil until the file has a value.
   var arePairs: Bool?
-  /// Whether each invocation has its pair, as in every history of `jepsen.independent`.
+  /// Whether every invocation has a pair, as in all histories of `jepsen.independent`.
   var areAllPairs = true
   var hasKeyField = false
 
   var processes = Names()
-  /// The operations with unknown outcome after which their process went on.
+  /// The operations with an unknown outcome after which their process continued.
   private(set) var abandoned: [Int] = []
   private var running: [Running] = []
-  /// Whether events name their process; nil before the first one.
+  /// Whether events name their process, or nil before the first event.
   private(set) var namesProcesses: Bool?
   private(set) var unused = UnusedFields()
-  /// If the file begins with a completion, the error that this is once an invocation follows.
+  /// If the file begins with a completion, the error to throw should an invocation follow.
   private(set) var firstCompletion: LogError?
   private(set) var ignoredCount = 0
-  /// Whether the file has events, and not only a list of transactions.
+  /// Whether the file has events, rather than only a list of transactions.
   private(set) var hasEvents = true
   private var eventIndex: Int32 = 0
   var clock = EventClock()
 
-  /// Whether a process has an open operation.
-  private enum Running {
-    case idle
-    /// Its last operation has an unknown outcome.
-    case gone(index: Int)
-    case busy(index: Int, Function)
-  }
-
   init(file: String, options: ReadingOptions) {
-    (self.file, self.options, workload) = (file, options, options.workload)
+    self.file = file
+    self.options = options
+    workload = options.workload
     renamedFields = options.fields.map { ($0, $1 == ReadingOptions.absent ? "\0" : $1) }
     types = options.type.map { [$0] } ?? Set(ObjectType.allCases)
     arePairs = options.keys.map { $0 == .pairs } ?? (workload == nil ? nil : false)
@@ -84,13 +78,13 @@ struct HistoryBuilder {
 
   func error(_ reason: String, _ line: Int) -> LogError { LogError(reason, file: file, line: line) }
 
-  /// The fields of an event; nil if the event is left out.
+  /// The fields of an event, or nil if the event is ignored.
   func fields(_ event: Event) throws(LogError) -> EventFields? {
     guard event.kind(0) == .object else {
       throw error("this is no event: it is to be a map with :type and :f", event.line)
     }
     let fields = EventFields(event, renamed: renamedFields)
-    // Jepsen's faults and diagnostics are events as well, and no operations.
+    // Jepsen records faults and diagnostics as events too, but they are not operations.
     if let process = fields.process, event.isText(process, "nemesis") { return nil }
     if let f = fields.f, event.isText(f, "debug-topic-partitions") { return nil }
     guard !options.ignored.isEmpty else { return fields }
@@ -98,7 +92,7 @@ struct HistoryBuilder {
       ? nil : fields
   }
 
-  /// Takes the next event of the file.
+  /// Adds the next event of the file.
   mutating func add(_ event: Event, _ fields: EventFields?) throws(LogError) {
     guard let fields else { return ignoredCount += 1 }
     guard let type = fields.type, event.isText(type) else {
@@ -107,18 +101,18 @@ struct HistoryBuilder {
     guard eventIndex < Int32.max - 2 else {
       throw error("the history is longer than two thousand million events", event.line)
     }
+
     unused.note(event, fields, options)
     let kind = event.text(type)
     if isEqualIgnoringCase(kind, "invoke") {
       if let firstCompletion { throw firstCompletion }
       return try begin(event, fields)
     }
-    let outcome: RecordedHistory.Outcome? =
-      isEqualIgnoringCase(kind, "ok")
-      ? .ok : isEqualIgnoringCase(kind, "fail") ? .failed : isEqualIgnoringCase(kind, "info") ? .unknown : nil
-    guard let outcome else {
+
+    guard let outcome = RecordedHistory.Outcome(eventType: kind) else {
       throw error("the type \"\(event.string(type))\" is not one of invoke, ok, fail and info", event.line)
     }
+
     if eventIndex == 0 { firstCompletion = notRunning(fields.process.map(event.shown) ?? "0", event.line) }
     if firstCompletion != nil { try begin(event, fields) }
     try end(event, fields, outcome)
@@ -154,12 +148,14 @@ struct HistoryBuilder {
         "process \(processes[process]) begins an operation while that of line \(line(of: index)) is not over",
         event.line)
     }
+
     var span = RecordedHistory.Span(
       process: process, begin: try tick(event, fields), end: .max, outcome: .unknown,
       line: Int32(truncatingIfNeeded: event.line))
     let function = try function(event, fields)
     span.isFinal = fields.isFinal || function == .finalRead
     running[Int(process)] = .busy(index: operations.count + transactions.count, function)
+
     if workload != nil {
       try beginCall(function, span, event, fields)
     } else if function == .txn {
@@ -175,17 +171,21 @@ struct HistoryBuilder {
     guard case .busy(let index, let function) = running[Int(process)] else {
       throw notRunning(processes[process], event.line)
     }
+
     let hasResult = outcome == .ok && function.returnsValue && fields.value.map(event.kind) ?? .null != .null
     let answer = (hasResult ? nil : fields.error).flatMap { self.answer(in: event.shown($0), to: function, index) }
     let outcome = answer == nil ? outcome : .ok
     running[Int(process)] = outcome == .unknown ? .gone(index: index) : .idle
+
     let end = try tick(event, fields)
     func close(_ span: inout RecordedHistory.Span) {
-      (span.end, span.outcome) = (outcome == .unknown ? .max : end, outcome)
+      span.end = outcome == .unknown ? .max : end
+      span.outcome = outcome
       span.isFinal = span.isFinal || fields.isFinal
     }
     if transactions.isEmpty { close(&operations[index].span) } else { close(&transactions[index].span) }
     if outcome == .ok { try requireSame(function, index, event, fields) }
+
     if let answer {
       takeError(event.json(fields.error!), answer, function, index)
     } else if workload != nil {
@@ -201,7 +201,7 @@ struct HistoryBuilder {
     }
   }
 
-  /// The index of this event in time.
+  /// Records the time of an event, and returns its index in the order of events.
   private mutating func tick(_ event: Event, _ fields: EventFields) throws(LogError) -> Int32 {
     if let complaint = clock.take(fields.time, event, index: Int(eventIndex), isStrict: isStrict) {
       throw error(complaint, event.line)
@@ -230,6 +230,7 @@ struct HistoryBuilder {
     guard namesProcesses == (fields.process != nil) else {
       throw error("some events name their process, and others do not", event.line)
     }
+
     let process: Int32
     if let value = fields.process {
       guard event.isText(value) || event.kind(value) == .integer || event.kind(value) == .number else {
@@ -237,7 +238,7 @@ struct HistoryBuilder {
       }
       process = processes.number(of: value, in: event)
     } else {
-      // Each operation gets a process of its own. Only while none overlap is it clear which one a completion ends.
+      // Each operation gets a process of its own. A completion can be matched to its operation only if none overlap.
       if begins, case .busy? = running.last {
         throw error("operations overlap, and the events name no process; \(processAdvice)", event.line)
       }
@@ -251,5 +252,28 @@ struct HistoryBuilder {
     let names = unused.names
     return "say which field does: --field process=\(names.count == 1 ? names[0] : "NAME")"
       + (names.count > 1 ? " (they have \(names.joined(separator: ", ")))" : "")
+  }
+}
+
+/// Whether a process has an open operation.
+private enum Running {
+  case idle
+  /// The process's last operation has an unknown outcome.
+  case gone(index: Int)
+  case busy(index: Int, Function)
+}
+
+extension RecordedHistory.Outcome {
+  /// The outcome that the `type` of a completion names. It fails for any other text.
+  fileprivate init?(eventType type: UnsafeRawBufferPointer) {
+    if isEqualIgnoringCase(type, "ok") {
+      self = .ok
+    } else if isEqualIgnoringCase(type, "fail") {
+      self = .failed
+    } else if isEqualIgnoringCase(type, "info") {
+      self = .unknown
+    } else {
+      return nil
+    }
   }
 }

@@ -3,14 +3,15 @@ import DistCheckLogs
 extension RecordedHistory {
   /// Reads a history from a file, which may be compressed.
   ///
-  /// The content tells the format; `Documentation/Histories.md` lists them. Time and memory are linear in the length of
-  /// the file.
+  /// The format is detected from the content; `Documentation/Histories.md` lists the formats. Time and memory are
+  /// linear in the length of the file.
   ///
   /// - Parameters:
   ///   - path: The file.
-  ///   - name: Its name in errors.
-  ///   - isStopped: Asked now and then. What was read so far is then the history, and its ``reading`` says so.
-  /// - Throws: `LogError`, which names file and line, where it is no history.
+  ///   - name: The file's name in error messages.
+  ///   - isStopped: Polled periodically. If it returns true, the history has only the part read so far, and its
+  ///     ``reading`` says so.
+  /// - Throws: `LogError`, with the file and line, if the file is not a history.
   public init(
     reading path: String, name: String? = nil, options: ReadingOptions, isStopped: @escaping () -> Bool = { false }
   ) throws(LogError) {
@@ -21,12 +22,14 @@ extension RecordedHistory {
       return wasStopped
     }
     let input = try LogInput(path: path, name: name, isStopped: stops)
+
     do {
       if let history = try DbcopFile(input)?.history(options: options, isStopped: stops) {
         self = history
         return
       }
     } catch { if !wasStopped { throw error } }
+
     var reader = HistoryReader(file: name, options: options)
     reader.events.isStopped = stops
     var unpolledBytes = 0
@@ -37,20 +40,21 @@ extension RecordedHistory {
       unpolledBytes = 0
       if stops() { break }
     }
+
     var history = RecordedHistory(options.type ?? .register, .operations([]))
     do { history = try reader.finish() } catch { if !wasStopped { throw error } }
     if wasStopped { history.reading.stoppedAtLine = input.line }
     self = history
   }
 
-  /// - Parameter type: What was read and written, where the operations are not to say it.
+  /// - Parameter type: The type of object, if it should not be inferred from the operations.
   public init(
     reading path: String, name: String? = nil, type: ObjectType? = nil, isStopped: @escaping () -> Bool = { false }
   ) throws(LogError) {
     try self.init(reading: path, name: name, options: ReadingOptions(type: type), isStopped: isStopped)
   }
 
-  /// Reads a history from a text, as tests have it.
+  /// Reads a history from a string, which is convenient for tests.
   public init(parsing text: String, options: ReadingOptions) throws(LogError) {
     var reader = HistoryReader(file: "text", options: options)
     for (number, line) in Array(text.utf8).split(separator: 10, omittingEmptySubsequences: false).enumerated() {
@@ -76,7 +80,7 @@ struct HistoryReader {
   private var sessions = SessionText()
   private var plume = PlumeText()
   private var table: CSVEvents?
-  /// Lines of `history.txt` that have no operation, as an error of several lines leaves them.
+  /// The lines of `history.txt` that have no operation, such as the rest of a multi-line error.
   private var otherLines: (first: Int, count: Int)?
 
   init(file: String, options: ReadingOptions) {
@@ -116,6 +120,7 @@ struct HistoryReader {
     case .csv: try table?.finish(events.builder)
     default: break
     }
+
     var history = try events.finish()
     if format == .plume, events.builder.options.initial == nil {
       history.begin(with: PlumeText.initial)
@@ -127,7 +132,7 @@ struct HistoryReader {
     return history
   }
 
-  /// The format that a line implies; nil for a line without content.
+  /// The format that a line implies, or nil for a line without content.
   private mutating func format(of line: UnsafeRawBufferPointer, _ number: Int) throws(LogError) -> Format? {
     guard let start = line.firstIndex(where: { $0 > 0x20 && $0 != UInt8(ascii: ",") }) else { return nil }
     let text = UnsafeRawBufferPointer(rebasing: line[start...])
@@ -142,6 +147,7 @@ struct HistoryReader {
       return .plume
     default: break
     }
+
     if JepsenLog.event(line, isTable: true) != nil { return .jepsenTable }
     table = CSVEvents(header: line)
     if table?.hasTypeColumn != true, JepsenLog.isLine(line) { return .jepsenLog }

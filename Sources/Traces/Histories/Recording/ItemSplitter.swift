@@ -1,6 +1,7 @@
 import DistCheckLogs
 
-/// Finds where the events of a file in EDN or JSON begin and end, so that one at a time is parsed, however long the file is.
+/// Finds where the events of a file in EDN or JSON begin and end, so that they can be parsed one at a time, however
+/// long the file is.
 ///
 /// Events follow each other, or are the elements of one list. An event may span several lines, or share a line. Memory
 /// is bounded by the longest event, and time is linear in the bytes.
@@ -10,9 +11,9 @@ struct ItemSplitter {
   let file: String
   private(set) var notation = Notation.unknown
 
-  /// The brackets that are open, the outermost list left out.
+  /// The open brackets, not counting the outermost list.
   private var brackets: BracketCounter = BracketCounter(allowsEDN: true)
-  /// Which bracket closes the list around all events, and where that began.
+  /// The bracket that closes the list around all events, and the line in which that list began.
   private var wrapper: (closing: UInt8, line: Int)?
   private var isClosed = false
   /// The part of the current event that earlier lines held.
@@ -28,11 +29,12 @@ struct ItemSplitter {
 
   private func error(_ reason: String, _ line: Int) -> LogError { LogError(reason, file: file, line: line) }
 
-  /// Takes a line, and hands over each event that ends in it.
+  /// Processes a line, and passes each event that ends in it to the parser.
   mutating func take(
     _ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser
   ) throws(LogError) {
-    var (offset, start) = (0, 0)
+    var offset = 0
+    var start = 0
     if isInItem {
       carried.append(10)
       if notation == .unknown { recogniseNotation(line, after: 0, &events) }
@@ -71,7 +73,9 @@ struct ItemSplitter {
           recogniseNotation(line, after: offset, &events)
           hasWholeLines = notation == .json && wrapper == nil
         }
-        (isInItem, firstLine, start) = (true, number, offset - 1)
+        isInItem = true
+        firstLine = number
+        start = offset - 1
       }
       if byte == UInt8(ascii: ";"), notation == .edn, !brackets.isQuoted { break }
       guard brackets.take(byte) else { continue }
@@ -84,6 +88,7 @@ struct ItemSplitter {
         try passCarried(&events)
       }
     }
+
     guard isInItem else { return }
     carried.append(contentsOf: line[start...])
     // In JSON lines an unfinished event is an error, which the parser reports at once.
@@ -108,7 +113,7 @@ struct ItemSplitter {
     carried.removeAll(keepingCapacity: true)
   }
 
-  /// - Throws: `LogError` where the file has ended in the midst of something.
+  /// - Throws: `LogError` if the file ends in the middle of an event or of the outer list.
   func finish() throws(LogError) {
     if isInItem { throw error("the file ends in the midst of the event that begins here", firstLine) }
     if let wrapper, !isClosed {
@@ -116,7 +121,8 @@ struct ItemSplitter {
     }
   }
 
-  /// The first name of the first event tells the notation. In indented JSON it stands in a later line than the brace.
+  /// Detects the notation from the first key of the first event. In indented JSON, that key is on a later line than the
+  /// brace.
   private mutating func recogniseNotation(
     _ line: UnsafeRawBufferPointer, after offset: Int, _ events: inout EventParser
   ) {
@@ -125,7 +131,8 @@ struct ItemSplitter {
     events.builder.isStrict = notation == .json && wrapper == nil
   }
 
-  /// Lines of notes between events begin with `#`, as in logs. In EDN that also begins `#tag{…}` and `#tag {…}`.
+  /// Whether a line is a comment. Comments between events begin with `#`, as in logs, but so do `#tag{…}` and
+  /// `#tag {…}` in EDN.
   static func isComment(_ line: UnsafeRawBufferPointer) -> Bool {
     let tag = line.prefix { $0 > 0x20 && $0 != UInt8(ascii: "{") }
     let next = tag.count > 1 ? line[tag.count...].first { $0 > 0x20 } : line.dropFirst().first

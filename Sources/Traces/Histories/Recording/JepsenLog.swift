@@ -1,4 +1,5 @@
-/// Lines of `jepsen.log`, in which operations stand between other messages, and of `history.txt`, which has only them:
+/// Reads the lines of `jepsen.log`, which has operations among other messages, and of `history.txt`, which has only
+/// operations:
 ///
 ///     INFO  jepsen.util - 4	:invoke	:write	3
 ///     4	:invoke	:write	3
@@ -9,7 +10,7 @@ enum JepsenLog {
     return start.contains("jepsen.") || ["INFO", "WARN", "ERROR", "DEBUG"].contains { start.contains($0) }
   }
 
-  /// The operation of a line as a map in EDN; nil where it has none.
+  /// The operation of a line as a map in EDN, or nil if it has none.
   ///
   /// - Parameter isTable: Whether the process begins the line. Otherwise it follows the name of a logger.
   static func event(_ line: UnsafeRawBufferPointer, isTable: Bool) -> [UInt8]? {
@@ -40,14 +41,14 @@ enum JepsenLog {
     return isEqual(text, ":invoke") || isEqual(text, ":ok") || isEqual(text, ":fail") || isEqual(text, ":info")
   }
 
-  /// Takes the next word from a line; empty at its end.
+  /// Removes and returns the next word of a line. The word is empty at the end of the line.
   private static func word(_ rest: inout Slice<UnsafeRawBufferPointer>) -> Slice<UnsafeRawBufferPointer> {
     let word = rest.drop { $0 <= 0x20 }.prefix { $0 > 0x20 }
     rest = rest[word.endIndex...]
     return word
   }
 
-  /// The value that begins a text, and as a further field the error behind it, which need not be EDN.
+  /// The first value in a text, followed by an `:error` field for the rest, which need not be EDN.
   private static func value(in text: Slice<UnsafeRawBufferPointer>) -> [UInt8] {
     guard text.contains(where: { $0 > 0x20 }) else { return Array("nil".utf8) }
     let length = EDNText.lengthOfFirstValue(in: UnsafeRawBufferPointer(rebasing: text)) ?? text.count

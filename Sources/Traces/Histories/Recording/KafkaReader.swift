@@ -5,7 +5,7 @@ enum KafkaStep: Sendable {
   struct Record: Sendable {
     var key: Int32
     var value: Int32
-    /// Nil for a send that did not learn it.
+    /// The record's offset, or nil for a send that did not learn it.
     var offset: Int64?
   }
 
@@ -13,7 +13,7 @@ enum KafkaStep: Sendable {
   case poll([Record])
   /// A poll whose result the file does not have.
   case blindPoll
-  /// The consumer goes on with these keys, where it was or from their beginning.
+  /// The consumer continues with these keys, either from its current position or from their beginning.
   case assign(Set<Int32>, rewinds: Bool)
   /// The consumer joins a group, which may move it between any two operations.
   case subscribe
@@ -21,7 +21,7 @@ enum KafkaStep: Sendable {
   case rebalance([Int32])
 }
 
-/// Reads the operations on a Kafka-like log. Its errors have no place.
+/// Reads the operations on a Kafka-like log. The caller adds the file and line to its errors.
 struct KafkaReader {
   private(set) var steps: [[KafkaStep]] = []
   private(set) var keys: Names = Names()
@@ -67,7 +67,7 @@ struct KafkaReader {
     list.map { event.elements($0).map { keys.number(of: $0, in: event) } } ?? []
   }
 
-  /// Takes all that follows the key of a send for its message.
+  /// Parses the steps of an operation. Everything after the key of a send counts as its message.
   private mutating func parse(_ event: EventText, _ value: EventText.Value?) throws(LogError) -> [KafkaStep] {
     guard let value, event.kind(value) == .array else { throw Self.wrongForm }
     var steps: [KafkaStep] = []

@@ -1,6 +1,6 @@
 import DistCheckRuntime
 
-/// Texts of keys and values, by their numbers.
+/// The texts of keys and values, indexed by their numbers.
 ///
 /// This is a hash table over one array of bytes: ten million names take about 250 MB, and no name has its own
 /// allocation. Most values are small integers. They have a direct table in numerical order, which is usually the order
@@ -11,18 +11,18 @@ public struct Names: Sendable {
   public static let unknown: Int32 = -2
 
   private var bytes: [UInt8] = []
-  /// Where the text of each ends in `bytes`.
+  /// The offset in `bytes` at which each text ends.
   private var ends: [Int] = []
-  /// Numbers by the hash of their text, -1 where there is none. Its length is a power of two, and at most half is used.
+  /// The hash table of numbers, with -1 in free slots. Its length is a power of two, and it is at most half full.
   private var slots = [Int32](repeating: -1, count: 64)
   private var used = 0
   private var integers = IntegerTable()
-  /// Texts beyond ASCII. Swift compares them so that é equals e with a combining accent.
+  /// The numbers of non-ASCII texts. Swift's comparison makes é equal to e with a combining accent.
   private var accented: [String: Int32] = [:]
-  /// The first text that was written in both ways.
+  /// The first text that was written with both composed and decomposed accents.
   private(set) var respelled: String?
 
-  /// How ``none`` is shown. It stands for the initial value, whatever that is.
+  /// The text that shows ``none``, which stands for the initial value, whatever that is.
   var initialText = "nil"
 
   public init() {}
@@ -41,6 +41,7 @@ public struct Names: Sendable {
       integers.insert(integer, Int32(count))
       return append(text)
     }
+
     var slot = Self.hash(text) & (slots.count - 1)
     while slots[slot] >= 0 {
       if isEqual(slots[slot], text) { return slots[slot] }
@@ -53,6 +54,7 @@ public struct Names: Sendable {
       }
       accented[string] = Int32(count)
     }
+
     let number = append(text)
     slots[slot] = number
     used += 1

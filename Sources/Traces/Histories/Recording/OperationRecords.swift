@@ -1,28 +1,33 @@
 import DistCheckJSON
 import DistCheckLogs
 
-/// Files with one record for each operation, which has the times of its call and its return. Porcupine and etcd write them.
+/// Reads files with one record for each operation, which has the times of its call and its return. Porcupine and etcd
+/// write such files.
 ///
-/// The records may stand in any order. They become events, sorted by time. As in Porcupine, operations that touch overlap,
-/// but those of one client keep their order.
+/// The records may be in any order. They become events, sorted by time. As in Porcupine, operations whose times touch
+/// count as overlapping, but those of one client keep their order.
 struct OperationRecords {
   typealias Moment = (index: Int, isEnd: Bool)
 
   private struct Record {
     var client: String?
     var line: Int
-    /// No return is `Int128.max`.
-    var (call, end): (Int128, Int128)
+    var call: Int128
+    /// The time of the return, or `Int128.max` if there is none.
+    var end: Int128
     var outcome: String
-    /// The function, if it has failed only by a false `ok`, which may be a field that this function never sets.
+    /// The function, if the only sign of failure is a false `ok`. That may be a field which this function never sets.
     var unconfirmed: String?
-    /// If its `ok` may be an answer of the store: the function, that flag, and the completion that it would then have.
+    /// If `ok` may be an answer of the store: the function, that flag, and the completion that the operation would then
+    /// have.
     var answer: (function: Function, flag: Bool, completion: String)?
-    /// The members of its two events, in JSON.
-    var (invocation, completion): (String, String)
+    /// The members of the invocation event, in JSON.
+    var invocation: String
+    /// The members of the completion event, in JSON.
+    var completion: String
   }
 
-  /// The members of an object by their names, in lower case and without `_` and `-`.
+  /// The members of an object, keyed by their names in lower case and without `_` and `-`.
   private struct Members {
     private var all: [String: (name: String, value: EventText.Value?)] = [:]
 
@@ -57,16 +62,16 @@ struct OperationRecords {
   ]
   private var records: [Record] = []
   private var unused: Set<String> = []
-  /// The functions without a condition for which `ok` is ever true.
+  /// The unconditional functions for which `ok` is ever true.
   private var confirmed: Set<String> = []
-  /// The first line with a false `ok`, and nothing else about its outcome.
+  /// The first line that has a false `ok` and says nothing else about its outcome.
   private var bareRefusal: Int?
   private var unchecked: String?
   private var hasZeroValues: Bool = false
   private var firstAnswer: String?
   let clientField: String?
 
-  /// Nil unless the event is such a record.
+  /// Fails unless the event is such a record.
   init?(first event: EventText, _ builder: inout HistoryBuilder) {
     let record = Members(event, 0)
     let type = EventFields(event, renamed: builder.renamedFields).type.map { event.string($0).lowercased() }
@@ -81,14 +86,18 @@ struct OperationRecords {
     if builder.workload == nil, input[["type"]] != nil,
       input[["txn", "range", "leasegrant", "leaserevoke", "compact", "defragment"]] != nil
     {
-      (builder.workload, builder.service, builder.arePairs) = (.object, .etcd, false)
+      builder.workload = .object
+      builder.service = .etcd
+      builder.arePairs = false
     }
   }
 
   mutating func take(_ event: EventText, _ builder: HistoryBuilder) throws(LogError) {
     let record = Members(event, 0)
-    let (request, reply) = (record[["input"]], record[["output", "result"]])
-    let (input, output) = (Members(event, request), Members(event, reply))
+    let request = record[["input"]]
+    let reply = record[["output", "result"]]
+    let input = Members(event, request)
+    let output = Members(event, reply)
     func field(_ field: ReadingOptions.Field) -> EventText.Value? {
       input[names[field]!] ?? record[names[field]!.filter { field != .value || $0 != "result" && $0 != "output" }]
     }
@@ -96,11 +105,13 @@ struct OperationRecords {
       value.map { ",\"\(name)\":\(event.json($0))" } ?? ""
     }
     func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
+
     guard let call = try time(record[Self.calls], event, builder) else {
       throw fail("the record has no time of its call")
     }
     let end = try time(record[Self.returns], event, builder).flatMap { $0 <= 0 && call > 0 ? nil : $0 } ?? .max
     guard call <= end else { throw fail("the operation returns before it is called") }
+
     let isWhole = builder.workload == .object
     guard field(.f) != nil || isWhole else { throw fail("the record does not name its function; say --field f=NAME") }
     let name = field(.f).map(event.shown) ?? "call"
@@ -111,6 +122,7 @@ struct OperationRecords {
       throw fail(
         "the status \"\(status.prefix(40))\" is not one of \(Self.outcomes.keys.sorted().joined(separator: ", "))")
     }
+
     let doubts = ["error", "err", "unknown", "timeout", "timedout", "persisted"]
     func text(_ name: String) -> String? {
       [output[[name]], record[[name]]].compactMap { $0.map(event.shown) }.first { !Self.isZero($0) }
@@ -119,10 +131,14 @@ struct OperationRecords {
     var answer: String?
     if let error, end != .max {
       let meaning = ErrorMeaning(of: error, builder.options)
-      let isAnswer =
-        builder.service == .etcd
-        ? EtcdStore.isAnswer(error: error)
-        : isWhole ? meaning?.isAnswer ?? (outcome == "ok") : function.map { meaning?.answers($0) } == true
+      let isAnswer: Bool =
+        if builder.service == .etcd {
+          EtcdStore.isAnswer(error: error)
+        } else if isWhole {
+          meaning?.isAnswer ?? (outcome == "ok")
+        } else {
+          function.map { meaning?.answers($0) } == true
+        }
       if isAnswer {
         answer = error
         outcome = isWhole ? "ok" : "fail"
@@ -135,7 +151,8 @@ struct OperationRecords {
         }
       }
     }
-    // A duration beside a result is a setting, and no flag.
+
+    // A duration next to a result is a setting, not a flag.
     let isFlagged = doubts[2...].contains {
       text($0).map { $0 == "1" || $0.first?.isNumber != true || function?.returnsValue != true } == true
     }
@@ -145,6 +162,7 @@ struct OperationRecords {
       outcome = "info"
       answer = nil
     }
+
     var unconfirmed: String?
     var isRefused = false
     var doubtful: (function: Function, flag: Bool, completion: String)?
@@ -156,9 +174,11 @@ struct OperationRecords {
         if !isConditional { confirmed.insert(name) }
       } else if output.name(doubts) ?? record.name(doubts) == nil {
         // A bare false does not say whether the operation may still take effect.
-        (outcome, bareRefusal) = ("info", bareRefusal ?? event.line)
+        outcome = "info"
+        bareRefusal = bareRefusal ?? event.line
       } else if !isConditional {
-        (outcome, unconfirmed) = ("fail", name)
+        outcome = "fail"
+        unconfirmed = name
       }
       if let function, !builder.options.acknowledged.contains("\(function.name)"), !isConditional || outcome == "info",
         function.returnsValue || Answers.functions.contains(function)
@@ -173,6 +193,7 @@ struct OperationRecords {
       reply
       ?? (isWhole || function?.returnsValue == true && record.name(["input", "output", "result"]) != nil
         ? nil : argument)
+
     if !isWhole, let reply, event.kind(reply) == .object {
       let known = names[.value]! + names[.type]! + doubts + ["ok", "success", "exists", "found", "key"]
       result = output[["exists", "found"]].map(event.isFalse) == true ? nil : output[names[.value]!]
@@ -203,7 +224,8 @@ struct OperationRecords {
           "the field \(other) of the reply in line \(event.line) is not checked; say --ignore \(other), or use --object"
       }
     }
-    // Go writes the zero of each field that a request does not use.
+
+    // Go writes a zero value for each field that a request does not use.
     if function?.returnsValue == true {
       argument = nil
       if end == .max, let result, !Self.isZero(event.shown(result)) {
@@ -213,18 +235,20 @@ struct OperationRecords {
         case let name = [Members.plain(chosen)],
         case let source = reply == nil ? record : output, source.name(name) != nil, source[name] == nil
       {
-        // Outside of a reply, the null can also be the argument that a read does not have.
+        // Outside a reply, the null may also be the missing argument of a read.
         guard reply != nil else {
           throw fail("\(chosen) is null, but another field has a value; rename the one with the result to output")
         }
         result = nil
       }
     }
+
     if records.count < 100 {
       let known =
         names.values.joined() + Self.calls + Self.returns + doubts + ["input", "output", "result", "ok", "success"]
       unused.formUnion(record.others(than: known) + (isWhole ? [] : input.others(than: known)))
     }
+
     if reply.map(event.kind) == .object { hasZeroValues = true }
     var completion = isRefused ? #","value":false"# : member("value", result)
     if let answer = answer.map(JSON.string) {
@@ -234,6 +258,7 @@ struct OperationRecords {
         completion = #","value":{"error":\#(answer)}"#
       }
     }
+
     records.append(
       Record(
         client: record[names[.process]!].map(event.shown), line: event.line, call: call, end: end, outcome: outcome,
@@ -245,7 +270,8 @@ struct OperationRecords {
     ["", "0", "false", "ok", "nil", "<nil>", "null", "none", "[]", "{}"].contains(text.lowercased())
   }
 
-  /// The same records where `ok` says whether a key was found, or something was changed; nil if it cannot mean that.
+  /// The same records, reading `ok` as whether a key was found or something was changed. It is nil if `ok` cannot mean
+  /// that.
   var withRefusals: OperationRecords? {
     let all = records.compactMap(\.answer)
     let functions = Set(all.filter { !$0.flag }.map(\.function)).intersection(
@@ -262,7 +288,8 @@ struct OperationRecords {
     return copy
   }
 
-  /// In billionths of the file's unit. Writers mark a missing return by -1, or by the greatest integer.
+  /// Parses a time, in billionths of the file's unit. Writers mark a missing return with -1 or with the greatest
+  /// integer.
   private func time(_ value: EventText.Value?, _ event: EventText, _ builder: HistoryBuilder) throws(LogError)
     -> Int128?
   {
@@ -274,26 +301,31 @@ struct OperationRecords {
     return time
   }
 
-  /// The calls, and the returns with a known outcome, by their times. At one time calls come first, except that a client returns
-  /// before it calls again.
+  /// Sorts the calls, and the returns with a known outcome, by time. At equal times calls come first, except that a
+  /// client returns before it calls again.
   ///
-  /// - Returns: Where two clients do that at one time, the first order has to guess. Then also one in which all that touch overlap.
+  /// - Returns: That order. If two clients return and call again at the same time, it has to guess. There is then also
+  ///   a second order, in which all operations that touch overlap.
   func orders() -> (clients: [Moment], overlapping: [Moment]?) {
     let sorted = records.indices.sorted { (records[$0].call, records[$0].end) < (records[$1].call, records[$1].end) }
     var moments = records.map { [(time: $0.call, rank: -1), (time: $0.end, rank: Int.max)] }
-    var (tied, hasTies): ([Int128: String], Bool) = ([:], false)
+
+    var tied: [Int128: String] = [:]
+    var hasTies: Bool = false
     for case (let client?, let places) in Dictionary(grouping: sorted.indices, by: { records[sorted[$0]].client }) {
       let pairs = zip(places, places.dropFirst()).map { (place: $0, last: sorted[$0], next: sorted[$1]) }
-      // A name whose operations overlap stands for several threads.
+      // A client whose operations overlap stands for several threads.
       if pairs.contains(where: { records[$0.last].outcome != "info" && records[$0.last].end > records[$0.next].call }) {
         continue
       }
       for (place, last, next) in pairs
       where (records[last].outcome == "info" ? records[last].call : records[last].end) == records[next].call {
-        (moments[last][1].rank, moments[next][0].rank) = (2 * place, 2 * place + 1)
+        moments[last][1].rank = 2 * place
+        moments[next][0].rank = 2 * place + 1
         if tied.updateValue(client, forKey: records[next].call) ?? client != client { hasTies = true }
       }
     }
+
     func key(_ moment: Moment) -> (time: Int128, rank: Int) { moments[moment.index][moment.isEnd ? 1 : 0] }
     let all: [Moment] = sorted.map { ($0, false) } + sorted.filter { records[$0].outcome != "info" }.map { ($0, true) }
     let order = all.sorted { key($0) < key($1) }
@@ -303,7 +335,7 @@ struct OperationRecords {
   /// The functions for which `ok` is always false.
   private var unset: Set<String> { Set(records.compactMap(\.unconfirmed)).subtracting(confirmed) }
 
-  /// Set if that may as well mean that all their calls have failed.
+  /// A question for the user, if an `ok` that is always false may also mean that all calls of a function failed.
   var question: String? {
     unset.isEmpty || confirmed.isEmpty
       ? nil
@@ -313,9 +345,13 @@ struct OperationRecords {
   /// The events as JSON.
   func events(_ order: [Moment], heedsAllFlags: Bool, _ builder: inout HistoryBuilder) -> [(text: String, line: Int)] {
     let unset = heedsAllFlags ? [] : unset
-    // By client, the process that stands for it.
-    var (current, busy, processes, overlap) = ([String: String](), Set<String>(), records.map { _ in "" }, Int?.none)
+    // The process that currently stands for each client.
+    var current: [String: String] = [:]
+    var busy: Set<String> = []
+    var processes = records.map { _ in "" }
+    var overlap: Int?
     var events: [(text: String, line: Int)] = []
+
     for (index, isEnd) in order {
       let record = records[index]
       func add(_ type: String, _ rest: String) {
@@ -324,7 +360,8 @@ struct OperationRecords {
       if !isEnd {
         let client = record.client ?? "\(index)"
         if busy.contains(current[client] ?? client) {
-          (current[client], overlap) = ("\(client) (from record \(index + 1))", overlap ?? record.line)
+          current[client] = "\(client) (from record \(index + 1))"
+          overlap = overlap ?? record.line
         }
         processes[index] = current[client] ?? client
         busy.insert(processes[index])
@@ -334,6 +371,7 @@ struct OperationRecords {
       busy.remove(processes[index])
       add(record.unconfirmed.map(unset.contains) == true ? "ok" : record.outcome, record.completion)
     }
+
     if !unset.isEmpty {
       builder.remarks.append("The field ok is never true for \(enumerated(unset.sorted())), and is ignored there.")
     }

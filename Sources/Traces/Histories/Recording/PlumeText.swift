@@ -1,9 +1,10 @@
 import DistCheckLogs
 
-/// The text of Plume and PolySI, which AWDIT reads too: `r(KEY,VALUE,SESSION,TRANSACTION)` and the same with `w`.
+/// Reads the text format of Plume and PolySI, which AWDIT uses too: `r(KEY,VALUE,SESSION,TRANSACTION)`, and the same
+/// with `w`.
 ///
-/// The lines of a transaction need not be adjacent. Transaction -1 stands for all that aborted. Every key begins with 0.
-/// The text does not say when transactions ran.
+/// The lines of a transaction need not be adjacent. Transaction -1 stands for all aborted transactions. Every key has
+/// the initial value 0. The text does not say when transactions ran.
 struct PlumeText {
   static let initial = "0"
 
@@ -20,8 +21,9 @@ struct PlumeText {
       text.last == UInt8(ascii: ")"), let session = Int(String(decoding: parts[2], as: UTF8.self)),
       let transaction = Int(String(decoding: parts[3], as: UTF8.self))
     else { throw builder.error("this is neither r(KEY,VALUE,SESSION,TRANSACTION) nor the same with w", number) }
+
     let isRead = letter == UInt8(ascii: "r")
-    // Some files spell out how the keys begin.
+    // Some files write the initial values explicitly.
     if !isRead, builder.options.initial == nil, parts[1].elementsEqual(Self.initial.utf8) { return initialWrites += 1 }
     let access = RecordedHistory.Access(
       kind: isRead ? .read : .write, key: builder.keys.number(of: UnsafeRawBufferPointer(rebasing: parts[0])),
@@ -30,6 +32,7 @@ struct PlumeText {
       if !isRead { abortedWrites.append((session, number, access)) }
       return
     }
+
     let index = indices[transaction, default: transactions.count]
     if index == transactions.count {
       indices[transaction] = index

@@ -8,18 +8,18 @@ public struct ReadingOptions: Sendable {
 
   public var type: RecordedHistory.ObjectType?
   public var workload: RecordedHistory.Workload?
-  /// The value with which registers, counters and accounts begin, in JSON or EDN.
+  /// The initial value of registers, counters and accounts, in JSON or EDN.
   public var initial: String?
   public var keys: Keys?
-  /// The file's own names of fields. ``absent`` says that the file has no such field.
+  /// The names that the file uses for fields. ``absent`` means that the file has no such field.
   public var fields: [Field: String] = [:]
-  /// For a function of the file, the one of ``functionNames`` that it stands for.
+  /// Maps the function names in the file to those in ``functionNames``.
   public var functions: [String: String] = [:]
-  /// Functions and processes whose events are left out, and fields of replies that are.
+  /// The functions and processes whose events are ignored, and the fields of replies that are ignored.
   public var ignored: Set<String> = []
   /// Functions whose replies only acknowledge them.
   package var acknowledged: Set<String> = []
-  /// What an error with such a text in it means. The first that fits counts.
+  /// The meaning of the errors that contain each text. The first match counts.
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
   /// Whether a bank lets its accounts be overdrawn.
   public var allowsNegativeBalances = false
@@ -33,7 +33,7 @@ public struct ReadingOptions: Sendable {
 }
 
 extension RecordedHistory {
-  /// Histories whose operations are none of ``Call``. Their ``type`` says nothing.
+  /// Kinds of histories whose operations are not a ``Call``. The ``type`` of such a history is meaningless.
   public enum Workload: String, CaseIterable, Sendable {
     case uniqueIDs = "unique-ids"
     /// A log with offsets, to which producers send and which consumers poll.
@@ -47,34 +47,34 @@ extension RecordedHistory {
 
   /// How the reader understood a file.
   public struct Reading: Sendable {
-    /// Where the keys come from: `field key`, `pairs`; nil if the file has one object, or transactions.
+    /// Where the keys come from, such as `field key` or `pairs`. It is nil if the file has one object, or transactions.
     public var keys: String?
     /// The field that names the process; nil if the format has no fields, or if the file names no process.
     public var processField: String?
-    /// How the objects begin, as the report shows it; nil for types that have no choice.
+    /// The initial value of the objects, as the report shows it. It is nil for types that have no choice.
     public var initial: String?
     /// The line at which a signal or the time limit ended the reading; nil if the whole file was read.
     public var stoppedAtLine: Int?
   }
 
-  /// Another way to understand the same file. A verdict counts only if both ways give it.
+  /// Another interpretation of the same file. A verdict counts only if both interpretations give it.
   struct Rival: Sendable {
     var history: RecordedHistory
     /// The question that the file leaves open, and the option that settles it.
     var question: String
-    /// Whether the question makes the whole report worthless, and not only some of its verdicts.
+    /// Whether the question makes the whole report worthless, rather than only some of its verdicts.
     var isEssential: Bool
     var role: Role = .alternative
 
     enum Role {
       case alternative
-      /// Both ways leave out some order within a client, so a violation of either counts.
+      /// Both interpretations leave out some order within a client, so a violation in either counts.
       case fewerOrders
-      /// It orders a client's operations more than the file does, so it can only confirm a model.
+      /// The rival orders a client's operations more than the file does, so it can only confirm a model.
       case moreOrders
-      /// It has the order of each client, but breaks ties between their times at will.
+      /// The rival keeps the order of each client, but breaks ties between their times arbitrarily.
       case finerTimes
-      /// It checks replies that may be mere acknowledgements, so it can only confirm a model.
+      /// The rival checks replies that may be mere acknowledgements, so it can only confirm a model.
       case moreAnswers
     }
   }

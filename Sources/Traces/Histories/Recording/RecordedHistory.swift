@@ -8,26 +8,30 @@ public struct RecordedHistory: Sendable {
 
   /// The process, time and outcome of an operation or a transaction.
   public struct Span: Sendable {
-    /// Numbered from 0 on in the order of their first events.
+    /// The process. Processes are numbered from 0, in the order of their first events.
     public var process: Int32
     public var begin: Int32
-    /// `Int32.max` where the outcome is unknown.
+    /// The index of the completion, or `Int32.max` if the outcome is unknown.
     public var end: Int32
     public var outcome: Outcome
-    /// Where it begins in the file.
+    /// The line of the file in which the operation begins.
     public var line: Int32
     /// Whether the replicas had time to converge first, as for the last reads of a test.
     public var isFinal = false
 
     public init(process: Int32, begin: Int32, end: Int32, outcome: Outcome, line: Int32) {
-      (self.process, self.begin, self.end, self.outcome, self.line) = (process, begin, end, outcome, line)
+      self.process = process
+      self.begin = begin
+      self.end = end
+      self.outcome = outcome
+      self.line = line
     }
   }
 
   /// An operation on one object, or on one key of a store.
   public struct Operation: Sendable {
     public var span: Span
-    /// Its number in ``RecordedHistory/keys``. Where there is one object, its name is empty.
+    /// The key's number in ``RecordedHistory/keys``. If there is only one object, its name is empty.
     public var key: Int32
     public var call: Call
     /// The result: `Names.unknown` if it is unknown, and `Names.none` if the operation returns nothing.
@@ -35,11 +39,15 @@ public struct RecordedHistory: Sendable {
     /// For a read of a set, it is the index of the elements in ``RecordedHistory/lists``, or `Names.none` for the empty
     /// set. For `contains`, it is 1 or 0.
     public var result: Int32
-    /// 1 or 0 if the reply says whether the operation has changed something. For a counter, the name of the new total.
+    /// 1 or 0 if the reply says whether the operation changed something. For a counter, the number in `names` of the
+    /// new total.
     var answer: Int32 = Names.none
 
     public init(span: Span, key: Int32, call: Call, result: Int32) {
-      (self.span, self.key, self.call, self.result) = (span, key, call, result)
+      self.span = span
+      self.key = key
+      self.call = call
+      self.result = result
     }
   }
 
@@ -62,13 +70,16 @@ public struct RecordedHistory: Sendable {
     case increment(by: Int64)
   }
 
-  /// Several reads and writes that a store is to treat as one.
+  /// Several reads and writes that a store should treat as one.
   public struct Transaction: Sendable {
     public var span: Span
-    /// Its range in ``RecordedHistory/accesses``.
+    /// The transaction's range in ``RecordedHistory/accesses``.
     public var accesses: Range<Int32>
 
-    public init(span: Span, accesses: Range<Int32>) { (self.span, self.accesses) = (span, accesses) }
+    public init(span: Span, accesses: Range<Int32>) {
+      self.span = span
+      self.accesses = accesses
+    }
   }
 
   public struct Access: Sendable {
@@ -84,7 +95,11 @@ public struct RecordedHistory: Sendable {
     /// ``lists``. `Names.unknown` if a transaction with unknown outcome does not tell what it read.
     public var value: Int32
 
-    public init(kind: Kind, key: Int32, value: Int32) { (self.kind, self.key, self.value) = (kind, key, value) }
+    public init(kind: Kind, key: Int32, value: Int32) {
+      self.kind = kind
+      self.key = key
+      self.value = value
+    }
   }
 
   public enum Content: Sendable {
@@ -98,7 +113,7 @@ public struct RecordedHistory: Sendable {
   /// The type of object, as `--type` names it.
   public enum ObjectType: String, CaseIterable, Sendable {
     case register
-    /// Texts by keys, with `append`. They begin empty, and the empty text is `Names.none`.
+    /// A store of strings that supports `append`. Each key begins with the empty string, which is `Names.none`.
     case kv
     case casRegister = "cas-register"
     case set, queue, stack, mutex, counter
@@ -130,33 +145,37 @@ public struct RecordedHistory: Sendable {
   public internal(set) var reading = Reading()
   public internal(set) var workload: Workload?
 
-  /// Something in the file that no check looks at, and what to do about it. No model holds with it.
+  /// Describes something in the file that no check covers, and what to do about it. If it is set, no model is reported
+  /// to hold.
   package internal(set) var unchecked: String?
   /// Whether the file says when operations began. If not, each is taken to begin just before it ends.
   var hasBeginnings = true
   /// The initial value of a counter.
   var initialCount = 0
-  /// The initial balances of a bank's accounts, by their keys; nil if only reads tell.
+  /// The initial balance of each account of a bank, or nil if only reads reveal them.
   var initialBalances: [Int]?
   var allowsNegativeBalances = false
   /// Kafka only: whether a model may hold although no poll has reached the last records.
   var ignoresUnseen: Bool = false
-  /// Whether a drain returned a set, so that the order of its dequeues is made up.
+  /// Whether a drain returned a set, so that the order of its dequeues is a guess.
   var hasUnorderedDrains = false
-  /// Workloads only: each operation as the file has it.
+  /// Workloads only: each operation as it is written in the file.
   var calls: [WrittenCall] = []
   /// Kafka only: what each operation did.
   var kafkaSteps: [[KafkaStep]] = []
   var object: (any ExternalObject)?
   var service: Service?
-  /// Two final reads that differ, although nobody has begun or finished a change between them.
+  /// Two final reads that differ, although no change began or ended between them.
   var divergence: (first: Int, second: Int)?
   var rivals: [Rival] = []
 
   /// The type as `--type` and the report name it.
   public var typeName: String { service?.rawValue ?? workload?.rawValue ?? type.rawValue }
 
-  public init(_ type: ObjectType, _ content: Content) { (self.type, self.content) = (type, content) }
+  public init(_ type: ObjectType, _ content: Content) {
+    self.type = type
+    self.content = content
+  }
 
   func accesses(of transaction: Transaction) -> ArraySlice<Access> {
     accesses[Int(transaction.accesses.lowerBound)..<Int(transaction.accesses.upperBound)]

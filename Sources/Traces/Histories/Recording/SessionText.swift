@@ -1,7 +1,7 @@
 import DistCheckLogs
 
-/// The plain text of AWDIT's tests: `r KEY VALUE` and `w KEY VALUE`, with lines of `-` between transactions and lines
-/// of `=` between sessions. All transactions committed, and the text does not say when they ran.
+/// Reads the plain text of AWDIT's tests: `r KEY VALUE` and `w KEY VALUE`, with lines of `-` between transactions and
+/// lines of `=` between sessions. All transactions committed, and the text does not say when they ran.
 struct SessionText {
   private var session = 0
   private var accesses: [RecordedHistory.Access] = []
@@ -10,7 +10,8 @@ struct SessionText {
   mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, _ builder: inout HistoryBuilder) throws(LogError) {
     var rest = line[...]
     guard let first = Self.word(&rest) else { return }
-    let (key, value) = (Self.word(&rest), Self.word(&rest))
+    let key = Self.word(&rest)
+    let value = Self.word(&rest)
     if key == nil, first.allSatisfy({ $0 == first.first }) {
       if first.first == UInt8(ascii: "-") { return try endTransaction(&builder) }
       if first.first == UInt8(ascii: "=") {
@@ -29,7 +30,7 @@ struct SessionText {
         kind: isRead ? .read : .write, key: builder.keys.number(of: key), value: builder.names.number(of: value)))
   }
 
-  /// Takes the next word from a line; nil where there is none.
+  /// Removes and returns the next word of a line, or nil if there is none.
   private static func word(_ rest: inout Slice<UnsafeRawBufferPointer>) -> UnsafeRawBufferPointer? {
     guard let start = rest.firstIndex(where: { $0 > 0x20 }) else { return nil }
     let end = rest[start...].firstIndex { $0 <= 0x20 } ?? rest.endIndex

@@ -7,10 +7,10 @@ struct Box {
   var height: Double
 }
 
-/// Leads arrows between bars so that none passes behind a bar.
+/// Routes arrows between bars so that no arrow passes behind a bar.
 ///
-/// An arrow runs sideways only in the gutters between lanes, where each has a track of its own. It crosses lanes in a
-/// column that has no bar; to the right of all bars there always is one.
+/// An arrow runs sideways only in the gutters between lanes, where each arrow has its own track. It crosses lanes in a
+/// column without a bar. There is always such a column to the right of all bars.
 struct ArrowRoutes {
   typealias Point = (x: Double, y: Double)
 
@@ -25,7 +25,8 @@ struct ArrowRoutes {
 
   /// - Parameter ends: The boxes that each arrow connects. Only their lanes matter until ``routes(_:gutterTops:)``.
   init(_ boxes: [Box], ends: [(from: Int, to: Int)]) {
-    (self.boxes, self.ends) = (boxes, ends)
+    self.boxes = boxes
+    self.ends = ends
     for arrow in ends.indices {
       let (first, last) = gutters(of: arrow)
       for gutter in Set([first, last]) { tracks[gutter, default: []].append(arrow) }
@@ -36,7 +37,8 @@ struct ArrowRoutes {
   func height(ofGutter gutter: Int) -> Double { Double(tracks[gutter]?.count ?? 0) * 2 * Self.spacing }
 
   private func gutters(of arrow: Int) -> (first: Int, last: Int) {
-    let (from, to) = (boxes[ends[arrow].from].lane, boxes[ends[arrow].to].lane)
+    let from = boxes[ends[arrow].from].lane
+    let to = boxes[ends[arrow].to].lane
     return (from < to ? from + 1 : from, from > to ? to + 1 : to)
   }
 
@@ -52,13 +54,17 @@ struct ArrowRoutes {
       taken.append(x)
       return x
     }
+
     return ends.indices.map { arrow in
-      let (from, to, (first, last)) = (boxes[ends[arrow].from], boxes[ends[arrow].to], gutters(of: arrow))
+      let from = boxes[ends[arrow].from]
+      let to = boxes[ends[arrow].to]
+      let (first, last) = gutters(of: arrow)
       func track(_ gutter: Int) -> Double {
         gutterTops[gutter] + (Double(tracks[gutter]!.firstIndex(of: arrow)!) + 0.5) * 2 * Self.spacing
       }
       let start = (x: port(from), y: first > from.lane ? from.y + from.height : from.y)
       let end = (x: port(to), y: last > to.lane ? to.y + to.height : to.y)
+
       var corners = [start, (start.x, track(first))]
       if first != last {
         let crossed = boxes.filter { min(first, last)..<max(first, last) ~= $0.lane }

@@ -16,10 +16,11 @@ extension HistoryReport {
     return registerNotes(on: history, isStopped: isStopped)
   }
 
-  /// How old the values were that reads returned, and which session guarantees exclude each other.
+  /// Notes on how stale the reads were, and on which session guarantees exclude each other.
   private static func registerNotes(on history: RecordedHistory, isStopped: () -> Bool) -> [String] {
     let checks = ObjectChecks()
     var notes: [String] = []
+
     if let (first, second) = history.repeatedWrites() {
       notes.append(
         "\(history.label(first)) and \(history.label(second)) write the same value, so a read may be from either. "
@@ -63,7 +64,8 @@ extension RecordedHistory {
     return nil
   }
 
-  /// The dequeues of a drain share its span, and only the check of distinct values keeps their order.
+  /// Whether the order within a drain went unchecked. Its dequeues share one span, and only the check for distinct
+  /// values keeps their order.
   var hasUncheckedDrain: Bool {
     guard type == .queue, case .operations(let operations) = content else { return false }
     return zip(operations, operations.dropFirst()).contains {

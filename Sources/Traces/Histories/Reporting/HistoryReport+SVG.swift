@@ -1,9 +1,10 @@
 import DistCheckXML
 
 extension HistoryReport {
-  /// A picture of each violation, or of the history where there is none: processes as lanes, operations as bars over time.
+  /// A picture of each violation, or of the history if there is none. Processes are lanes, and operations are bars over
+  /// time.
   ///
-  /// It needs no other file, and has colours for a light and a dark background.
+  /// The picture is self-contained, and has colours for both light and dark backgrounds.
   public var svg: String {
     var picture = Picture()
     picture.heading("\(file): \(conclusion)")
@@ -26,7 +27,7 @@ extension HistoryReport {
   }
 }
 
-/// The text of an SVG, from the top down.
+/// Builds the text of an SVG image from top to bottom.
 private struct Picture {
   private var body = ""
   private var y = 16.0
@@ -46,7 +47,7 @@ private struct Picture {
   mutating func paragraph(_ text: String) { add(text, "p", height: 18, size: 7.2, limit: 120) }
 
   private mutating func add(_ text: String, _ kind: String, height: Double, size: Double, limit: Int) {
-    // Long sentences are broken: SVG does not do it.
+    // Wrap long sentences here, since SVG does not.
     var rows = [""]
     for word in text.split(separator: " ") {
       if rows[rows.count - 1].count + word.count > limit { rows.append("") }
@@ -74,17 +75,22 @@ private struct Picture {
         lane: bar.lane, x: left + bar.left, width: bar.right - bar.left, height: Double(rows(bar)) * Self.lineHeight + 8
       )
     }
+
     let barIndices = Dictionary(uniqueKeysWithValues: timeLine.bars.enumerated().map { ($1.operation, $0) })
     let arrows = edges.enumerated().filter { barIndices[$1.from] != nil && barIndices[$1.to] != nil }
     let routes = ArrowRoutes(boxes, ends: arrows.map { (barIndices[$1.from]!, barIndices[$1.to]!) })
+
     // A lane is as high as its highest bar, and has room for arrows above it.
-    var (tops, gutterTops, top) = ([Double](), [Double](), y - 5)
+    var tops: [Double] = []
+    var gutterTops: [Double] = []
+    var top = y - 5
     for lane in timeLine.lanes.indices {
       gutterTops.append(top + 10)
       tops.append(top + 20 + routes.height(ofGutter: lane))
       top = tops[lane] + (boxes.filter { $0.lane == lane }.map(\.height).max() ?? 0)
     }
     for index in boxes.indices { boxes[index].y = tops[boxes[index].lane] }
+
     let right = left + timeLine.width
     for (lane, name) in names.enumerated() {
       write(name, Self.margin, tops[lane] + 16, "f")
@@ -98,13 +104,16 @@ private struct Picture {
         "<line x1=\"\(rounded(x))\" y1=\"\(rounded(tops[0] - 4))\" x2=\"\(rounded(x))\" y2=\"\(rounded(top + 4))\" class=\"g\">"
       body += "<title>\(gap.count) left out</title></line>\n"
     }
+
     for (bar, box) in zip(timeLine.bars, boxes) {
       let name = isNamed && bar.isInCore ? [history.label(bar.operation)] : []
       draw(bar, box, name + bar.text, line: Int(history.span(bar.operation).line))
     }
+
     let paths = routes.routes(boxes, gutterTops: gutterTops)
     for corners in paths { draw(arrow: corners) }
     for (arrow, corners) in zip(arrows, paths) { draw(number: arrow.offset + 1, on: corners) }
+
     y = top + 18
     explain(edges, history.label)
     let unit = history.hasTransactions ? "transaction" : "operation"
@@ -132,7 +141,7 @@ private struct Picture {
     width = max(width, corners.map(\.x).max()! + Self.margin)
   }
 
-  /// The number stands in the middle of the longer of the arrow's two tracks.
+  /// Draws an arrow's number in the middle of the longer of its two tracks.
   private mutating func draw(number: Int, on corners: [ArrowRoutes.Point]) {
     let tracks = [(corners[1], corners[2]), (corners[corners.count - 3], corners[corners.count - 2])]
     let (start, end) = tracks.max { abs($0.0.x - $0.1.x) < abs($1.0.x - $1.1.x) }!
@@ -141,7 +150,7 @@ private struct Picture {
     write("\(number)", x, start.y + 4, "d")
   }
 
-  /// Below the picture: what each arrow stands for.
+  /// Writes below the picture what each arrow stands for.
   private mutating func explain(_ edges: [Violation.Edge], _ label: (Int) -> String) {
     for (index, edge) in edges.enumerated() {
       write("\(index + 1)  \(label(edge.from)) → \(label(edge.to)): \(edge.reason)", Self.margin, y + 12)
@@ -151,7 +160,8 @@ private struct Picture {
   }
 
   var finished: String {
-    let (width, height) = (Int(width.rounded(.up)), Int((y + 8).rounded(.up)))
+    let width = Int(width.rounded(.up))
+    let height = Int((y + 8).rounded(.up))
     return """
       <svg xmlns="http://www.w3.org/2000/svg" width="\(width)" height="\(height)" viewBox="0 0 \(width) \(height)">
       <style>\(Self.style)</style>

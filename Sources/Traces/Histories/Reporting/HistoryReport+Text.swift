@@ -6,7 +6,7 @@ extension HistoryReport {
 
   static let mostLines = 40
 
-  /// The report as text. Before its list of anomalies it has at most forty lines.
+  /// The report as text. It has at most forty lines before its list of anomalies.
   public func text(_ style: (Emphasis, String) -> String = { $1 }) -> [String] { text(style, after: nil) }
 
   /// - Parameter early: The report of the first violation, if that has been printed. Its explanation is not repeated.
@@ -18,6 +18,7 @@ extension HistoryReport {
     // For a single model, the first line says everything.
     if findings.count > 1 || !findings.undecided.isEmpty { lines += overview(style) }
     if !notes.isEmpty { lines += [""] + notes.flatMap { wrapped($0) }.map { "  " + $0 } }
+
     let printed = early?.boundaries.map(\.violation) ?? []
     let boundaries = boundaries.filter { boundary in !printed.contains { $0.isSame(as: boundary.violation) } }
     var left = Self.mostLines - lines.count
@@ -27,13 +28,14 @@ extension HistoryReport {
       lines += explanation
       left -= explanation.count
     }
+
     if isEarly {
       return lines + ["", "  " + style(.faint, "The other models are still open. Ctrl-C stops their checks."), ""]
     }
     return lines + list(style, explained: printed + boundaries.map(\.violation))
   }
 
-  /// Each kind of anomaly with its number, its witnesses and its example.
+  /// Lists each kind of anomaly with its count, its witnesses and its example.
   private func list(_ style: (Emphasis, String) -> String, explained: [Violation]) -> [String] {
     guard !anomalies.isEmpty else { return [] }
     var lines = ["", "  Anomalies:"]
@@ -79,7 +81,8 @@ extension HistoryReport {
 
   /// How the file was read, and how long the checks took.
   private var reading: String {
-    let (unit, reading) = (history.hasTransactions ? "transaction" : "operation", history.reading)
+    let unit = history.hasTransactions ? "transaction" : "operation"
+    let reading = history.reading
     var parts = [history.object?.name ?? history.typeName, counted(history.count, unit)]
     parts.append(counted(history.processes.count, "process") + (reading.processField.map { " (field \($0))" } ?? ""))
     let hasKeys = reading.keys != nil || history.hasTransactions || history.workload == .kafka
@@ -108,6 +111,7 @@ extension HistoryReport {
         if !reasons.contains(reason) { reasons.append(reason) }
       }
     }
+
     var lines = [""]
     for (name, emphasis, models) in groups where !models.isEmpty {
       let head = name + String(repeating: " ", count: 11 - name.count)
@@ -127,7 +131,7 @@ extension HistoryReport {
 
   /// Wraps words at about 105 characters, with a separator between them.
   ///
-  /// - Parameter first: How much of the first line is taken.
+  /// - Parameter first: The number of characters of the first line that are already in use.
   private func wrapped(_ words: [String], separator: String, first: Int = 0) -> [String] {
     var lines: [String] = [""]
     var room = 105 - first
@@ -149,12 +153,13 @@ extension HistoryReport {
     let names = style(.bad, "Violates \(enumerated(boundary.models.map(title)))")
     let anomaly = violation.anomaly.map { " (\($0))" } ?? ""
     var lines = [""]
-    // Colours have no width.
+    // Measure the heading without its colour codes, which have no width.
     let head = "Violates \(enumerated(boundary.models.map(title)))\(anomaly): "
     for (index, row) in wrapped(violation.summaryBesideEdges, first: head.count).enumerated() {
       lines.append(index == 0 ? "  \(names)\(anomaly): \(row)" : "    " + row)
     }
-    // The operations of the cycle matter most. Of the rest, the last operations are nearest to the break.
+
+    // The operations of the cycle matter most. Among the rest, the last ones are closest to the violation.
     let inCycle = Set(violation.edges.flatMap { [$0.from, $0.to] })
     let operations =
       violation.core.filter(inCycle.contains) + violation.core.reversed().filter { !inCycle.contains($0) }
@@ -164,7 +169,8 @@ extension HistoryReport {
     }
     var edges = violation.edges.map { "\(label($0.from)) → \(label($0.to)): \($0.reason)" }
     if let orders = orders(of: violation) { edges.append(orders) }
-    // Where there is no room for all, both lists lose their ends.
+
+    // If there is not enough room, both lists are truncated.
     let most = max(room - lines.count, 2)
     let shownRows =
       rows.count + edges.count <= most ? rows.count : max(1, min(rows.count, most - min(edges.count, most / 2) - 1))
@@ -177,6 +183,7 @@ extension HistoryReport {
     } else {
       edges = Array(edges.prefix(max(violation.edges.count, leftForEdges)))
     }
+
     let width = min(rows.map { $0.1.count }.max() ?? 0, 100)
     for (operation, text) in rows {
       let padding = String(repeating: " ", count: max(0, width - text.count))

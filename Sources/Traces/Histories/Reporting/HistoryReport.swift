@@ -13,17 +13,21 @@ public struct HistoryReport: Sendable {
   public var notes: [String] = []
   /// Each kind of anomaly that was found. If the user named isolation levels, only those that they forbid.
   public var anomalies: [Anomaly] = []
-  /// If a verdict depends on something that the file leaves open: what that is, and the option that settles it.
+  /// If a verdict depends on something that the file leaves open, that question and the option that settles it.
   public var refusal: String?
-  /// Whether it has only the first violation, and other models are still being checked.
+  /// Whether the report has only the first violation, while other models are still being checked.
   var isEarly = false
 
   public init(
     file: String, history: RecordedHistory, lattice: Lattice, findings: [HistoryCheck.Finding],
     isSelective: Bool = false, seconds: Double
   ) {
-    (self.file, self.history, self.lattice, self.findings) = (file, history, lattice, findings)
-    (self.isSelective, self.seconds) = (isSelective, seconds)
+    self.file = file
+    self.history = history
+    self.lattice = lattice
+    self.findings = findings
+    self.isSelective = isSelective
+    self.seconds = seconds
   }
 
   public enum Summary: String, Sendable {
@@ -46,7 +50,7 @@ public struct HistoryReport: Sendable {
   /// Whether some model has no answer for lack of time.
   public var isStopped: Bool { findings.contains(where: \.isStopped) }
 
-  /// A violation with the models that it breaks: several weakest ones may be broken by the same operations.
+  /// A violation with the models that it breaks. The same operations may break several of the weakest models.
   struct Boundary {
     var models: [ConsistencyModel]
     var violation: Violation
@@ -66,7 +70,8 @@ public struct HistoryReport: Sendable {
     return boundaries
   }
 
-  /// How far the operations of a violation could be ordered, in one line; nil where it is not about orders.
+  /// One line that says how far the operations of a violation could be ordered, or nil if the violation has no such
+  /// orders.
   func orders(of violation: Violation) -> String? {
     let orders = violation.orders.filter { !$0.isEmpty }
     guard !orders.isEmpty else { return nil }

@@ -1,6 +1,6 @@
-/// Operations as people write them: `write x = 4 → ok`, `read x → 3`.
+/// Formats operations for people, such as `write x = 4 → ok` or `read x → 3`.
 extension RecordedHistory {
-  /// How many operations or transactions there are.
+  /// The number of operations or transactions.
   public var count: Int {
     switch content {
     case .operations(let operations): operations.count
@@ -26,7 +26,8 @@ extension RecordedHistory {
 
   /// The call and its result, in parts that a picture can stack.
   ///
-  /// - Parameter keys: What ``sharedKeys(_:)`` has found relevant. Other accesses or elements are only counted.
+  /// - Parameter keys: The keys that ``sharedKeys(_:)`` has found relevant. Other accesses or elements are only
+  ///   counted.
   func parts(_ index: Int, keys: Set<Int32> = []) -> [String] {
     let transaction: Transaction
     let read: (Int32) -> String
@@ -34,9 +35,14 @@ extension RecordedHistory {
     case .operations where service == .etcd: return [EtcdStore.text(of: calls[index])]
     case .operations where workload != nil: return [text(calls[index], span(index).outcome)]
     case .operations(let operations): return [text(operations[index], elements: keys)]
-    case .registerTransactions(let transactions): (transaction, read) = (transactions[index], { names[$0] })
-    case .listTransactions(let transactions): (transaction, read) = (transactions[index], { list($0) })
+    case .registerTransactions(let transactions):
+      transaction = transactions[index]
+      read = { names[$0] }
+    case .listTransactions(let transactions):
+      transaction = transactions[index]
+      read = { list($0) }
     }
+
     let all = accesses(of: transaction)
     let some = all.count > 4 ? all.filter { keys.contains($0.key) } : []
     let shown = some.isEmpty ? Array(all) : some
@@ -57,6 +63,7 @@ extension RecordedHistory {
       return disputedElements(indices.map { operations[$0] })
     }
     guard hasTransactions, indices.count > 1 else { return [] }
+
     var users: [Int32: (last: Int, count: Int, isWritten: Bool)] = [:]
     for index in indices {
       let range: Range<Int32> =
@@ -66,7 +73,10 @@ extension RecordedHistory {
         }
       for access in accesses[Int(range.lowerBound)..<Int(range.upperBound)] {
         var user = users[access.key] ?? (-1, 0, false)
-        if user.last != index { (user.last, user.count) = (index, user.count + 1) }
+        if user.last != index {
+          user.last = index
+          user.count += 1
+        }
         user.isWritten = user.isWritten || access.kind != .read
         users[access.key] = user
       }
@@ -81,7 +91,7 @@ extension RecordedHistory {
     return Set(reads.flatMap { one in reads.compactMap { one.subtracting($0).min() } })
   }
 
-  /// The parts in one line: at most as many as have room in it.
+  /// The parts of an operation in one line, with as many parts as fit within `limit`.
   public func line(_ operation: Int, limit: Int = 90, keys: Set<Int32> = []) -> String {
     let parts = parts(operation, keys: keys)
     var line = parts[0]
@@ -172,7 +182,7 @@ extension RecordedHistory {
     }
   }
 
-  /// A value; texts of a store have quotes, so that an empty one is seen.
+  /// The text of a value. The strings of a key-value store are quoted, so that an empty one is visible.
   private func value(_ number: Int32) -> String {
     guard type == .kv, number != Names.unknown else { return names[number] }
     let text = number == Names.none ? "" : names[number]

@@ -1,4 +1,4 @@
-/// Where operations stand in a picture: processes are lanes, time runs to the right.
+/// The layout of operations in a picture. Processes are lanes, and time runs to the right.
 ///
 /// Positions follow the order of the events, not a clock. The gap between two events is as wide as the texts need.
 struct TimeLine {
@@ -9,7 +9,7 @@ struct TimeLine {
     var text: [String]
     var left = 0.0
     var right = 0.0
-    /// Whether it has no known end.
+    /// Whether the operation has no known end.
     var isOpen: Bool
     var isInCore: Bool
   }
@@ -24,7 +24,7 @@ struct TimeLine {
   private(set) var lanes: [Int32] = []
   private(set) var gaps: [Gap] = []
   private(set) var width = 0.0
-  /// Operations that are not shown.
+  /// The number of operations that are not shown.
   private(set) var omitted = 0
 
   static let characterWidth = 7.3
@@ -49,6 +49,7 @@ struct TimeLine {
     }
     let numbers = Dictionary(uniqueKeysWithValues: lanes.enumerated().map { ($1, $0) })
     let keys = history.sharedKeys(Array(core))
+
     for operation in chosen {
       var text = history.parts(operation, keys: core.contains(operation) ? keys : []).map {
         $0.count <= 44 ? $0 : $0.prefix(43) + "…"
@@ -69,6 +70,7 @@ struct TimeLine {
           operation: operation, lane: numbers[span.process]!, text: text, isOpen: span.end == .max,
           isInCore: core.contains(operation)))
     }
+
     layOut(history)
   }
 
@@ -77,7 +79,7 @@ struct TimeLine {
     let core = Set(core)
     guard history.count > limit else { return Array(0..<history.count) }
     var chosen = core
-    // From each operation of the core outwards, in turn.
+    // Add neighbours at growing distances from each operation of the core in turn.
     var distance = 1
     let starts = core.isEmpty ? [0] : core.sorted()
     if core.isEmpty { chosen.insert(0) }
@@ -93,7 +95,7 @@ struct TimeLine {
     return chosen.sorted()
   }
 
-  /// Numbers by value, names by letters.
+  /// Compares numbers by value, and other names alphabetically.
   private static func isBefore(_ left: String, _ right: String) -> Bool {
     if let left = Int(left), let right = Int(right) { return left < right }
     return left < right
@@ -108,7 +110,9 @@ struct TimeLine {
       if !bar.isOpen { events.append((span.end, index, true)) }
     }
     events.sort { $0.time < $1.time }
-    var (x, last) = (0.0, -1)
+
+    var x = 0.0
+    var last = -1
     for event in events {
       let bar = bars[event.bar]
       if event.isEnd {
@@ -125,6 +129,7 @@ struct TimeLine {
         last = max(last, bar.operation)
       }
     }
+
     for index in bars.indices where bars[index].isOpen { x = max(x, bars[index].left + Self.width(bars[index].text)) }
     for index in bars.indices where bars[index].isOpen { bars[index].right = x + Self.space }
     width = x + Self.space * 2

@@ -1,10 +1,11 @@
-/// The name of a cycle in the literature: Adya 1999, Berenson et al. 1995, Bailis et al. 2014, Sovran et al. 2011, and
-/// for the rest Elle, which adds `-process` and `-realtime` where a cycle needs those orders.
+/// The name of a cycle in the literature. The names come from Adya 1999, Berenson et al. 1995, Bailis et al. 2014,
+/// Sovran et al. 2011, and otherwise from Elle, which adds `-process` and `-realtime` if a cycle needs those orders.
 func anomaly(of cycle: [Dependency]) -> String {
   let kinds = cycle.map(\.kind)
   let antiDependencies = cycle.filter { $0.kind == .readWrite }
   let neighbours = zip(kinds, kinds.dropFirst() + kinds.prefix(1)).contains { $0 == .readWrite && $1 == .readWrite }
   let suffix = orderSuffix(of: cycle)
+
   if suffix.isEmpty {
     let keys = Set(cycle.map(\.key))
     if cycle.count == 2, antiDependencies.count == 2 { return keys.count == 1 ? "lost update" : "write skew" }
@@ -16,14 +17,18 @@ func anomaly(of cycle: [Dependency]) -> String {
       return "long fork"
     }
   }
+
   if antiDependencies.isEmpty {
-    return (kinds.contains(.writeRead) ? "G1c" : kinds.contains(.writeWrite) ? "G0" : "G1c") + suffix
+    let isWriteCycle = kinds.contains(.writeWrite) && !kinds.contains(.writeRead)
+    return (isWriteCycle ? "G0" : "G1c") + suffix
   }
-  return (antiDependencies.count == 1 ? "G-single" : neighbours ? "G2-item" : "G-nonadjacent") + suffix
+  if antiDependencies.count == 1 { return "G-single" + suffix }
+  return (neighbours ? "G2-item" : "G-nonadjacent") + suffix
 }
 
 func orderSuffix(of cycle: [Dependency]) -> String {
-  cycle.contains { $0.kind == .realTime } ? "-realtime" : cycle.contains { $0.kind == .session } ? "-process" : ""
+  if cycle.contains(where: { $0.kind == .realTime }) { return "-realtime" }
+  return cycle.contains { $0.kind == .session } ? "-process" : ""
 }
 
 /// The weakest isolation levels that forbid an anomaly of transactions. Its name may have spaces in place of hyphens.

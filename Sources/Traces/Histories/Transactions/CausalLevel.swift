@@ -1,30 +1,33 @@
 import DistCheckGraphs
 
-/// Transactional causal consistency: a transaction sees all that happened before it, by sessions and by what was read.
+/// Checks transactional causal consistency: a transaction sees everything that happened before it, through sessions and
+/// reads.
 ///
-/// An order with all that is known is tried. Where a transaction did not read the last version of a key in it, none of
-/// the later ones may have happened before the transaction. If one did, it commits before the version that was read,
-/// and the next order is tried, mostly the second or third. What happened before is kept as one number for each
-/// session, as in AWDIT (Møldrup and Pavlogiannis 2025): O(n · sessions) a round.
+/// Each iteration tries an order that respects all known edges. If a transaction did not read the last version of a key
+/// in that order, no later version may have happened before the transaction. If one did, its writer must commit before
+/// the version that was read, and another order is tried. The second or third order is usually the last.
+/// Happened-before is stored as one number for each session, as in AWDIT (Møldrup and Pavlogiannis 2025), so an
+/// iteration takes O(n · sessions).
 struct CausalLevel {
   let committed: CommittedTransactions
   let previous: [Int32]
   private let sessions: [[Int32]]
-  /// Of each transaction its session, and its number there, from 1.
+  /// Each transaction's session, and its position in that session, counted from 1.
   private var stamps: [(session: Int32, turn: Int32)]
-  /// Clocks of all sessions, where there are few enough.
+  /// The vector clocks of the transactions. They are reused between iterations if all sessions fit into one batch.
   private var clocks: [Int32] = []
 
-  /// A read of a version that was not the last one, by the order that is tried.
+  /// A read of a version that is not the last one in the order being tried.
   private struct Stale {
     var read: Int32
     var reader: Int32
-    /// The rank of the last one among the versions of the key.
+    /// The rank of the last version among the versions of the key.
     var last: Int32
   }
 
   init(committed: CommittedTransactions, previous: [Int32]) {
-    (self.committed, self.previous) = (committed, previous)
+    self.committed = committed
+    self.previous = previous
     sessions = committed.sessions().filter { !$0.isEmpty }
     stamps = .init(repeating: (0, 0), count: committed.count)
     for (session, transactions) in sessions.enumerated() {
@@ -34,7 +37,8 @@ struct CausalLevel {
     }
   }
 
-  /// Adds what must commit before what, until an order has it all, which is returned, or there is a cycle.
+  /// Adds the required edges until an order respects them all, and returns that order. It returns nil if there is a
+  /// cycle, or if it was stopped.
   mutating func order(_ graph: inout CommitGraph, isStopped: () -> Bool) -> [Int32]? {
     var preferred = [Int32(committed.count)] + committed.inOrder(of: committed.ends)
     while let order = graph.order(preferring: preferred), !isStopped() {
@@ -48,7 +52,7 @@ struct CausalLevel {
   }
 
   private mutating func add(to graph: inout CommitGraph, order: [Int32], isStopped: () -> Bool) {
-    // The versions of each key by the order, and the rank of each among them.
+    // Sort the versions of each key by the order, and record the rank of each version.
     let keys = committed.versionKeys
     let starts = CompressedRows<Int32, Int32>.offsets(rowCount: committed.keyCount, count: keys.count) { Int(keys[$0]) }
     var ends = starts
@@ -56,9 +60,11 @@ struct CausalLevel {
     var ranks = versions
     var stale: [Stale] = []
     var depth = 0
+
     for node in order where Int(node) < committed.count {
       for read in committed.reads(of: Int(node)) {
-        let (key, version) = (Int(committed.readKeys[read]), committed.readVersions[read])
+        let key = Int(committed.readKeys[read])
+        let version = committed.readVersions[read]
         let last = ends[key] - 1
         if last >= starts[key], versions[Int(last)] != version {
           stale.append(Stale(read: Int32(read), reader: node, last: last))
@@ -72,6 +78,7 @@ struct CausalLevel {
         ends[key] += 1
       }
     }
+
     if stale.isEmpty { return }
     let width = max(1, min(sessions.count, 64, (64 << 20) / max(committed.count, 1)))
     for first in stride(from: 0, to: sessions.count, by: width) {
@@ -101,8 +108,8 @@ struct CausalLevel {
     }
   }
 
-  /// The same where reads are so old that going through all later versions would take too long: each session goes
-  /// through all transactions that happened before its own, once, and keeps the last version of each key among them.
+  /// Adds the edges when reads are so stale that scanning all later versions would take too long. Each session makes
+  /// one pass over the transactions that happened before its own, and keeps the last version of each key among them.
   private func sweep(
     _ graph: inout CommitGraph, _ sources: Range<Int>, _ order: [Int32], _ stale: [Stale], _ isStopped: () -> Bool
   ) {
@@ -111,6 +118,7 @@ struct CausalLevel {
     var isLate = [Bool](repeating: false, count: committed.count)
     for some in stale { isLate[Int(some.reader)] = true }
     var latest = [(session: Int32, position: Int32)](repeating: (-1, -1), count: committed.keyCount)
+
     for (reader, transactions) in sessions.enumerated() where transactions.contains(where: { isLate[Int($0)] }) {
       if isStopped() { return }
       var seen = [Int32](repeating: 0, count: sources.count)
@@ -143,14 +151,17 @@ struct CausalLevel {
     }
   }
 
-  /// For each transaction how many of some sessions happened before it, or are it.
+  /// For each transaction and each session in `sources`, the number of that session's transactions that happened before
+  /// it, including itself.
   private func clocks(of sources: Range<Int>, order: [Int32]) -> [Int32] {
     let width = sources.count
     var result = [Int32](repeating: 0, count: committed.count * width)
     result.withUnsafeMutableBufferPointer { clocks in
       func join(_ node: Int, _ other: Int) {
-        let (own, others) = (clocks.baseAddress! + node &* width, clocks.baseAddress! + other &* width)
-        // Without a branch, so that several are compared at a time.
+        assert((node + 1) * width <= clocks.count && (other + 1) * width <= clocks.count)
+        let own = clocks.baseAddress! + node &* width
+        let others = clocks.baseAddress! + other &* width
+        // This loop has no branch, so that the compiler can vectorise it.
         for column in 0..<width { own[column] = max(own[column], others[column]) }
       }
       for transaction in order where Int(transaction) < committed.count {

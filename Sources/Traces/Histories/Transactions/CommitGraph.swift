@@ -1,6 +1,7 @@
 import DistCheckGraphs
 
-/// Which transactions must commit before which, as a list of edges. The queries build compressed rows when they need them.
+/// A list of edges that say which transactions must commit before which. Queries build compressed rows when they need
+/// them.
 struct CommitGraph {
   /// The edges grouped by one of their ends, as a graph that leads to their other ends.
   private struct Adjacency: DirectedGraph {
@@ -25,7 +26,7 @@ struct CommitGraph {
   let count: Int
   private(set) var sources: [Int32] = []
   private(set) var targets: [Int32] = []
-  /// The transaction because of which an edge is there, besides its ends; or -1.
+  /// For each edge, the third transaction that makes it necessary, or -1.
   private(set) var reasons: [Int32] = []
 
   init(count: Int, capacity: Int = 0) {
@@ -56,7 +57,7 @@ struct CommitGraph {
     return preferred
   }
 
-  /// The edges of a short cycle; none if the graph is acyclic.
+  /// The edges of a short cycle, or none if the graph is acyclic.
   func cycle(isStopped: () -> Bool) -> [Int] {
     let graph = outgoing
     let cycle = graph.shortCycle(prunes: false) { _, reached in reached > Self.mostReached || isStopped() }

@@ -1,21 +1,24 @@
 extension CommitOrderSearch {
-  /// The last transaction that a reader sees by the order, and whether only because it overwrites a version of that one.
+  /// The last transaction in the order that a reader sees, and whether the reader sees it only by overwriting one of
+  /// its versions.
   private struct Horizon {
     var transaction: Int
     var position: Int32
     var isOverwritten = false
   }
 
-  /// Some clauses of the level that the solver's order violates; none if that order satisfies the level.
+  /// Returns some clauses of the level that the solver's order violates, or none if that order satisfies the level.
   mutating func clauses(_ solver: inout OrderSolver, isStopped: () -> Bool) -> [Clause] {
     var clauses: [Clause] = []
-    let (order, positions) = (solver.order, solver.positions)
+    let order = solver.order
+    let positions = solver.positions
     let isSnapshot = level.rule == .prefix || level.rule == .snapshot
-    let over = isSnapshot && level.order == .realTime ? lastOver(positions) : []
+    let over = isSnapshot && level.order == .realTime ? lastFinished(positions) : []
     var last = [Int32](repeating: -1, count: committed.keyCount)
     following = [Int32](repeating: -1, count: committed.versionKeys.count)
     firsts = last
     var isStale = false
+
     for event in order where Int(event) < committed.count {
       let reader = Int(event)
       var horizon = Horizon(transaction: reader, position: positions[reader])
@@ -36,13 +39,15 @@ extension CommitOrderSearch {
           }
         }
       }
+
       for read in committed.reads(of: reader) {
         let key = Int(committed.readKeys[read])
         if last[key] == committed.readVersions[read] { continue }
         isStale = true
         if !isOrdered(reader) || !isSnapshot && !mustBeLast(read, of: reader) { continue }
-        // The next version, and some more, so that few rounds are needed.
-        var (next, count) = (follower(read), 0)
+        // Add clauses for the next version and a few more, so that fewer iterations are needed.
+        var next = follower(read)
+        var count = 0
         while next >= 0, count < 4, positions[Int(committed.versionOwners[Int(next)])] <= horizon.position {
           clauses.append(
             clause(&solver, reader, committed.writer(ofRead: read), Int(committed.versionOwners[Int(next)]), horizon))
@@ -55,36 +60,39 @@ extension CommitOrderSearch {
               &solver, reader, committed.writer(ofRead: read), Int(committed.versionOwners[Int(last[key])]), horizon))
         }
       }
+
       for version in committed.versions(of: reader) {
         let key = Int(committed.versionKeys[version])
         if last[key] < 0 { firsts[key] = Int32(version) } else { following[Int(last[key])] = Int32(version) }
         last[key] = Int32(version)
       }
     }
-    // The other conditions are about paths, and cost more. They are checked when the simple ones hold.
+    // The remaining conditions are about paths and cost more, so they are checked only once the simple ones hold.
     guard clauses.isEmpty, isStale, !isSnapshot, level.rule != .serializable, level.rule != .cursorStability else {
       return clauses
     }
     return pathClauses(&solver, isStopped: isStopped)
   }
 
-  /// The other writer is before the one that was read, or after all that the reader sees.
+  /// The clause that the other writer commits either before the writer that was read, or after everything that the
+  /// reader sees.
   private func clause(_ solver: inout OrderSolver, _ reader: Int, _ writer: Int, _ other: Int, _ horizon: Horizon)
     -> Clause
   {
     var literals: [Int32] = []
-    // Of lists the order of these two is known.
+    // For lists, the order of the two writers is already known.
     if writer >= 0, !committed.isLists { literals.append(solver.literal(other, before: writer)) }
     if horizon.transaction != other { literals.append(solver.literal(horizon.transaction, before: other)) }
     if horizon.isOverwritten { literals.append(solver.literal(reader, before: horizon.transaction)) }
     return Clause(literals: literals, witnesses: [Int32(reader), Int32(other)] + (writer < 0 ? [] : [Int32(writer)]))
   }
 
-  /// For each transaction the last one by the order of those that were over when it began, or -1.
-  private func lastOver(_ positions: [Int32]) -> [Int32] {
+  /// For each transaction, the last one in the order among those that had ended when it began, or -1.
+  private func lastFinished(_ positions: [Int32]) -> [Int32] {
     var result = [Int32](repeating: -1, count: committed.count)
     let byEnd = committed.inOrder(of: committed.ends)
-    var (over, last) = (0, Int32(-1))
+    var over = 0
+    var last = Int32(-1)
     for transaction in committed.inOrder(of: committed.begins) {
       while over < byEnd.count, committed.ends[Int(byEnd[over])] < committed.begins[Int(transaction)] {
         if last < 0 || positions[Int(byEnd[over])] > positions[Int(last)] { last = byEnd[over] }
@@ -95,12 +103,14 @@ extension CommitOrderSearch {
     return result
   }
 
-  /// Reads of old versions although the reader depends on a newer one, in an order of transactions.
+  /// Clauses for the reads that return an old version, although the reader depends on a newer one in the solver's
+  /// order.
   private func pathClauses(_ solver: inout OrderSolver, isStopped: () -> Bool) -> [Clause] {
     let paths = DependencyPaths(order: solver.order, positions: solver.positions, edges: dependencies())
     var queries: [DependencyPaths.Query] = []
-    // For each query the reads that it is about, with the versions that the reader must not depend on.
+    // For each query, its reader and the newer versions on which that reader must not depend.
     var reads: [(reader: Int32, missed: [(writer: Int32, newer: Int32)])] = []
+
     for reader in 0..<committed.count {
       if level.rule == .updateSerializable {
         if isOrdered(reader) { continue }
@@ -119,7 +129,8 @@ extension CommitOrderSearch {
         continue
       }
       for read in committed.reads(of: reader) {
-        var (next, newer) = (follower(read), [Int32]())
+        var next = follower(read)
+        var newer: [Int32] = []
         while next >= 0, solver.positions[Int(committed.versionOwners[Int(next)])] < solver.positions[reader] {
           newer.append(committed.versionOwners[Int(next)])
           // At this level a writer sees the version that it overwrites, so the next version stands for all later ones.
@@ -131,8 +142,9 @@ extension CommitOrderSearch {
         reads.append((Int32(reader), newer.map { (Int32(committed.writer(ofRead: read)), $0) }))
       }
     }
+
     return paths.answers(queries, most: 1000, isStopped: isStopped).map { query, path in
-      // One of the orders of versions on the cycle must be another.
+      // At least one pair of versions on the cycle must be in the opposite order.
       let start = path.first?.source
       let about = reads[query].missed.first {
         start == nil ? queries[query].goals.contains($0.newer) : $0.newer == start
@@ -145,7 +157,7 @@ extension CommitOrderSearch {
     }
   }
 
-  /// The version after the one that was read, in the current order; or -1.
+  /// The version that follows the one that was read in the current order, or -1.
   private func follower(_ read: Int) -> Int32 {
     committed.readVersions[read] < 0
       ? firsts[Int(committed.readKeys[read])] : following[Int(committed.readVersions[read])]
@@ -170,7 +182,8 @@ extension CommitOrderSearch {
     }
     if level.rule != .nonMonotonicSnapshot {
       for (version, next) in following.enumerated() where next >= 0 {
-        let (earlier, later) = (committed.versionOwners[version], committed.versionOwners[Int(next)])
+        let earlier = committed.versionOwners[version]
+        let later = committed.versionOwners[Int(next)]
         edges.append(.init(source: earlier, target: later, earlier: earlier, later: later))
       }
     }

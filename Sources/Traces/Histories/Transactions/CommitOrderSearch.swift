@@ -1,9 +1,10 @@
-/// Levels for which a transaction must see what depends on the commit order: a search for such an order.
+/// Searches for a commit order, for the levels at which the transactions that must be seen depend on that order.
 ///
-/// The order in which the transactions ended is tried first. Each read that it does not explain becomes a clause, "either the other
-/// writer commits before the one that was read, or the reader does before it", and `OrderSolver` looks for an order that
-/// satisfies those. So histories that a store recorded in about the order of its commits take little more than linear time,
-/// although the problem is NP-complete for registers (Papadimitriou 1979; Biswas and Enea 2019).
+/// The search first tries the order in which the transactions ended. Each read that this order does not explain becomes
+/// a clause: "the other writer commits either before the writer that was read, or after the reader". `OrderSolver` then
+/// looks for an order that satisfies the clauses. So a history that was recorded in roughly the order of its commits
+/// takes little more than linear time, although the problem is NP-complete for registers (Papadimitriou 1979; Biswas
+/// and Enea 2019).
 struct CommitOrderSearch {
   enum Answer {
     case holds
@@ -14,24 +15,25 @@ struct CommitOrderSearch {
 
   struct Clause {
     var literals: [Int32]
-    /// Transactions without which it would not be there.
+    /// The transactions that make the clause necessary.
     var witnesses: [Int32]
   }
 
   let committed: CommittedTransactions
   let level: IsolationLevel
-  /// For each transaction the one before in its session; empty where sessions do not count.
+  /// Each transaction's predecessor in its session. It is empty if the level ignores sessions.
   let previous: [Int32]
-  /// In the current order: the version after each, or -1; and the first of each key.
+  /// The version that follows each version in the current order, or -1. `firsts` has the first version of each key.
   var following: [Int32] = []
   var firsts: [Int32] = []
 
   init(_ committed: CommittedTransactions, _ level: IsolationLevel) {
-    (self.committed, self.level) = (committed, level)
+    self.committed = committed
+    self.level = level
     previous = level.order == .sessions ? committed.predecessorsInSession() : []
   }
 
-  /// Update serializability has one order only of those that write.
+  /// Whether a transaction takes part in the commit order. Update serializability orders only transactions that write.
   func isOrdered(_ transaction: Int) -> Bool {
     level.rule != .updateSerializable || !committed.versions(of: transaction).isEmpty
   }
@@ -43,6 +45,7 @@ struct CommitOrderSearch {
       let cycle = graph.cycle(isStopped: isStopped)
       return .broken(transactions(cycle.flatMap { [Int(graph.sources[$0]), Int(graph.reasons[$0])] }))
     }
+
     var solver = OrderSolver(order: order, graph: graph)
     while true {
       switch solver.solve(isStopped: isStopped) {
@@ -57,7 +60,7 @@ struct CommitOrderSearch {
     }
   }
 
-  /// Without the moments that stand for real time.
+  /// The sorted transactions among some nodes, without the nodes that stand for moments in real time.
   private func transactions(_ events: [Int]) -> [Int] {
     Set(events.filter { $0 >= 0 && $0 < committed.count }).sorted()
   }
@@ -79,7 +82,8 @@ struct CommitOrderSearch {
     return graph
   }
 
-  /// A moment follows each end, and the next moment; each transaction begins after the last moment before it.
+  /// Adds a chain of moments, one after the end of each transaction. Each transaction follows the last moment before
+  /// its beginning.
   private func addRealTime(to graph: inout CommitGraph) {
     let byEnd = committed.inOrder(of: committed.ends)
     var over = 0
@@ -98,6 +102,7 @@ struct CommitOrderSearch {
     guard [.serializable, .updateSerializable, .nonMonotonicSnapshot, .cursorStability].contains(level.rule) else {
       return
     }
+
     var next = committed.nextVersions
     if !committed.isLists {
       // A transaction that reads a version and writes its key must write the next version, or there is no order.
@@ -111,12 +116,18 @@ struct CommitOrderSearch {
         }
       }
     }
+
     for reader in 0..<committed.count where isOrdered(reader) {
       for read in committed.reads(of: reader) where mustBeLast(read, of: reader) {
         let version = committed.readVersions[read]
-        let after =
-          version >= 0
-          ? next[Int(version)] : committed.isLists ? committed.firstVersions[Int(committed.readKeys[read])] : -1
+        let after: Int32 =
+          if version >= 0 {
+            next[Int(version)]
+          } else if committed.isLists {
+            committed.firstVersions[Int(committed.readKeys[read])]
+          } else {
+            -1
+          }
         if after >= 0, committed.versionOwners[Int(after)] != Int32(reader) {
           graph.add(reader, Int(committed.versionOwners[Int(after)]), reason: committed.writer(ofRead: read))
         }
@@ -124,7 +135,7 @@ struct CommitOrderSearch {
     }
   }
 
-  /// Whether what was read must be the last version before the reader.
+  /// Whether a read must return the last version before the reader.
   func mustBeLast(_ read: Int, of reader: Int) -> Bool {
     switch level.rule {
     case .serializable, .updateSerializable: true

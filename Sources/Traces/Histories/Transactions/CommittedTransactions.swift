@@ -1,35 +1,36 @@
-/// Transactions that committed, as others see them: which versions they read from each other, and which they left.
+/// The committed transactions as other transactions see them: the versions that they read and the versions that they
+/// wrote.
 ///
-/// A version is what one transaction left of one key. Everything is in flat arrays, because a history has millions of
-/// reads. Transactions with unknown outcome are here only if somebody read from them: that proves that they committed,
-/// and without a reader leaving them out breaks nothing.
+/// A version is the final state in which one transaction left one key. Everything is in flat arrays, because a history
+/// has millions of reads. A transaction with an unknown outcome is included only if another one read from it. Such a
+/// read proves that it committed, and without a reader, leaving it out breaks nothing.
 struct CommittedTransactions {
-  /// The index of each in the history.
+  /// The index of each transaction in the history.
   var historyIndices: [Int32] = []
   var processes: [Int32] = []
-  /// Positions in real time; `Int32.max` for the end of one with unknown outcome.
+  /// The beginning and end of each transaction in real time. The end is `Int32.max` if the outcome is unknown.
   var begins: [Int32] = []
   var ends: [Int32] = []
   var isLists = false
   var keyCount = 0
-  /// The numbers of keys in the history, where they are others here.
+  /// The number that each key has in the history. It is empty unless the keys have been renumbered.
   var originalKeys: [Int32] = []
 
-  /// Where the versions of each begin, and one more. They are sorted by key.
+  /// The index of each transaction's first version, followed by the total. A transaction's versions are sorted by key.
   var versionStarts: [Int32] = [0]
   var versionKeys: [Int32] = []
   var versionOwners: [Int32] = []
-  /// Lists only: the version that reads show to follow this one, or -1.
+  /// Lists only: for each version, the next version according to the reads, or -1.
   var nextVersions: [Int32] = []
-  /// Lists only: whether a read showed its position in the order.
+  /// Lists only: for each version, whether a read shows its position in the order.
   var isShown: [Bool] = []
   /// Lists only: the first version of each key that was read, or -1.
   var firstVersions: [Int32] = []
 
-  /// Where the reads of each begin, and one more. They are in the order of the transaction.
+  /// The index of each transaction's first read, followed by the total. A transaction's reads are in program order.
   var readStarts: [Int32] = [0]
   var readKeys: [Int32] = []
-  /// -1 for the initial one.
+  /// The version that each read returned, or -1 for the initial version.
   var readVersions: [Int32] = []
 
   var count: Int { historyIndices.count }
@@ -42,7 +43,7 @@ struct CommittedTransactions {
     Int(versionStarts[transaction])..<Int(versionStarts[transaction + 1])
   }
 
-  /// The transaction that a read is from, or -1.
+  /// The transaction that wrote the version of a read, or -1.
   func writer(ofRead read: Int) -> Int {
     readVersions[read] < 0 ? -1 : Int(versionOwners[Int(readVersions[read])])
   }
@@ -53,7 +54,7 @@ struct CommittedTransactions {
     return low < versionStarts[transaction + 1] && versionKeys[low] == key ? low : -1
   }
 
-  /// The order in which each process began its transactions: for each the one before, or -1.
+  /// For each transaction, the previous one that its process began, or -1.
   func predecessorsInSession() -> [Int32] {
     var last = [Int32](repeating: -1, count: Int(processes.max() ?? -1) + 1)
     var result = [Int32](repeating: -1, count: count)
@@ -65,7 +66,7 @@ struct CommittedTransactions {
     return result
   }
 
-  /// All transactions by a time. Linear if they are sorted already.
+  /// All transactions, sorted by the given times. This takes linear time if they are sorted already.
   func inOrder(of times: [Int32]) -> [Int32] {
     let all = Array(0..<Int32(count))
     for index in all.indices.dropFirst() where times[index - 1] > times[index] {
@@ -74,7 +75,8 @@ struct CommittedTransactions {
     return all
   }
 
-  /// The same without some transactions, and without the reads from them. What was possible stays possible.
+  /// Returns a copy with only the kept transactions, and without reads from the others. Any level that held before
+  /// still holds.
   func restricted(to kept: (Int) -> Bool) -> CommittedTransactions {
     var result = CommittedTransactions(isLists: isLists, keyCount: keyCount, originalKeys: originalKeys)
     var newVersions = [Int32](repeating: -1, count: versionKeys.count)
@@ -91,6 +93,7 @@ struct CommittedTransactions {
       result.begins.append(begins[transaction])
       result.ends.append(ends[transaction])
     }
+
     for transaction in 0..<count where kept(transaction) {
       for read in reads(of: transaction) {
         let version = readVersions[read]
@@ -100,11 +103,13 @@ struct CommittedTransactions {
       }
       result.readStarts.append(Int32(result.readKeys.count))
     }
+
     if isLists {
       result.firstVersions = [Int32](repeating: -1, count: keyCount)
       result.nextVersions = [Int32](repeating: -1, count: result.versionKeys.count)
       for key in 0..<keyCount {
-        var (version, last) = (firstVersions[key], Int32(-1))
+        var version = firstVersions[key]
+        var last = Int32(-1)
         while version >= 0 {
           let new = newVersions[Int(version)]
           if new >= 0 {
@@ -118,7 +123,7 @@ struct CommittedTransactions {
     return result
   }
 
-  /// The same with keys and processes numbered without gaps, for few transactions of many.
+  /// Returns a copy whose keys and processes are numbered without gaps, for a small part of a large history.
   func compacted() -> CommittedTransactions {
     var result = self
     let keys = Set(readKeys).union(versionKeys).sorted()
@@ -133,11 +138,12 @@ struct CommittedTransactions {
     return result
   }
 
-  /// Lists only: adds the order of versions. Those that nobody read follow the last one that somebody read.
+  /// Lists only: adds edges for the order of versions. Unread versions follow the last version that was read.
   func addAppends(to graph: inout CommitGraph) {
     let last = lastShownVersions()
     for (version, owner) in versionOwners.enumerated() {
-      let (next, shown) = (nextVersions[version], last[Int(versionKeys[version])])
+      let next = nextVersions[version]
+      let shown = last[Int(versionKeys[version])]
       if next >= 0 {
         graph.add(Int(owner), Int(versionOwners[Int(next)]))
       } else if !isShown[version], shown >= 0 {
@@ -146,7 +152,7 @@ struct CommittedTransactions {
     }
   }
 
-  /// The transactions of each process, in the order in which it began them.
+  /// The transactions of each process, in the order in which they began.
   func sessions() -> [[Int32]] {
     var result = [[Int32]](repeating: [], count: Int(processes.max() ?? -1) + 1)
     for transaction in inOrder(of: begins) { result[Int(processes[Int(transaction)])].append(transaction) }

@@ -1,27 +1,31 @@
 import DistCheckGraphs
 
-/// Finds a cycle that explains why a few transactions do not have a level.
+/// Finds a cycle that explains why a few transactions violate an isolation level.
 ///
-/// Orders of writes that nobody saw are found out first: where one order of two writers closes a cycle, the other must hold.
-/// Polynomial, but not fast: made for the few transactions that are left when those are dropped that do not matter.
+/// It first infers the write orders that no read shows: if one order of two writers closes a cycle, the other must
+/// hold. This is polynomial but slow, and is meant for the few transactions that remain once the irrelevant ones are
+/// dropped.
 struct CycleFinder {
   let committed: CommittedTransactions
   let level: IsolationLevel
   private var known: [Dependency] = []
-  /// Pairs of writers of a key whose order is open.
+  /// The pairs of writers of a key whose order is unknown.
   private var open: [(key: Int32, first: Int, second: Int)] = []
 
   init(_ committed: CommittedTransactions, _ level: IsolationLevel) {
-    (self.committed, self.level) = (committed, level)
+    self.committed = committed
+    self.level = level
     var writers = [[Int]](repeating: [], count: committed.keyCount)
     for transaction in 0..<committed.count {
       for version in committed.versions(of: transaction) {
         writers[Int(committed.versionKeys[version])].append(transaction)
       }
     }
+
     for reader in 0..<committed.count {
       for read in committed.reads(of: reader) {
-        let (key, writer) = (committed.readKeys[read], committed.writer(ofRead: read))
+        let key = committed.readKeys[read]
+        let writer = committed.writer(ofRead: read)
         if writer >= 0 {
           known.append(.init(source: writer, target: reader, kind: .writeRead, key: key, writer: writer))
         } else {
@@ -31,6 +35,7 @@ struct CycleFinder {
         }
       }
     }
+
     addOrder()
     for (key, some) in writers.enumerated() {
       var shown: [Int] = []
@@ -79,7 +84,7 @@ struct CycleFinder {
     return result
   }
 
-  /// A cycle; and where it rests on an order of writes that nobody saw, one for another order of them.
+  /// Finds a cycle. If it depends on a write order that no read shows, `otherwise` is a cycle for the opposite order.
   func find(isStopped: () -> Bool) -> (cycle: [Dependency], otherwise: [Dependency])? {
     find(known, open, 8, isStopped)
   }
@@ -88,18 +93,22 @@ struct CycleFinder {
     _ dependencies: [Dependency], _ pairs: [(key: Int32, first: Int, second: Int)], _ depth: Int,
     _ isStopped: () -> Bool
   ) -> (cycle: [Dependency], otherwise: [Dependency])? {
-    var (dependencies, pairs) = (dependencies, pairs)
+    var dependencies = dependencies
+    var pairs = pairs
     if let cycle = shortestCycle(dependencies) { return (cycle, []) }
+
     var isChanged = true
     while isChanged {
       isChanged = false
       for pairIndex in pairs.indices.reversed() {
         if isStopped() { return nil }
         let (key, first, second) = pairs[pairIndex]
-        let (one, other) = (ordered(key, first, second), ordered(key, second, first))
-        let (left, right) = (shortestCycle(dependencies + one), shortestCycle(dependencies + other))
+        let one = ordered(key, first, second)
+        let other = ordered(key, second, first)
+        let left = shortestCycle(dependencies + one)
+        let right = shortestCycle(dependencies + other)
         if let left, let right {
-          // The order in which they were recorded says more to people, unless who read from whom rules it out anyway.
+          // Prefer the recorded order, which readers find more natural, unless the reads rule it out anyway.
           if !left.contains(where: { $0.kind == .readWrite }) { return (right, []) }
           return (left, right.contains { $0.kind == .readWrite } ? right : [])
         }
@@ -109,6 +118,7 @@ struct CycleFinder {
         isChanged = true
       }
     }
+
     guard depth > 0, let pair = pairs.popLast() else { return nil }
     return find(dependencies + ordered(pair.key, pair.first, pair.second), pairs, depth - 1, isStopped)
   }
@@ -123,6 +133,7 @@ struct CycleFinder {
       return (kind != .readWrite || level.forbidsSeveralAntiDependencies)
         && level.forbids(graph.lastKind(at: node), then: kind)
     }
+
     for first in dependencies {
       func closesCycle(_ node: Int) -> Bool {
         graph.transaction(at: node) == first.source && level.forbids(graph.lastKind(at: node), then: first.kind)
@@ -138,10 +149,10 @@ struct CycleFinder {
   }
 }
 
-/// The dependency graph with three nodes for each transaction, by the kind of the edge that led there. That kind
-/// decides which edges may follow in a forbidden cycle.
+/// The dependency graph with three nodes for each transaction, one for each kind of incoming edge. That kind decides
+/// which edges may follow in a forbidden cycle.
 private struct LastKindGraph: DirectedGraph {
-  /// The dependencies by their source.
+  /// The dependencies, grouped by source.
   let rows: CompressedRows<Int32, Dependency>
 
   init(_ dependencies: [Dependency], transactions: Int) {
@@ -155,13 +166,21 @@ private struct LastKindGraph: DirectedGraph {
   func target(ofEdge index: Int) -> Int { node(after: rows.elements[index]) }
 
   func node(after dependency: Dependency) -> Int {
-    3 * dependency.target + (dependency.kind == .readWrite ? 2 : dependency.kind == .writeWrite ? 1 : 0)
+    switch dependency.kind {
+    case .readWrite: 3 * dependency.target + 2
+    case .writeWrite: 3 * dependency.target + 1
+    default: 3 * dependency.target
+    }
   }
 
   func transaction(at node: Int) -> Int { node / 3 }
 
-  /// No level tells session or real-time edges from `writeRead`.
+  /// The kind of the edge that led to a node. No level distinguishes session or real-time edges from `writeRead`.
   func lastKind(at node: Int) -> Dependency.Kind {
-    node % 3 == 2 ? .readWrite : node % 3 == 1 ? .writeWrite : .writeRead
+    switch node % 3 {
+    case 2: .readWrite
+    case 1: .writeWrite
+    default: .writeRead
+    }
   }
 }

@@ -4,10 +4,10 @@ import DistCheckGraphs
 struct CyclePattern {
   var name: String
   var first: Dependency.Kind
-  /// The kinds that it may have, besides the orders of processes and of time.
+  /// The kinds of edges that the cycle may have, besides session and real-time edges.
   var kinds: Set<Dependency.Kind>
   var lengths: ClosedRange<Int>
-  /// The state after an edge; nil if the edge must not follow. The state is 0 after the first edge, and 2 at the end.
+  /// The state after an edge, or nil if the edge is not allowed. The state is 0 after the first edge, and 2 at the end.
   var step: @Sendable (_ state: Int, _ isAntiDependency: Bool) -> Int?
 
   private static let all: Set<Dependency.Kind> = [.writeWrite, .writeRead, .readWrite]
@@ -24,10 +24,11 @@ struct CyclePattern {
     $0 == 2 || $1 ? 2 : nil
   }
 
-  /// At least two anti-dependencies, and none directly after another. State 1 has seen only the first one and other
-  /// edges, and state 3 has just taken a further one.
+  /// Accepts cycles with at least two anti-dependencies, none directly after another. State 1 has seen only the first
+  /// anti-dependency and other edges, and state 3 has just taken a further anti-dependency.
   private static func apart(_ state: Int, _ isAntiDependency: Bool) -> Int? {
-    isAntiDependency ? (state == 1 || state == 2 ? 3 : nil) : (state <= 1 ? 1 : 2)
+    if isAntiDependency { return state == 1 || state == 2 ? 3 : nil }
+    return state <= 1 ? 1 : 2
   }
 }
 
@@ -36,12 +37,13 @@ struct CycleCensus {
   /// The searches of one pattern end when they have reached this many nodes, since they are quadratic in a component.
   private static let mostReached = 3_000_000
 
-  /// How many components have such a cycle.
+  /// The number of components that have such a cycle.
   private(set) var count = 0
   private(set) var shortest: [Dependency]?
   private(set) var isComplete = true
 
-  /// - Parameter counts: Whether a cycle is to be counted. If the first one in a component is not, that component is left.
+  /// - Parameter counts: Whether a cycle should be counted. If the first cycle in a component should not, that
+  ///   component is skipped.
   init(
     _ pattern: CyclePattern, edges: [Dependency], transactions: Int, counts: ([Dependency]) -> Bool,
     isStopped: () -> Bool
@@ -52,6 +54,7 @@ struct CycleCensus {
     var search = ShortestPathSearch(in: graph)
     var reached = 0
     let starts = Dictionary(grouping: edges.filter { $0.kind == pattern.first }) { components[$0.source] }.values
+
     for firsts in starts.sorted(by: { ($0.count, $0[0].source) < ($1.count, $1[0].source) }) {
       var isFound = false
       for first in firsts {
@@ -96,7 +99,8 @@ private struct PatternGraph: DirectedGraph {
   var nodeCount: Int { Self.states * rows.rowCount }
 
   func edgeIndices(from node: Int) -> Range<Int> {
-    let (row, offset) = (rows.indices(ofRow: node / Self.states), node % Self.states * rows.elements.count)
+    let row = rows.indices(ofRow: node / Self.states)
+    let offset = node % Self.states * rows.elements.count
     return row.lowerBound + offset..<row.upperBound + offset
   }
 
@@ -108,7 +112,7 @@ private struct PatternGraph: DirectedGraph {
     pattern.step(index / rows.elements.count, dependency(index).kind == .readWrite)
   }
 
-  /// A shortest cycle that begins with an edge, unless it passes a transaction twice.
+  /// A shortest cycle that begins with an edge, or nil if there is none or it visits a transaction twice.
   func cycle(from first: Dependency, longest: Int, _ search: inout ShortestPathSearch<Self>) -> [Dependency]? {
     let path = search.path(
       from: [Int32(Self.states * first.target)], to: { $0 == Self.states * first.source + 2 }, shorterThan: longest,

@@ -1,4 +1,4 @@
-/// An edge between transactions: one of Adya's graph, or of an order that a level counts.
+/// An edge between transactions, either from Adya's graph or from an order that a level respects.
 struct Dependency {
   enum Kind: UInt8 {
     /// The second read what the first wrote.
@@ -15,7 +15,7 @@ struct Dependency {
   var target: Int
   var kind: Kind
   var key: Int32 = -1
-  /// The transaction whose version was read or overwritten; -1 for the initial one.
+  /// The transaction whose version was read or overwritten, or -1 for the initial version.
   var writer = -1
 }
 

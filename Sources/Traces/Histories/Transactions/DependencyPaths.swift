@@ -1,10 +1,11 @@
 import DistCheckGraphs
 
-/// Which transactions depend on which, if versions are in the order of a given commit order.
+/// Finds out which transactions depend on which, assuming that versions follow a given commit order.
 ///
-/// Queries are answered 64 at a time, by one walk along the part of the order that they are about.
+/// Queries are answered 64 at a time, by one pass over the relevant part of the order.
 struct DependencyPaths: DirectedGraph {
-  /// One that rests on the order of two versions has their writers: it is there only if `earlier` wrote before `later`.
+  /// A dependency. If it relies on the order of two versions, it names their writers, and exists only if `earlier`
+  /// wrote before `later`.
   struct Edge {
     var source: Int32
     var target: Int32
@@ -24,7 +25,9 @@ struct DependencyPaths: DirectedGraph {
   private let outgoing: CompressedRows<Int32, Int32>
 
   init(order: [Int32], positions: [Int32], edges: [Edge]) {
-    (self.order, self.positions, self.edges) = (order, positions, edges)
+    self.order = order
+    self.positions = positions
+    self.edges = edges
     outgoing = CompressedRows(
       rowCount: order.count, count: edges.count, row: { Int(edges[$0].source) }, element: { Int32($0) })
   }
@@ -34,17 +37,20 @@ struct DependencyPaths: DirectedGraph {
   func target(ofEdge index: Int) -> Int { Int(edge(at: index).target) }
   private func edge(at index: Int) -> Edge { edges[Int(outgoing.elements[index])] }
 
-  /// For some of the queries for which a goal can be reached from a start: the number of the query, and a shortest path.
+  /// Returns the index and a shortest path for queries whose goal is reachable from a start. It stops after about
+  /// `most` answers.
   func answers(_ queries: [Query], most: Int, isStopped: () -> Bool) -> [(query: Int, path: [Edge])] {
     let first = queries.map { $0.starts.map { positions[Int($0)] }.min() ?? 0 }
     let numbers = queries.indices.sorted { first[$0] < first[$1] }
     var bits = [UInt64](repeating: 0, count: order.count)
     var search = ShortestPathSearch(in: self)
     var result: [(query: Int, path: [Edge])] = []
+
     for begin in stride(from: 0, to: numbers.count, by: 64) {
       if result.count >= most || isStopped() { break }
       let some = numbers[begin..<min(begin + 64, numbers.count)]
-      var (low, high) = (Int32.max, Int32(-1))
+      var low = Int32.max
+      var high = Int32(-1)
       for (bit, number) in some.enumerated() {
         for start in queries[number].starts {
           bits[Int(start)] |= 1 << UInt64(bit)
@@ -52,6 +58,7 @@ struct DependencyPaths: DirectedGraph {
         }
         for goal in queries[number].goals { high = max(high, positions[Int(goal)]) }
       }
+
       for position in low...max(low, high) {
         let node = Int(order[Int(position)])
         if bits[node] == 0 { continue }
@@ -60,11 +67,13 @@ struct DependencyPaths: DirectedGraph {
           if positions[target] <= high { bits[target] |= bits[node] }
         }
       }
+
       for (bit, number) in some.enumerated() {
         if let goal = queries[number].goals.first(where: { bits[Int($0)] >> UInt64(bit) & 1 == 1 }) {
           result.append((number, path(from: queries[number].starts, to: goal, &search)))
         }
       }
+
       for position in low...max(low, high) { bits[Int(order[Int(position)])] = 0 }
       for number in some { for start in queries[number].starts { bits[Int(start)] = 0 } }
     }

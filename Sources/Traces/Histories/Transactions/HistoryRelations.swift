@@ -1,21 +1,21 @@
-/// A recorded history of transactions, and what its reads and writes say about those that committed.
+/// A recorded history of transactions, and what its reads and writes reveal about the committed ones.
 ///
-/// Linear in the history; of lists, in the total length of those that were read.
+/// Building it takes time linear in the history or, for lists, in the total length of the lists that were read.
 struct HistoryRelations {
   let history: RecordedHistory
   let transactions: [RecordedHistory.Transaction]
   let isLists: Bool
   private(set) var committed = CommittedTransactions()
-  /// The first of each kind.
+  /// The first problem of each kind.
   private(set) var problems: [ReadProblem?] = Array(repeating: nil, count: ReadProblem.Kind.allCases.count)
   /// Two accesses of a transaction that read different values of a key, which it did not write between them.
   private(set) var unrepeatable: (transaction: Int, first: RecordedHistory.Access, second: RecordedHistory.Access)?
   private(set) var unrepeatableReaders: [Int] = []
 
-  /// Lists only: which transactions appended one after the other, by their indices in the history.
+  /// Lists only: the order of the transactions' appends. The nodes are indices in the history.
   var appends = CommitGraph(count: 0)
 
-  /// Lists only: for each key what committed transactions appended, in the order of each transaction.
+  /// Lists only: for each key, the values that committed transactions appended, in each transaction's own order.
   private(set) var certainAppends: [[(value: Int32, writer: Int32)]] = []
 
   private var table: VersionTable
@@ -24,7 +24,7 @@ struct HistoryRelations {
   private var wasRead: [Bool] = []
   private var keys: [KeyState]
 
-  /// The last transactions that wrote and that read a key, each with its value.
+  /// The last transaction that wrote a key and the last that read it, each with its value.
   private struct KeyState {
     var written = Int32(-1)
     var value = Int32(-1)
@@ -32,24 +32,32 @@ struct HistoryRelations {
     var found = Int32(-1)
   }
 
-  /// nil where the history has no transactions, or was stopped.
+  /// Fails if the history has no transactions, or if the work was stopped.
   init?(_ history: RecordedHistory, isStopped: () -> Bool) {
     switch history.content {
-    case .registerTransactions(let some): (transactions, isLists) = (some, false)
-    case .listTransactions(let some): (transactions, isLists) = (some, true)
+    case .registerTransactions(let some):
+      transactions = some
+      isLists = false
+    case .listTransactions(let some):
+      transactions = some
+      isLists = true
     case .operations: return nil
     }
     self.history = history
-    var (keyCount, valueCount) = (Int32(0), Int32(0))
+
+    var keyCount = Int32(0)
+    var valueCount = Int32(0)
     for access in history.accesses {
       keyCount = max(keyCount, access.key + 1)
       if access.kind != .read { valueCount = max(valueCount, access.value + 1) }
     }
+
     table = VersionTable(values: Int(valueCount))
     keys = [KeyState](repeating: KeyState(), count: Int(keyCount))
     committed.keyCount = Int(keyCount)
     committed.isLists = isLists
     if isLists { certainAppends = Array(repeating: [], count: Int(keyCount)) }
+
     readWrites()
     if isStopped() { return nil }
     wasRead = [Bool](repeating: false, count: committed.count)
@@ -60,8 +68,11 @@ struct HistoryRelations {
       readRegisters()
     }
     if isStopped() { return nil }
-    (table, certainAppends) = (VersionTable(values: 0), [])
-    let (wasRead, outcomes) = (wasRead, transactions.map(\.span.outcome))
+
+    table = VersionTable(values: 0)
+    certainAppends = []
+    let wasRead = wasRead
+    let outcomes = transactions.map(\.span.outcome)
     let historyIndices = committed.historyIndices
     if outcomes.contains(.unknown) {
       committed = committed.restricted { wasRead[$0] || outcomes[Int(historyIndices[$0])] == .ok }
@@ -83,13 +94,14 @@ struct HistoryRelations {
         let isLast = keys[Int(access.key)].written != Int32(historyIndex)
         keys[Int(access.key)].written = Int32(historyIndex)
         if transaction.span.outcome == .failed || !isLast && !isLists {
-          if access.value >= 0, table[access.key, access.value] == VersionTable.missing {
-            table[access.key, access.value] = ~Int32(historyIndex)
+          if access.value >= 0, table[entryOf: access.key, access.value] == .missing {
+            table[entryOf: access.key, access.value] = VersionTable.Entry(invisibleWriter: Int32(historyIndex))
           }
         } else if isLast {
           own.append((access.key, access.value))
         }
       }
+
       if transaction.span.outcome == .failed { continue }
       if own.count > 1 { own.sort { $0.key < $1.key } }
       for (key, value) in own {
@@ -108,6 +120,7 @@ struct HistoryRelations {
           }
         }
       }
+
       committed.versionStarts.append(Int32(committed.versionKeys.count))
       committed.historyIndices.append(Int32(historyIndex))
       committed.processes.append(transaction.span.process)
@@ -117,11 +130,12 @@ struct HistoryRelations {
     for key in keys.indices { keys[key] = KeyState() }
   }
 
-  /// A value that two committed transactions wrote is entered as `Int32.min`.
+  /// Records the version that has a value. A value that is committed twice becomes ambiguous.
   private mutating func add(_ version: Int32, _ key: Int32, _ value: Int32) {
     if value < 0 { return }
-    let known = table[key, value]
-    table[key, value] = known == VersionTable.missing || known < 0 && known != .min ? version : .min
+    let known = table[entryOf: key, value]
+    let isFirst = known == .missing || known.invisibleWriter != nil
+    table[entryOf: key, value] = isFirst ? VersionTable.Entry(version: version) : .ambiguous
   }
 
   private mutating func readRegisters() {
@@ -158,31 +172,35 @@ struct HistoryRelations {
     if version >= 0 { wasRead[Int(committed.versionOwners[Int(version)])] = true }
   }
 
-  func table(_ key: Int32, _ value: Int32) -> Int32 { table[key, value] }
+  func table(_ key: Int32, _ value: Int32) -> VersionTable.Entry { table[entryOf: key, value] }
 
   mutating func endReads() { committed.readStarts.append(Int32(committed.readKeys.count)) }
 
-  /// Which version a value is: -1 for the initial one, nil where there is none, which is noted.
+  /// The version that a read returned, or -1 for the initial one. If there is no such version, this records the problem
+  /// and returns nil.
   mutating func source(of access: RecordedHistory.Access, in historyIndex: Int, node: Int) -> Int32? {
     if access.value == Names.none {
       if !reset.contains(access.key) { return -1 }
       note(.ambiguous, historyIndex, access, isElement: isLists)
       return nil
     }
-    let entry = table[access.key, access.value]
-    if entry == VersionTable.missing {
-      note(.unwritten, historyIndex, access, isElement: isLists)
-    } else if entry == .min {
-      note(.ambiguous, historyIndex, access, isElement: isLists)
-    } else if entry < 0 {
-      let writer = Int(~entry)
-      let kind: ReadProblem.Kind =
-        writer == historyIndex ? .ownFuture : transactions[writer].span.outcome == .failed ? .aborted : .intermediate
-      note(kind, historyIndex, access, other: writer, isElement: isLists)
-    } else if committed.versionOwners[Int(entry)] == Int32(node) {
+
+    let entry = table[entryOf: access.key, access.value]
+    if let version = entry.version {
+      if committed.versionOwners[Int(version)] != Int32(node) { return version }
       note(.ownFuture, historyIndex, access, other: historyIndex, isElement: isLists)
+    } else if let writer = entry.invisibleWriter {
+      let kind: ReadProblem.Kind =
+        if writer == historyIndex {
+          .ownFuture
+        } else if transactions[writer].span.outcome == .failed {
+          .aborted
+        } else {
+          .intermediate
+        }
+      note(kind, historyIndex, access, other: writer, isElement: isLists)
     } else {
-      return entry
+      note(entry == .missing ? .unwritten : .ambiguous, historyIndex, access, isElement: isLists)
     }
     return nil
   }
@@ -211,7 +229,7 @@ struct HistoryRelations {
     committed.nextVersions = next
     committed.isShown = shown
     committed.firstVersions = first
-    // Also of a version in the midst of a list it is certain that its transaction committed.
+    // A version in the middle of a list also proves that its transaction committed.
     for (version, owner) in committed.versionOwners.enumerated() where shown[version] { wasRead[Int(owner)] = true }
   }
 }

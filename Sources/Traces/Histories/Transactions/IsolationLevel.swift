@@ -1,4 +1,4 @@
-/// An isolation level: what a transaction must see, and which order between transactions counts.
+/// An isolation level, which says what a transaction must see and which order between transactions counts.
 ///
 /// The levels are those of Biswas and Enea 2019: there is a commit order such that, if T3 reads x from T1 and must see
 /// another T2 that writes x, then T2 commits before T1. They differ in what T3 must see.
@@ -6,29 +6,30 @@ struct IsolationLevel: Hashable {
   enum Rule {
     /// PL-1 of Adya 1999.
     case readUncommitted
-    /// Bailis et al. 2013: who reads a key twice reads the same.
+    /// A transaction that reads a key twice gets the same value (Bailis et al. 2013).
     case itemCut
-    /// Nothing, but reads are of committed versions.
+    /// A transaction need not see anything, but reads only committed versions.
     case readCommitted
-    /// If it overwrites x, all that committed before it and wrote x.
+    /// A transaction that overwrites x sees all writers of x that committed before it.
     case cursorStability
-    /// From what it has read before.
+    /// A transaction sees the transactions that its earlier reads were from.
     case monotonicAtomicView
-    /// From what it reads.
+    /// A transaction sees all transactions that it reads from.
     case readAtomic
-    /// The transitive closure of that.
+    /// A transaction sees the transitive closure of what `readAtomic` requires.
     case causal
-    /// That, and if it overwrites x, all that committed before it.
+    /// Like `causal`, and a transaction that overwrites x also sees all writers of x that committed before it.
     case nonMonotonicSnapshot
-    /// The transitive closure of what is read, earlier in the session, or overwritten.
+    /// A transaction sees the transitive closure of what it reads, what it overwrites, and what is earlier in its
+    /// session.
     case parallelSnapshot
-    /// All transactions that committed before something that it sees.
+    /// A transaction sees all transactions that committed before any one that it sees.
     case prefix
-    /// The same, and nobody else wrote its keys since then.
+    /// Like `prefix`, and no other transaction has written its keys since that snapshot.
     case snapshot
     /// PL-3U of Adya 1999.
     case updateSerializable
-    /// All transactions that committed before it.
+    /// A transaction sees all transactions that committed before it.
     case serializable
   }
 
@@ -38,7 +39,7 @@ struct IsolationLevel: Hashable {
   var rule: Rule
   var order: Order
 
-  /// Weaker levels that are cheap to refute, which also gives simpler explanations; the weakest first.
+  /// Weaker levels that are cheap to refute and give simpler explanations, the weakest first.
   var quickTests: [IsolationLevel] {
     let sessions: Order = order == .none ? .none : .sessions
     switch rule {

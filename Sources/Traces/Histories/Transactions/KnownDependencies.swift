@@ -1,10 +1,10 @@
 /// The dependencies between committed transactions that hold in every order of versions: Elle's graph (Kingsbury and
 /// Alvaro 2020).
 ///
-/// Lists show the order of their versions. Of a register it is only known that the initial value comes first, and that
-/// a transaction writes after the version that it read.
+/// Lists show the order of their versions. For a register, we know only that the initial value comes first, and that a
+/// transaction writes after the version that it read.
 struct KnownDependencies {
-  /// The readers of one version and its possible successors give a square number of edges, so there is a limit.
+  /// A limit is needed, because the readers of a version and its possible successors give a quadratic number of edges.
   private static let mostEdges = 10_000_000
 
   private let committed: CommittedTransactions
@@ -19,22 +19,25 @@ struct KnownDependencies {
         add(Int(owner), Int(other), .writeWrite, committed.versionKeys[version], Int(owner))
       }
     }
+
     for reader in 0..<committed.count {
       for read in committed.reads(of: reader) {
-        let (key, writer) = (committed.readKeys[read], committed.writer(ofRead: read))
+        let key = committed.readKeys[read]
+        let writer = committed.writer(ofRead: read)
         if writer >= 0 { add(writer, reader, .writeRead, key, writer) }
         let overwriters = later[slot(of: read)]
         isComplete = isComplete && edges.count + overwriters.count < Self.mostEdges + 4 * committed.readKeys.count
         for other in overwriters.prefix(isComplete ? .max : 2) { add(reader, Int(other), .readWrite, key, writer) }
       }
     }
+
     for (transaction, earlier) in committed.predecessorsInSession().enumerated() where earlier >= 0 {
       add(Int(earlier), transaction, .session)
     }
     if hasRealTime { addRealTime() }
   }
 
-  /// The version that a read returned. The initial versions follow all others, by key.
+  /// The index of the version that a read returned. The initial versions are numbered after all others, by key.
   func slot(of read: Int) -> Int {
     committed.readVersions[read] >= 0
       ? Int(committed.readVersions[read]) : committed.versionKeys.count + Int(committed.readKeys[read])
@@ -57,6 +60,7 @@ struct KnownDependencies {
       if later[slot].last != committed.versionOwners[version] { later[slot].append(committed.versionOwners[version]) }
       hasPredecessor[version] = true
     }
+
     if committed.isLists {
       for (version, next) in committed.nextVersions.enumerated() where next >= 0 { link(version, Int(next)) }
       let last = committed.lastShownVersions()
@@ -72,16 +76,19 @@ struct KnownDependencies {
         }
       }
     }
+
     for version in 0..<initial where !hasPredecessor[version] {
       link(initial + Int(committed.versionKeys[version]), version)
     }
     return later
   }
 
-  /// Each transaction follows those that were over when it began, and that no other such transaction follows.
+  /// Adds edges to each transaction from those that had ended when it began, except for edges that follow by
+  /// transitivity.
   private mutating func addRealTime() {
     let byEnd = committed.inOrder(of: committed.ends)
-    var (over, frontier) = (0, [Int32]())
+    var over = 0
+    var frontier: [Int32] = []
     for transaction in committed.inOrder(of: committed.begins) {
       while over < byEnd.count, committed.ends[Int(byEnd[over])] < committed.begins[Int(transaction)] {
         let begin = committed.begins[Int(byEnd[over])]

@@ -1,4 +1,4 @@
-/// Decides whether committed transactions have an isolation level, whatever it is.
+/// Decides whether committed transactions satisfy an isolation level, by choosing the algorithm for that level.
 struct LevelDecision {
   let committed: CommittedTransactions
   let level: IsolationLevel
@@ -32,7 +32,7 @@ struct LevelDecision {
     return .broken(core(of: graph, isStopped: isStopped))
   }
 
-  /// The transactions of a short cycle, and those because of which its edges are there.
+  /// The transactions of a short cycle, and those that make its edges necessary.
   private func core(of graph: CommitGraph, isStopped: () -> Bool) -> [Int] {
     var core: Set<Int> = []
     for edge in graph.cycle(isStopped: isStopped) {

@@ -1,9 +1,9 @@
-/// The order of appends, as the lists that were read show it: Kingsbury and Alvaro 2020 (Elle), section 4.
+/// Derives the order of appends from the lists that were read, as in Elle (Kingsbury and Alvaro 2020, section 4).
 ///
-/// All lists read of a key must be beginnings of the longest one, including what the reader has appended itself.
-/// Without these own appends, they must end where a transaction's appends end.
+/// Every list read from a key, including the reader's own appends, must be a prefix of the longest one. Without the
+/// reader's own appends, it must end where some transaction's appends end.
 enum ListOrders {
-  /// A read of a list, without what the reader had appended itself.
+  /// A read of a list, without the reader's own appends.
   struct Found {
     var access: RecordedHistory.Access
     var length: Int32
@@ -15,6 +15,7 @@ enum ListOrders {
     var found: [Found] = []
     var starts: [Int32] = [0]
     var longest = [Found?](repeating: nil, count: keyCount)
+
     for node in 0..<relations.committed.count {
       let historyIndex = Int(relations.committed.historyIndices[node])
       if relations.transactions[historyIndex].span.outcome == .ok {
@@ -25,7 +26,7 @@ enum ListOrders {
             continue
           }
           if let earlier = found[first...].first(where: { $0.access.key == read.access.key }),
-            !relations.isBeginning(earlier, of: read) || earlier.length != read.length
+            !relations.isPrefix(earlier, of: read) || earlier.length != read.length
           {
             relations.noteUnrepeatable(historyIndex, earlier.access, read.access)
           }
@@ -36,13 +37,15 @@ enum ListOrders {
       }
       starts.append(Int32(found.count))
     }
+
     let boundaries = chains(&relations, longest)
     for read in longest { if let read { relations.addAppends(of: read) } }
+
     for node in 0..<relations.committed.count {
       let historyIndex = Int(relations.committed.historyIndices[node])
       for read in found[Int(starts[node])..<Int(starts[node + 1])] {
         let key = Int(read.access.key)
-        if let all = longest[key], !relations.isBeginning(relations.whole(read), of: all) {
+        if let all = longest[key], !relations.isPrefix(relations.whole(read), of: all) {
           relations.noteWrong(read, node: node, otherwise: .incompatibleOrder, other: all.reader)
           relations.addAppends(of: relations.whole(read))
         } else if read.length == 0 {
@@ -64,7 +67,8 @@ enum ListOrders {
     }
   }
 
-  /// The reads of a transaction with what others had appended; nil if its own appends are not at the end.
+  /// The list reads of a transaction, each reduced to the appends of others. `found` is nil if the transaction's own
+  /// appends are not at the end.
   private static func external(
     _ relations: HistoryRelations, _ historyIndex: Int
   ) -> [(access: RecordedHistory.Access, found: Found?)] {
@@ -86,7 +90,8 @@ enum ListOrders {
     return result
   }
 
-  /// The versions in the order of the longest lists, and which one ends at each of their elements, or -1.
+  /// Orders the versions by the longest lists. For each element of those lists, `versions` has the version that ends
+  /// there, or -1.
   private static func chains(
     _ relations: inout HistoryRelations, _ longest: [Found?]
   ) -> (starts: [Int32], versions: [Int32], ends: [Int32]) {
@@ -94,16 +99,18 @@ enum ListOrders {
     var next = [Int32](repeating: -1, count: committed.versionKeys.count)
     var shown = [Bool](repeating: false, count: committed.versionKeys.count)
     var first = [Int32](repeating: -1, count: longest.count)
-    var (starts, versions): ([Int32], [Int32]) = ([0], [])
-    // How long the list is with each version.
+    var starts: [Int32] = [0]
+    var versions: [Int32] = []
+    // The length of the list at the end of each version.
     var ends = [Int32](repeating: .max, count: next.count)
+
     for (key, read) in longest.enumerated() {
       if let read {
-        var (offset, last) = (0, Int32(-1))
+        var offset = 0
+        var last = Int32(-1)
         while offset < read.length {
-          let version = relations.entry(read, offset)
-          // Only whole appends of a transaction, in its order, are a version. What follows a wrong element is unknown.
-          guard version >= 0, version != VersionTable.missing, !shown[Int(version)],
+          // A version is all the appends of one transaction, in order. Nothing is known after a wrong element.
+          guard let version = relations.entry(read, offset).version, !shown[Int(version)],
             let length = relations.appended(by: Int(version), in: read, at: offset)
           else { break }
           if last < 0 { first[key] = version } else { next[Int(last)] = version }
@@ -120,6 +127,7 @@ enum ListOrders {
       }
       starts.append(Int32(versions.count))
     }
+
     relations.setVersionOrder(next: next, shown: shown, first: first)
     return (starts, versions, ends)
   }
@@ -132,22 +140,26 @@ extension HistoryRelations {
 
   func element(_ access: RecordedHistory.Access, _ offset: Int) -> Int32 { history.lists[Int(access.value)][offset] }
 
-  /// The read with the reader's own appends.
+  /// The read including the reader's own appends.
   func whole(_ read: ListOrders.Found) -> ListOrders.Found {
     ListOrders.Found(access: read.access, length: Int32(length(read.access)), reader: read.reader)
   }
 
-  func isBeginning(_ one: ListOrders.Found, of other: ListOrders.Found) -> Bool {
+  func isPrefix(_ one: ListOrders.Found, of other: ListOrders.Found) -> Bool {
     if one.length > other.length { return false }
     if one.length == 0 || one.access.value == other.access.value { return true }
-    let (short, long) = (history.lists[Int(one.access.value)], history.lists[Int(other.access.value)])
+    let short = history.lists[Int(one.access.value)]
+    let long = history.lists[Int(other.access.value)]
     for offset in 0..<Int(one.length) where short[offset] != long[offset] { return false }
     return true
   }
 
-  func entry(_ read: ListOrders.Found, _ offset: Int) -> Int32 { table(read.access.key, element(read.access, offset)) }
+  func entry(_ read: ListOrders.Found, _ offset: Int) -> VersionTable.Entry {
+    table(read.access.key, element(read.access, offset))
+  }
 
-  /// How many elements a transaction appended to a key, if the list has them from this offset on, as far as it goes.
+  /// The number of elements that a transaction appended to a key. It is nil unless the list matches them from `offset`
+  /// on, as far as the list goes.
   func appended(by version: Int, in read: ListOrders.Found, at offset: Int) -> Int? {
     var length = 0
     for number in accesses(of: Int(committed.historyIndices[Int(committed.versionOwners[version])])) {
@@ -159,14 +171,14 @@ extension HistoryRelations {
     return length
   }
 
-  /// Notes what is wrong with a list: its elements that are wrong by themselves, else the given kind.
+  /// Records what is wrong with a list: the elements that are wrong by themselves, or else a problem of the given kind.
   mutating func noteWrong(_ read: ListOrders.Found, node: Int, otherwise: ReadProblem.Kind, other: Int?) {
     var isExplained = false
     var seen: Set<Int32> = []
     for number in 0..<Int(read.length) {
       let one = RecordedHistory.Access(kind: .read, key: read.access.key, value: element(read.access, number))
-      // An element that was appended more than once can be there more than once.
-      if !seen.insert(one.value).inserted, entry(read, number) != .min {
+      // An element that was appended more than once may appear more than once.
+      if !seen.insert(one.value).inserted, entry(read, number) != .ambiguous {
         note(.duplicate, read.reader, one, isElement: true)
         isExplained = true
       }
@@ -175,14 +187,16 @@ extension HistoryRelations {
     if !isExplained { note(otherwise, read.reader, read.access, other: other) }
   }
 
-  /// The order in which a list shows the appends of transactions that committed for certain. Those that it lacks came later.
+  /// Records the order in which a list shows the appends of transactions that certainly committed. Appends that it
+  /// lacks came later.
   mutating func addAppends(of read: ListOrders.Found) {
     let key = read.access.key
-    let certain = certainAppends[Int(key)].filter { table(key, $0.value) != .min }
+    let certain = certainAppends[Int(key)].filter { table(key, $0.value) != .ambiguous }
     var places: [Int32: Int] = [:]
     for (place, append) in certain.enumerated() { places[append.value] = place }
     var isSeen = [Bool](repeating: false, count: certain.count)
     var last = -1
+
     for number in 0..<Int(read.length) {
       guard let place = places[element(read.access, number)] else { continue }
       let writer = Int(certain[place].writer)

@@ -1,40 +1,43 @@
 /// Looks for a total order of events that has given edges and satisfies clauses of the form "a before b, or c before d, or …".
 ///
-/// Literals are edges. The search learns from conflicts as SAT solvers do (Marques-Silva and Sakallah 1996), and keeps a
-/// topological order while edges come and go (Pearce and Kelly 2007): a cycle is a conflict among its literals. Serializability
-/// as such a problem is the polygraph of Papadimitriou 1979, and the way to solve it that of Cobra (Tan et al. 2020).
+/// Literals are edges. The search learns from conflicts as SAT solvers do (Marques-Silva and Sakallah 1996), and
+/// maintains a topological order as edges are added and removed (Pearce and Kelly 2007). A cycle is a conflict among
+/// its literals. This form of serializability is the polygraph of Papadimitriou 1979, and the method of solving it is
+/// that of Cobra (Tan et al. 2020).
 struct OrderSolver {
-  /// The events in an order that has all edges of now.
+  /// The events, in an order that respects all current edges.
   private(set) var order: [Int32]
   private(set) var positions: [Int32]
-  /// Events that took part in a conflict; after `impossible`, these cannot be ordered by themselves.
+  /// Whether each event took part in a conflict. After `impossible`, these events alone have no order.
   private(set) var isTouched: [Bool]
 
-  // Edges are in lists for each end, the last one first, so that the last ones can be taken out again.
+  // Each event has linked lists of its outgoing and incoming edges, newest first, so that the newest edges are easy to
+  // remove.
   private var edgeSources: [Int32] = []
   private var edgeTargets: [Int32] = []
   private var edgeLiterals: [Int32] = []
-  /// Of the edges that are always there, the event because of which they are, besides their ends; or -1.
+  /// For each permanent edge, the third event that makes it necessary, or -1.
   private var edgeReasons: [Int32] = []
   private var nextOutgoing: [Int32] = []
   private var nextIncoming: [Int32] = []
   private var firstOutgoing: [Int32]
   private var firstIncoming: [Int32]
 
-  // A variable is a pair of events, the literal 2v says that the first is before the second, and 2v + 1 the other way.
+  // A variable v is a pair of events. The literal 2v puts the first event before the second, and 2v + 1 does the
+  // opposite.
   private var variables: [UInt64: Int32] = [:]
   private var pairs: [(first: Int32, second: Int32)] = []
-  /// 1: true, -1: false, by literal.
+  /// The value of each literal: 1 for true, -1 for false, and 0 for unassigned.
   private var values: [Int8] = []
   private var levels: [Int32] = []
-  /// The clause because of which a variable has its value, or -1.
+  /// For each variable, the clause that forced its value, or -1.
   private var reasons: [Int32] = []
   private var watches: [[Int32]] = []
 
   private var literals: [Int32] = []
   private var clauseStarts: [Int32] = [0]
   private var isLearned: [Bool] = []
-  /// Events without which a clause would not be there, though no literal names them.
+  /// For each clause, the events that make it necessary although no literal names them.
   private var witnesses: [Int32: [Int32]] = [:]
 
   private var trail: [Int32] = []
@@ -44,13 +47,13 @@ struct OrderSolver {
   private var cursor = 0
   private var isImpossible = false
 
-  // For walks through the graph.
+  // Scratch space for searches of the graph.
   private var marks: [Int32]
   private var mark: Int32 = 0
   private var parents: [Int32]
   private var isSeen: [Bool] = []
 
-  /// - Parameter order: One that has all edges.
+  /// - Parameter order: An order that respects all edges of `graph`.
   init(order: [Int32], graph: CommitGraph) {
     self.order = order
     positions = [Int32](repeating: 0, count: order.count)
@@ -78,9 +81,9 @@ struct OrderSolver {
     return 2 * variable + (a < b ? 0 : 1)
   }
 
-  /// Adds a clause. The search begins again, but with the order that it has.
+  /// Adds a clause. The search restarts, but keeps its current order.
   mutating func add(_ clause: [Int32], witnesses more: [Int32] = []) {
-    back(to: 0)
+    backtrack(to: 0)
     let number = store(clause, learned: false)
     if !more.isEmpty { witnesses[number] = more }
     if clause.contains(where: { values[Int($0)] > 0 }) { return }
@@ -104,7 +107,7 @@ struct OrderSolver {
         if conflicts & 63 == 0, isStopped() { return .stopped }
         if conflicts == untilRestart {
           untilRestart += 100 + conflicts / 4
-          back(to: 0)
+          backtrack(to: 0)
         }
       } else if let choice = decide() {
         limits.append((trail.count, edgeSources.count))
@@ -119,11 +122,11 @@ struct OrderSolver {
     return .impossible
   }
 
-  // Clauses
+  // MARK: Clauses
 
   private mutating func store(_ clause: [Int32], learned: Bool) -> Int32 {
     let number = Int32(clauseStarts.count - 1)
-    // The two literals that are watched must not be false, or be the last ones that became so.
+    // Watch two literals that are not false, or else those that became false last.
     let sorted = clause.sorted { rank($0) > rank($1) }
     literals += sorted
     clauseStarts.append(Int32(literals.count))
@@ -155,7 +158,7 @@ struct OrderSolver {
     trail.append(literal)
   }
 
-  /// Follows what the values entail; returns literals that are all false, but one of which must hold.
+  /// Propagates the assigned literals. On a conflict, it returns a clause whose literals are all false.
   private mutating func propagate() -> [Int32]? {
     while head < trail.count {
       let literal = trail[head]
@@ -163,6 +166,7 @@ struct OrderSolver {
       let pair = pairs[Int(literal) / 2]
       let (source, target) = literal & 1 == 0 ? (pair.first, pair.second) : (pair.second, pair.first)
       if let path = insert(source, target, literal: literal) { return path }
+
       let wrong = literal ^ 1
       var watching = watches[Int(wrong)]
       watches[Int(wrong)] = []
@@ -195,13 +199,15 @@ struct OrderSolver {
     return nil
   }
 
-  /// The first unique implication point, as in Chaff.
+  /// Learns a clause at the first unique implication point, as Chaff does, and backjumps.
   private mutating func learn(from conflict: [Int32]) {
     let level = Int32(limits.count)
     var learned: [Int32] = []
     var clause = conflict
-    var (open, index) = (0, trail.count)
+    var open = 0
+    var index = trail.count
     var seen: [Int32] = []
+
     while true {
       for literal in clause {
         let variable = Int(literal) / 2
@@ -221,15 +227,16 @@ struct OrderSolver {
       touch(reason)
       clause = range(reason).map { literals[$0] }.filter { $0 != literal }
     }
+
     for variable in seen { isSeen[Int(variable)] = false }
     let asserted = learned.last!
     let target = learned.dropLast().map { levels[Int($0) / 2] }.max() ?? 0
-    back(to: Int(target))
+    backtrack(to: Int(target))
     let number = store(learned, learned: true)
     assign(asserted, reason: number)
   }
 
-  private mutating func back(to level: Int) {
+  private mutating func backtrack(to level: Int) {
     guard limits.count > level else { return }
     let limit = limits[level]
     limits.removeSubrange(level...)
@@ -260,20 +267,24 @@ struct OrderSolver {
     return nil
   }
 
-  /// Of a clause that the order does not satisfy, the free literal for which the order has to change the least.
+  /// The unassigned literal of a clause that changes the order least, or nil if the order satisfies the clause.
   private func choice(_ clause: Int32) -> Int32? {
-    var (best, least) = (Int32?.none, Int32.max)
+    var best: Int32?
+    var least = Int32.max
     for index in range(clause) {
       let literal = literals[index]
       let pair = pairs[Int(literal) / 2]
       let distance = positions[Int(pair.second)] - positions[Int(pair.first)]
       if (distance > 0) == (literal & 1 == 0) { return nil }
-      if values[Int(literal)] == 0, abs(distance) < least { (best, least) = (literal, abs(distance)) }
+      if values[Int(literal)] == 0, abs(distance) < least {
+        best = literal
+        least = abs(distance)
+      }
     }
     return best
   }
 
-  // The graph
+  // MARK: The graph
 
   private mutating func append(_ source: Int32, _ target: Int32, literal: Int32) {
     nextOutgoing.append(firstOutgoing[Int(source)])
@@ -285,9 +296,11 @@ struct OrderSolver {
     edgeLiterals.append(literal)
   }
 
-  /// Adds an edge and repairs the order; if it closes a cycle, returns the literals of which one must be wrong, as false ones.
+  /// Adds an edge and repairs the order. If the edge closes a cycle, this returns the negations of the cycle's literals
+  /// as a conflict clause.
   private mutating func insert(_ source: Int32, _ target: Int32, literal: Int32) -> [Int32]? {
-    let (low, high) = (positions[Int(target)], positions[Int(source)])
+    let low = positions[Int(target)]
+    let high = positions[Int(source)]
     if low < high {
       mark += 1
       marks[Int(target)] = mark
@@ -307,6 +320,7 @@ struct OrderSolver {
           edge = nextOutgoing[Int(edge)]
         }
       }
+
       mark += 1
       marks[Int(source)] = mark
       var before = [source]
@@ -323,6 +337,7 @@ struct OrderSolver {
           edge = nextIncoming[Int(edge)]
         }
       }
+
       let nodes =
         before.sorted { positions[Int($0)] < positions[Int($1)] }
         + after.sorted { positions[Int($0)] < positions[Int($1)] }
@@ -331,6 +346,7 @@ struct OrderSolver {
         order[Int(index)] = node
       }
     }
+
     append(source, target, literal: literal)
     return nil
   }

@@ -9,7 +9,7 @@ struct ReadProblem {
     case unwritten
     /// A list has an element twice that was appended once.
     case duplicate
-    /// A list has the appends of one transaction in another order than that transaction made them.
+    /// A list has the appends of one transaction in a different order from the one in which it made them.
     case reversed
     /// A value of a transaction that failed.
     case aborted
@@ -17,10 +17,10 @@ struct ReadProblem {
     case intermediate
     /// Two reads of a list that no order of appends explains.
     case incompatibleOrder
-    /// A value that several transactions wrote: which one was read cannot be told.
+    /// A value that several transactions wrote, so that its source is unknown.
     case ambiguous
 
-    /// Read uncommitted forbids only what cannot be read at all.
+    /// Read uncommitted forbids only the reads that no write, committed or not, can explain.
     var breaksReadUncommitted: Bool { rawValue <= Kind.reversed.rawValue }
 
     var anomaly: String {
@@ -39,13 +39,13 @@ struct ReadProblem {
   }
 
   var kind: Kind
-  /// Indices in the history.
+  /// The index of the reader in the history. `other` is the index of another transaction involved.
   var reader: Int
   var other: Int?
   var access: RecordedHistory.Access
-  /// Whether it is about one element of a list that was read.
+  /// Whether the problem concerns one element of a list that was read.
   var isElement = false
-  /// How many transactions have a problem of this kind, and the last of them.
+  /// The number of transactions with a problem of this kind. `lastReader` is the last of them.
   var count = 1
   var lastReader = -1
 }

@@ -1,4 +1,4 @@
-/// Every kind of anomaly that a history of transactions shows, with its number and its smallest example.
+/// Finds every kind of anomaly in a history of transactions, with its count and its smallest example.
 struct TransactionAnomalies {
   private let relations: HistoryRelations
   private let explainer: ViolationExplainer
@@ -15,16 +15,19 @@ struct TransactionAnomalies {
       }
       add(problem.kind.anomaly, count: problem.count, explainer.violation(problem))
     }
+
     if let (transaction, first, second) = relations.unrepeatable {
       add(
         "non-repeatable-read", count: relations.unrepeatableReaders.count,
         explainer.unrepeatable(transaction, first, second))
     }
+
     let known = KnownDependencies(
       committed, hasRealTime: relations.history.hasRealTime && relations.history.hasBeginnings)
     addLostUpdates(known)
     let edges = CycleCensus.withinComponents(known.edges, transactions: committed.count).edges
     var isComplete = known.isComplete
+
     let patterns: [CyclePattern] =
       (relations.isLists ? [.g0] : []) + [.g1c, .single, .longFork, .nonadjacent, .adjacent]
     for (suffix, orders) in [("", []), ("-process", [.session]), ("-realtime", [.session, .realTime])]
@@ -37,6 +40,7 @@ struct TransactionAnomalies {
           && isComplete
       }
     }
+
     if !list.all.contains(where: { $0.name == "G0" }), !relations.appends.cycle(isStopped: isStopped).isEmpty {
       add("G0", count: 1, explainer.appendCycle(isStopped: isStopped))
     }
@@ -52,6 +56,7 @@ struct TransactionAnomalies {
     _ pattern: CyclePattern, _ suffix: String, _ edges: [Dependency], _ isStopped: () -> Bool
   ) -> Bool {
     var edges = edges
+
     if pattern.name + suffix == "G0" {
       // Read uncommitted lets a read see a transaction that aborts later.
       func isCertain(_ transaction: Int) -> Bool {
@@ -59,6 +64,7 @@ struct TransactionAnomalies {
       }
       edges.removeAll { !isCertain($0.source) || !isCertain($0.target) }
     }
+
     let census = CycleCensus(
       pattern, edges: edges, transactions: committed.count, counts: { orderSuffix(of: $0) == suffix },
       isStopped: isStopped)
@@ -68,24 +74,36 @@ struct TransactionAnomalies {
     return census.isComplete
   }
 
-  /// A transaction reads a version and writes that key, and so does another one. Each such version counts once.
+  /// Finds lost updates, in which two transactions both read a version and write its key. Each such version counts
+  /// once.
   private mutating func addLostUpdates(_ known: KnownDependencies) {
     var firstWriters: [Int: Int] = [:]
     var lost: Set<Int> = []
     for reader in 0..<committed.count {
       for read in committed.reads(of: reader) where committed.version(of: committed.readKeys[read], by: reader) >= 0 {
-        let (slot, key, version) = (known.slot(of: read), committed.readKeys[read], committed.readVersions[read])
-        let next =
-          !committed.isLists
-          ? -1 : version < 0 ? committed.firstVersions[Int(key)] : committed.nextVersions[Int(version)]
+        let slot = known.slot(of: read)
+        let key = committed.readKeys[read]
+        let version = committed.readVersions[read]
+        let next: Int32 =
+          if !committed.isLists {
+            -1
+          } else if version < 0 {
+            committed.firstVersions[Int(key)]
+          } else {
+            committed.nextVersions[Int(version)]
+          }
         let other = next >= 0 ? Int(committed.versionOwners[Int(next)]) : firstWriters[slot, default: reader]
         firstWriters[slot] = other
         guard other != reader, lost.insert(slot).inserted else { continue }
         let missed = Dependency(
           source: reader, target: other, kind: .readWrite, key: key, writer: committed.writer(ofRead: read))
         var back = missed
-        (back.source, back.target) = (other, reader)
-        if next >= 0 { (back.kind, back.writer) = (.writeWrite, other) }
+        back.source = other
+        back.target = reader
+        if next >= 0 {
+          back.kind = .writeWrite
+          back.writer = other
+        }
         list.add("lost-update", forbiddenBy: modelsThatForbid("lost-update")) { [explainer, committed] in
           explainer.violation(cycle: [missed, back], in: committed)
         }

@@ -23,6 +23,7 @@ public struct TransactionChecks {
     if level.order == .realTime, !relations.history.hasRealTime {
       return .unknown("the history does not say when transactions began and ended")
     }
+
     let explainer = ViolationExplainer(relations: relations, level: level)
     var ambiguity: String?
     for problem in relations.problems.compactMap({ $0 }) {
@@ -34,6 +35,7 @@ public struct TransactionChecks {
       if problem.kind != .ambiguous { return .violated(explainer.violation(problem)) }
       ambiguity = explainer.ambiguity(problem)
     }
+
     switch level.rule {
     case .itemCut:
       guard let (transaction, first, second) = relations.unrepeatable else { return .holds }
@@ -44,7 +46,8 @@ public struct TransactionChecks {
         ? .holds : .violated(explainer.appendCycle(isStopped: isStopped))
     default: break
     }
-    // Reads that are ambiguous are left out. What the others break is broken.
+
+    // Ambiguous reads are left out. A violation among the other reads is still a violation.
     for weaker in level.quickTests + [level] {
       switch LevelDecision(committed: relations.committed, level: weaker).answer(isStopped: isStopped) {
       case .holds: continue

@@ -1,7 +1,9 @@
-/// Who wrote a value to a key: a hash table with open addressing, 12 bytes a slot.
+/// Maps a key and a value to a number that describes the write of that value, usually an ``Entry``. It is a hash table
+/// with open addressing and 12 bytes a slot.
 ///
-/// Values of a history are mostly written once, and their numbers grow with time. So each first has a slot by its number
-/// alone, where neighbours in time are neighbours in memory. Only values that several keys have go to the hash table.
+/// Most values in a history are written once, and their numbers grow with time. So each value first gets a slot indexed
+/// by its number alone, which keeps neighbours in time close in memory. Only values written to several keys go to the
+/// hash table.
 struct VersionTable {
   private var directKeys: [Int32]
   private var directEntries: [Int32]
@@ -52,11 +54,52 @@ struct VersionTable {
   }
 
   private mutating func grow() {
-    let (oldSlots, oldEntries) = (slots, entries)
+    let oldSlots = slots
+    let oldEntries = entries
     slots = [UInt64](repeating: .max, count: oldSlots.count * 2)
     entries = [Int32](repeating: Self.missing, count: oldSlots.count * 2)
     used = 0
     for slot in oldSlots.indices where oldSlots[slot] != .max { insert(oldSlots[slot], oldEntries[slot]) }
+  }
+}
+
+extension VersionTable {
+  /// What is known about the writes of one value to one key, packed into 32 bits.
+  ///
+  /// A version is stored as itself, and an invisible writer as its bitwise complement. The two extremes of `Int32`
+  /// stand for ``missing`` and ``ambiguous``.
+  struct Entry: Equatable {
+    fileprivate let bits: Int32
+
+    fileprivate init(bits: Int32) { self.bits = bits }
+
+    init(version: Int32) {
+      assert(version >= 0 && version != VersionTable.missing)
+      bits = version
+    }
+
+    init(invisibleWriter: Int32) {
+      assert(invisibleWriter >= 0 && invisibleWriter != .max)
+      bits = ~invisibleWriter
+    }
+
+    /// No transaction wrote the value.
+    static var missing: Entry { Entry(bits: VersionTable.missing) }
+
+    /// More than one visible write stored the value.
+    static var ambiguous: Entry { Entry(bits: .min) }
+
+    /// The version that has the value, if exactly one visible write stored it.
+    var version: Int32? { bits >= 0 && bits != VersionTable.missing ? bits : nil }
+
+    /// The history index of a transaction that wrote the value, but then failed or overwrote it. It is nil if any
+    /// version has the value.
+    var invisibleWriter: Int? { bits < 0 && bits != .min ? Int(~bits) : nil }
+  }
+
+  subscript(entryOf key: Int32, value: Int32) -> Entry {
+    get { Entry(bits: self[key, value]) }
+    set { self[key, value] = newValue.bits }
   }
 }
 

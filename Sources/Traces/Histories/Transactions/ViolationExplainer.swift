@@ -1,11 +1,12 @@
-/// Makes a violation of an isolation level something to read: few transactions, a cycle, and what leads from each to the next.
+/// Turns a violation of an isolation level into a readable explanation: a few transactions, a cycle, and a reason for
+/// each edge.
 struct ViolationExplainer {
   let relations: HistoryRelations
   let level: IsolationLevel
 
   private var history: RecordedHistory { relations.history }
 
-  /// - Parameter core: Committed transactions that do not have the level by themselves.
+  /// - Parameter core: Committed transactions that violate the level by themselves.
   func violation(_ core: [Int], isStopped: () -> Bool) -> Violation {
     let few = smallest(core, isStopped)
     let historyIndices = few.historyIndices.map(Int.init)
@@ -15,6 +16,7 @@ struct ViolationExplainer {
         summary: "no order of \(historyIndices.count) transactions explains what they read"
           + (few.count > 40 ? "; fewer may be enough" : ""))
     }
+
     var violation = violation(cycle: found.cycle, in: few)
     violation.core = historyIndices
     violation.anomaly = certainName(of: found.cycle, in: few, isStopped)
@@ -33,11 +35,13 @@ struct ViolationExplainer {
     let names = enumerated(edges.map { history.label($0.from) })
     var violation = Violation(
       core: edges.map(\.from), summary: "\(names) cannot be ordered: " + edges.map(\.reason).joined(separator: "; "))
-    (violation.edges, violation.anomaly) = (edges, anomaly(of: cycle))
+    violation.edges = edges
+    violation.anomaly = anomaly(of: cycle)
     return violation
   }
 
-  /// A cycle may rest on an order of writes that nobody saw. It keeps its name only if no other order avoids that anomaly.
+  /// The name of a cycle, or nil if it is uncertain. A cycle may depend on a write order that no read shows, so it
+  /// keeps its name only if no other order avoids that anomaly.
   private func certainName(of cycle: [Dependency], in few: CommittedTransactions, _ isStopped: () -> Bool) -> String? {
     var name = anomaly(of: cycle)
     if name.hasPrefix("G0") {
@@ -51,38 +55,44 @@ struct ViolationExplainer {
     return isCertain ? name : nil
   }
 
-  /// Transactions that do not have a level by themselves; nil if the level holds, or the search was stopped.
+  /// Transactions that violate a level by themselves, or nil if the level holds or the search was stopped.
   private func conflict(in some: CommittedTransactions, _ level: IsolationLevel, _ isStopped: () -> Bool) -> [Int]? {
     let answer = LevelDecision(committed: some, level: level).answer(isStopped: isStopped)
     return if case .broken(let core) = answer { core } else { nil }
   }
 
-  /// Drops transactions for as long as the rest does not have the level either: larger parts first, then each one.
+  /// Drops transactions for as long as the rest still violates the level, first in large chunks and then one at a time.
   private func smallest(_ core: [Int], _ isStopped: () -> Bool) -> CommittedTransactions {
     func only(_ kept: [Int], of all: CommittedTransactions) -> CommittedTransactions {
       var isKept = [Bool](repeating: false, count: all.count)
       for transaction in kept { isKept[transaction] = true }
       return all.restricted { isKept[$0] }
     }
+
     var some = only(core, of: relations.committed).compacted()
     if conflict(in: some, level, isStopped) == nil {
       guard relations.committed.count <= 10_000 else { return some }
       some = relations.committed.compacted()
     }
-    var (size, start, tests) = (max(1, some.count / 2), 0, 0)
+
+    var size = max(1, some.count / 2)
+    var start = 0
+    var tests = 0
     while !isStopped(), tests < 3000 {
       if start >= some.count {
         if size == 1 { break }
-        (size, start) = (max(1, size / 2), 0)
+        size = max(1, size / 2)
+        start = 0
       }
       tests += 1
       let rest = some.restricted { $0 < start || $0 >= start + size }
       if let smaller = conflict(in: rest, level, isStopped) {
-        // The transactions that took part in the contradiction are mostly enough.
+        // The transactions that took part in the contradiction are usually enough.
         let least = only(smaller, of: rest)
         if least.count < rest.count, conflict(in: least, level, isStopped) != nil {
           some = least
-          (size, start) = (min(size, max(1, some.count / 2)), 0)
+          size = min(size, max(1, some.count / 2))
+          start = 0
         } else {
           some = rest
         }
@@ -95,12 +105,14 @@ struct ViolationExplainer {
 
   private func reason(_ one: Dependency, _ few: CommittedTransactions) -> String {
     func index(_ transaction: Int) -> Int { Int(few.historyIndices[transaction]) }
-    let (source, target) = (history.label(index(one.source)), history.label(index(one.target)))
+    let source = history.label(index(one.source))
+    let target = history.label(index(one.target))
     switch one.kind {
     case .session: return "\(target) came after \(source) in \(history.process(index(one.source)))"
     case .realTime: return "\(source) was over before \(target) began"
     default: break
     }
+
     let key = few.originalKeys.isEmpty ? one.key : few.originalKeys[Int(one.key)]
     let name = history.keys[key]
     let value = one.writer < 0 ? history.names[Names.none] : written(key, by: index(one.writer))
@@ -121,7 +133,7 @@ struct ViolationExplainer {
     return access.map { history.names[$0.value] } ?? "?"
   }
 
-  // Single reads
+  // MARK: Single reads
 
   func violation(_ problem: ReadProblem) -> Violation {
     let other = problem.other.map(history.label) ?? ""
@@ -161,7 +173,7 @@ struct ViolationExplainer {
       + "values must be written once to a key to tell which transaction was read"
   }
 
-  /// The order of appends contradicts itself.
+  /// Explains a contradiction in the order of appends.
   func appendCycle(isStopped: () -> Bool) -> Violation {
     let cycle = relations.appends.cycle(isStopped: isStopped)
     let historyIndices = cycle.map { Int(relations.appends.sources[$0]) }
@@ -170,7 +182,8 @@ struct ViolationExplainer {
       summary:
         "lists that were read show appends of \(enumerated(historyIndices.map(history.label))) in contradictory orders")
     violation.edges = cycle.map { edge in
-      let (source, target) = (Int(relations.appends.sources[edge]), Int(relations.appends.targets[edge]))
+      let source = Int(relations.appends.sources[edge])
+      let target = Int(relations.appends.targets[edge])
       return .init(
         from: source, to: target, reason: "\(history.label(target)) appended to a list after \(history.label(source))")
     }
@@ -183,7 +196,7 @@ struct ViolationExplainer {
     return "\(history.label(problem.reader)) read \(history.keys[problem.access.key]) \(value)"
   }
 
-  /// A value as people know it; long lists are cut.
+  /// The text of a value for the user. Long lists are shortened.
   private func text(_ access: RecordedHistory.Access) -> String {
     if !relations.isLists { return history.names[access.value] }
     let list = history.elements(access.value)

@@ -1,11 +1,13 @@
-/// Read committed, monotonic atomic view and read atomic: what a transaction must see does not depend on the commit order.
+/// Checks read committed, monotonic atomic view and read atomic. At these levels, what a transaction must see does not
+/// depend on the commit order.
 ///
-/// So the axioms say at once what must commit before what, and a level holds if that has no cycle: Biswas and Enea
-/// 2019, theorem 4. Which edges are enough is that of AWDIT (Møldrup and Pavlogiannis 2025): O(n) for monotonic atomic
-/// view, and O(n^1.5) for read atomic, where n is the number of reads and writes.
+/// So the axioms say directly which transactions must commit before which, and a level holds if those edges have no
+/// cycle (Biswas and Enea 2019, theorem 4). We add the same sufficient set of edges as AWDIT (Møldrup and Pavlogiannis
+/// 2025). That takes O(n) for monotonic atomic view and O(n^1.5) for read atomic, where n is the number of reads and
+/// writes.
 struct WeakLevels {
   let committed: CommittedTransactions
-  /// For each transaction the one before in its session; empty where sessions do not count.
+  /// Each transaction's predecessor in its session. It is empty if the level ignores sessions.
   let previous: [Int32]
 
   /// The edges of reads, of sessions and of the order of appends. The last node is the initial state.
@@ -26,7 +28,8 @@ struct WeakLevels {
     return graph
   }
 
-  /// Says that one commits before another (-1: before the initial state, which cannot be), because of what a reader saw.
+  /// Requires `earlier` to commit before `later`, because of what `reader` saw. A `later` of -1 is the initial state,
+  /// which nothing can precede, so that adds a cycle.
   static func force(_ graph: inout CommitGraph, _ earlier: Int, _ later: Int, reader: Int) {
     if earlier < 0 || earlier == later { return }
     if later < 0 {
@@ -46,12 +49,14 @@ struct WeakLevels {
       if reader & 0xffff == 0, isStopped() { return }
       let reads = committed.reads(of: reader)
       if reads.count < 2 { continue }
+
       isFirst.removeAll(keepingCapacity: true)
       for read in reads {
         let writer = committed.writer(ofRead: read)
         isFirst.append(writer >= 0 && seenBy[writer] != Int32(reader))
         if writer >= 0 { seenBy[writer] = Int32(reader) }
       }
+
       for read in reads.reversed() {
         let writer = committed.writer(ofRead: read)
         let key = Int(committed.readKeys[read])
@@ -93,6 +98,7 @@ struct WeakLevels {
         }
         found[key] = (Int32(reader), Int32(writer))
       }
+
       for read in reads {
         let writer = committed.writer(ofRead: read)
         if writer < 0 || seenBy[writer] == Int32(reader) { continue }
@@ -113,7 +119,8 @@ struct WeakLevels {
     if !previous.isEmpty { addSessions(to: &graph) }
   }
 
-  /// A transaction sees what its process did before. Of several writers of a key the last is enough: the others are before it.
+  /// Makes each transaction see the earlier transactions of its process. The last writer of a key is enough, since the
+  /// others precede it.
   private func addSessions(to graph: inout CommitGraph) {
     var last = [(process: Int32, writer: Int32)](repeating: (-1, -1), count: committed.keyCount)
     for session in committed.sessions() {

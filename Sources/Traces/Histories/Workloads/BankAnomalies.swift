@@ -1,8 +1,8 @@
 /// Checks that each read of a bank shows all accounts, a constant total, and no negative balance.
 ///
-/// Transfers keep these under every level that forbids lost updates and inconsistent snapshots.
+/// Transfers preserve these invariants at every level that forbids lost updates and inconsistent snapshots.
 extension RecordedHistory {
-  private static let keepers = ["non-monotonic-snapshot-isolation", "repeatable-read"]
+  private static let levelsThatKeepBalances = ["non-monotonic-snapshot-isolation", "repeatable-read"]
 
   /// O(accesses).
   func bankAnomalies(isStopped: () -> Bool) -> AnomalyList {
@@ -10,13 +10,14 @@ extension RecordedHistory {
     let known = transactions.indices.filter { transactions[$0].span.outcome == .ok }
     let accounts = Set(known.lazy.flatMap { accesses(of: transactions[$0]).map(\.key) })
     let amounts = (0..<Int32(names.count)).map { Int128(names[$0]) ?? 0 }
+
     var list = AnomalyList()
     var totals: [(read: Int, total: Int128)] = []
     for read in known where accesses(of: transactions[read]).first?.kind != .increase {
       if list.stops(isStopped) { return list }
       let balances = accesses(of: transactions[read])
       if !allowsNegativeBalances, let negative = balances.first(where: { amounts[Int($0.value)] < 0 }) {
-        list.add("negative-balance", witness: label(read), forbiddenBy: Self.keepers) {
+        list.add("negative-balance", witness: label(read), forbiddenBy: Self.levelsThatKeepBalances) {
           Violation(
             core: [read],
             summary: "\(label(read)) found \(names[negative.value]) in account \(keys[negative.key]); "
@@ -31,6 +32,7 @@ extension RecordedHistory {
         Violation(core: [read], summary: "\(label(read)) has no balance for account \(keys[missing])")
       }
     }
+
     addWrongTotals(totals, to: &list)
     if totals.isEmpty { list.gap = "no read has all accounts" }
     return list
@@ -42,7 +44,7 @@ extension RecordedHistory {
     guard let most = counts.values.max(), let usual = totals.first(where: { counts[$0.total] == most }) else { return }
     let given = initialBalances?.reduce(Int128(0)) { $0 + Int128($1) }
     for (read, total) in totals where total != given ?? usual.total {
-      list.add("wrong-total", witness: label(read), forbiddenBy: Self.keepers) {
+      list.add("wrong-total", witness: label(read), forbiddenBy: Self.levelsThatKeepBalances) {
         given.map { Violation(core: [read], summary: "all accounts together have \(total), and began with \($0)") }
           ?? Violation(
             core: [usual.read, read],

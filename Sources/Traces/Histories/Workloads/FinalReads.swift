@@ -1,5 +1,5 @@
 extension RecordedHistory {
-  /// Names a key that was changed, and has no final read.
+  /// A message that names a key which was changed but has no final read, or nil if there is none.
   var missingFinalRead: String? {
     guard case .operations(let operations) = content else { return nil }
     let known = operations.filter { $0.span.outcome == .ok }
@@ -9,14 +9,17 @@ extension RecordedHistory {
     }
   }
 
-  /// Two final reads of a register, a counter or a set that differ, with no change going on between them.
+  /// Finds two final reads of a register, a counter or a set that differ, although no change was in progress between
+  /// them.
   ///
-  /// A change with unknown outcome is no excuse: a read is final if such changes have had their time.
+  /// A change with an unknown outcome is no excuse, since a read is final only if such changes have had time to take
+  /// effect.
   func findDivergence() -> (first: Int, second: Int)? {
     guard case .operations(let operations) = content, workload == nil, [.register, .counter, .set].contains(type),
       finalReads > 1
     else { return nil }
-    // By key, when each change began, and when it and all earlier ones were over.
+
+    // For each key, when each change began, and when it and all earlier changes had ended.
     var changes: [Int32: [(begin: Int32, over: Int32)]] = [:]
     for operation in operations where operation.span.outcome != .failed && !Effect(operation).isQuery {
       let over = max(
@@ -24,7 +27,8 @@ extension RecordedHistory {
         changes[operation.key]?.last?.over ?? 0)
       changes[operation.key, default: []].append((operation.span.begin, over))
     }
-    // By key and number of earlier changes, the first read that overlaps no change.
+
+    // For each key and number of earlier changes, the first read that overlaps no change.
     var firsts: [KeyedValue: Int] = [:]
     for (index, read) in operations.enumerated()
     where read.call == .read && read.span.isFinal && read.span.outcome == .ok {

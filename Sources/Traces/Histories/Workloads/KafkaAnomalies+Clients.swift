@@ -4,9 +4,9 @@ extension KafkaAnomalies {
     var sent: [Int32: Entry] = [:]
     var polled: [Int32: Entry] = [:]
     var isSubscribed: Bool = false
-    /// The keys that it reads from their beginning, with the operation that has sought it.
+    /// The keys that the client reads from their beginning, each with the operation that sought there.
     var rewound: [Int32: Int] = [:]
-    /// Its last poll, if that found nothing.
+    /// The client's last poll, if that found nothing.
     var emptyPoll: Int?
   }
 
@@ -35,6 +35,7 @@ extension KafkaAnomalies {
     var polled: [Int32: Entry] = [:]
     var moved: Set<Int32> = []
     var hasPolled = false
+
     for step in history.kafkaSteps[index] {
       switch step {
       case .send(let record) where isCommitted[index]:
@@ -69,10 +70,11 @@ extension KafkaAnomalies {
       case .send, .assign, .subscribe: break
       }
     }
+
     if outcome == .unknown, hasPolled, polled.isEmpty {
       blindPolls.merge([history.span(index).process: index], uniquingKeysWith: min)
     }
-    // An abort takes the consumer back to where it was. After an unknown outcome, nobody knows where it is.
+    // An abort returns the consumer to its earlier position. After an unknown outcome, its position is unknown.
     if outcome == .unknown, hasPolled {
       noteSweeps(of: &client)
       client = Client(sent: client.sent, isSubscribed: client.isSubscribed)

@@ -1,7 +1,7 @@
-/// The anomalies of a Kafka-like log, after Jepsen's test of Redpanda (Kingsbury 2022).
+/// Finds the anomalies of a Kafka-like log, following Jepsen's test of Redpanda (Kingsbury 2022).
 ///
-/// Offsets may have gaps. So a poll skips something only if a send or another poll shows a record there.
-/// A poll shows the log whatever becomes of its transaction, but delivers its records only if that commits.
+/// Offsets may have gaps, so a poll skips an offset only if a send or another poll shows a record there. A poll reveals
+/// the log whatever happens to its transaction, but delivers its records only if the transaction commits.
 struct KafkaAnomalies {
   typealias Record = KafkaStep.Record
   /// A record at an offset, and the operation that showed it there.
@@ -10,17 +10,19 @@ struct KafkaAnomalies {
   let history: RecordedHistory
   private var sends: [(record: Record, operation: Int)] = []
   private var polls: [(record: Record, operation: Int)] = []
-  /// The operations that have sent each record and have not failed, by their beginnings.
+  /// The operations that sent each record and did not fail, in the order in which they began.
   private var senders: [KeyedValue: [Int]] = [:]
-  /// An operation has committed if it is ok, or if its outcome is unknown and somebody has polled what only it has sent.
+  /// Whether each operation committed. It did if it is ok, or if its outcome is unknown and another operation polled a
+  /// record that only it sent.
   private(set) var isCommitted: [Bool]
-  /// The log of each key, by offset.
+  /// The log of each key, sorted by offset.
   private(set) var logs: [[Entry]]
   /// Where each record has been seen.
   private var places: [KeyedValue: [Entry]] = [:]
-  /// For each key, the last seek after which a consumer has read the key to its end, its last poll, and the offset that it got to.
+  /// For each key, the last seek after which a consumer read the key to its end, with that consumer's last poll and the
+  /// offset that it reached.
   var sweeps: [Int32: (seek: Int, poll: Int, offset: Int64)] = [:]
-  /// By consumer, its first poll that may have delivered records which the file does not have.
+  /// For each consumer, its first poll that may have delivered records which the file does not list.
   var blindPolls: [Int32: Int] = [:]
   private var reported: [String: Set<KeyedValue>] = [:]
   var list: AnomalyList = AnomalyList()
@@ -29,22 +31,26 @@ struct KafkaAnomalies {
     self.history = history
     logs = Array(repeating: [], count: history.keys.count)
     isCommitted = (0..<history.count).map { history.span($0).outcome == .ok }
+
     for (index, steps) in history.kafkaSteps.enumerated() {
       for step in steps {
         if case .send(let record) = step { sends.append((record, index)) }
         if case .poll(let records) = step { polls += records.map { ($0, index) } }
       }
     }
+
     for (record, index) in sends where history.span(index).outcome != .failed {
       senders[record.name, default: []].append(index)
     }
     for (record, index) in polls {
       if let sender = onlySender(of: record), sender != index { isCommitted[sender] = true }
     }
+
     for (record, index) in sends.filter({ isCommitted[$0.operation] }) + polls {
       if let offset = record.offset { logs[Int(record.key)].append((offset, record.value, index)) }
     }
     for key in logs.indices where !list.stops(isStopped) { settleLog(Int32(key)) }
+
     checkClients(isStopped)
     guard !list.stops(isStopped) else { return }
     checkSends()
@@ -55,7 +61,7 @@ struct KafkaAnomalies {
 
   private func onlySender(of record: Record) -> Int? { senders[record.name].flatMap { $0.count == 1 ? $0[0] : nil } }
 
-  /// A poll can tell the offset that a send did not learn.
+  /// The offset of a record. A poll can reveal an offset that the send did not learn.
   func offset(of record: Record) -> Int64? {
     record.offset ?? (onlySender(of: record) == nil ? nil : places[record.name]?[0].offset)
   }
@@ -67,7 +73,7 @@ struct KafkaAnomalies {
     list.add(name, witness: text, forbiddenBy: ["kafka"]) { Violation(core: core, summary: summary(text)) }
   }
 
-  /// Leaves one entry for each offset.
+  /// Reduces the log of a key to one entry for each offset, and reports conflicts and duplicates.
   private mutating func settleLog(_ key: Int32) {
     var log: [Entry] = []
     let names = history.names
@@ -90,7 +96,7 @@ struct KafkaAnomalies {
     logs[Int(key)] = log
   }
 
-  /// Each committed send has to be delivered.
+  /// Checks that each committed send is delivered.
   private mutating func checkSends() {
     let history = history
     var delivered: [KeyedValue: Set<Int64>] = [:]
@@ -103,14 +109,15 @@ struct KafkaAnomalies {
         furthest[record.key] = (record.offset!, record.value, index)
       }
     }
+
     var unseen = 0
     let committed = sends.filter { isCommitted[$0.operation] }
-    // Equal messages need a delivery each. Those that know their offset choose first.
+    // Equal messages each need their own delivery. Sends that know their offset are matched first.
     for (record, index) in committed.filter({ $0.record.offset != nil }) + committed.filter({ $0.record.offset == nil })
     {
       let own = (onlySender(of: record) == nil ? record.offset : nil) ?? delivered[record.name]?.first
       if let own, delivered[record.name]?.remove(own) != nil {
-        // It was there, and may be gone.
+        // The record was delivered once, but may have disappeared since.
         if let sweep = sweeps[record.key], sweep.offset < own, history.span(sweep.seek).begin > history.span(index).end
         {
           unseen += 1
@@ -133,13 +140,14 @@ struct KafkaAnomalies {
         unseen += 1
       }
     }
+
     guard unseen > 0 else { return }
     let text = "last polls did not get as far as \(counted(unseen, "record"))"
     guard !history.ignoresUnseen else { return list.notes.append("The \(text).") }
     list.gap = "the \(text); at the end, seek to the beginning and poll until nothing is left, or say --ignore unseen"
   }
 
-  /// Each polled record has to come from an earlier send that has not failed.
+  /// Checks that each polled record comes from an earlier send that did not fail.
   private mutating func checkPolls() {
     let attempts = Dictionary(sends.map { ($0.record.name, $0.operation) }) { first, _ in first }
     for (record, index) in polls {
@@ -161,7 +169,8 @@ struct KafkaAnomalies {
     }
   }
 
-  /// A transaction commits after those whose records it has polled. These dependencies and real time have no cycle.
+  /// Checks that each transaction can commit after those whose records it polled. These dependencies and real time must
+  /// not form a cycle.
   private mutating func checkDependencies() {
     var sources = [[(sender: Int, name: KeyedValue)]](repeating: [], count: history.count)
     var readers = [[Int]](repeating: [], count: history.count)
@@ -170,9 +179,10 @@ struct KafkaAnomalies {
       sources[index].append((sender, record.name))
       readers[sender].append(index)
     }
+
     var waiting = sources.map(\.count)
     var ready = waiting.indices.filter { waiting[$0] == 0 }
-    // Of each operation and those on which it depends, the last to begin.
+    // For each operation, the last to begin among itself and the operations on which it depends.
     var latest = Array(0..<history.count)
     while let index = ready.popLast() {
       for (sender, name) in sources[index] {
@@ -188,7 +198,8 @@ struct KafkaAnomalies {
         if waiting[reader] == 0 { ready.append(reader) }
       }
     }
-    // Each operation that still waits has a source that does too.
+
+    // Each operation that is still waiting has a source that is waiting too.
     func source(of index: Int) -> (sender: Int, name: KeyedValue) { sources[index].first { waiting[$0.sender] > 0 }! }
     guard var start = waiting.firstIndex(where: { $0 > 0 }) else { return }
     var visited: Set<Int> = []

@@ -1,4 +1,5 @@
-/// Lost, stale, duplicated and unexpected elements of a queue, whatever their order, as in Jepsen's `total-queue`.
+/// Finds lost, stale, duplicated and unexpected elements of a queue, whatever their order, as Jepsen's `total-queue`
+/// does.
 ///
 /// An element is lost if it was never dequeued, although a later drain, or the last dequeue, found the queue empty.
 /// O(n log n).
@@ -13,7 +14,7 @@ struct QueueAnomalies {
     /// The dequeues that found nothing, in the order in which they began.
     var empty: [Int] = []
     var lastTake: Int32 = -1
-    /// When the dequeues with unknown outcome began.
+    /// The beginnings of the dequeues with an unknown outcome.
     var unknownTakes: [Int32] = []
     /// For each element that was not dequeued, an enqueue that succeeded.
     var left: [(element: KeyedValue, put: Int)] = []
@@ -26,11 +27,16 @@ struct QueueAnomalies {
   private(set) var list = AnomalyList()
 
   init(_ objects: ObjectHistory, isStopped: () -> Bool) {
-    (history, operations, latencies) = (objects.history, objects.operations, Latencies(objects.history))
+    history = objects.history
+    operations = objects.operations
+    latencies = Latencies(objects.history)
     queues = Array(repeating: Queue(), count: objects.keyCount)
-    var (elements, order) = ([KeyedValue: Element](), [KeyedValue]())
+
+    var elements: [KeyedValue: Element] = [:]
+    var order: [KeyedValue] = []
     for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
-      let (effect, key) = (Effect(operation), Int(operation.key))
+      let effect = Effect(operation)
+      let key = Int(operation.key)
       if effect.value == Names.unknown { queues[key].unknownTakes.append(operation.span.begin) }
       if effect.value == Names.none { queues[key].empty.append(index) }
       guard effect.value >= 0 else { continue }
@@ -43,11 +49,13 @@ struct QueueAnomalies {
         queues[key].lastTake = operation.span.begin
       }
     }
+
     for element in order {
       if list.stops(isStopped) { return }
       judge(element, elements[element]!)
     }
     for queue in queues where !queue.left.isEmpty { findLost(queue) }
+
     if queues.allSatisfy({ $0.lastTake < 0 }), list.all.isEmpty, !order.isEmpty, list.gap == nil,
       queues.allSatisfy(\.unknownTakes.isEmpty)
     {
@@ -57,8 +65,10 @@ struct QueueAnomalies {
   }
 
   private mutating func judge(_ element: KeyedValue, _ state: Element) {
-    let (history, operations) = (history, operations)
+    let history = history
+    let operations = operations
     var name: String { history.name(of: element) }
+
     let early = state.takes.first { operations[$0].span.end < state.puts.first.map { operations[$0].span.begin } ?? 0 }
     if let early {
       list.add("premature", witness: name, forbiddenBy: ["total-queue"]) {
@@ -81,7 +91,8 @@ struct QueueAnomalies {
           summary: "\(name) was dequeued \(state.takes.count) times, and enqueued \(counted(state.puts.count, "time"))")
       }
     }
-    // Of equal values, the dequeues may have taken those whose enqueues ended first.
+
+    // Among equal values, assume that the dequeues took those whose enqueues ended first.
     let certain = state.puts.filter { operations[$0].span.outcome == .ok }
       .sorted { operations[$0].span.end < operations[$1].span.end }
     queues[Int(element.key)].left += certain.dropFirst(state.takes.count).map { (element, $0) }
@@ -101,13 +112,15 @@ struct QueueAnomalies {
   }
 
   private mutating func findLost(_ queue: Queue) {
-    let (history, operations) = (history, operations)
+    let history = history
+    let operations = operations
     // A dequeue that overlaps the last empty one may have come before it.
     guard
       let last = queue.empty.last(where: { operations[$0].span.isFinal || queue.lastTake < operations[$0].span.end })
     else {
       return list.gap = "the queue still has \(counted(queue.left.count, "element")): end the history with a drain"
     }
+
     let missed = queue.left.filter { operations[$0.put].span.end < operations[last].span.begin }
     if missed.count < queue.left.count {
       list.notes.append("No drain began after the enqueue of \(counted(queue.left.count - missed.count, "element")).")
@@ -122,6 +135,7 @@ struct QueueAnomalies {
       }
       return
     }
+
     for (position, (element, put)) in missed.enumerated() {
       let name = history.name(of: element)
       list.add("lost", witness: name, count: position < unknownTakes ? 0 : 1, forbiddenBy: ["total-queue"]) {

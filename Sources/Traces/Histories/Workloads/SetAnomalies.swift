@@ -1,23 +1,24 @@
-/// Lost, stale, duplicated and unexpected elements of a set, as Jepsen's `set-full` defines them. Linear in what was read.
+/// Finds lost, stale, duplicated and unexpected elements of a set, as Jepsen's `set-full` defines them. This is linear
+/// in the total size of the reads.
 struct SetAnomalies {
   private struct Element {
     var addCount: Int = 0
     var isRemoved: Bool { removesEnd >= 0 }
-    /// The last add or remove, if it is ok and began after all the opposite ones had ended.
+    /// The last add or remove, if it is ok and began after all operations of the opposite kind had ended.
     var lastWord: Int?
     var addsEnd: Int32 = -1
     var removesEnd: Int32 = -1
     var lastFinalWithout: Int?
     var lastFinalWith: Int?
-    /// The first operation that ended and showed it: its add, or an observation that has it.
+    /// The first operation to end that proves the element was present: its add, or an observation that has it.
     var known: Int?
     var add: Int?
-    /// Of the observations that have it and of those that lack it, the last to begin.
+    /// The last observation to begin that has the element. `lastAbsent` is the last that lacks it.
     var lastPresent: Int?
     var lastAbsent: Int?
-    /// How many reads have it, counted back from the last one to the first that lacks it.
+    /// The number of consecutive reads that have the element, counted back from the last read.
     var streak = 0
-    /// The same among the final reads.
+    /// Like `streak`, but counting only final reads.
     var finalStreak: Int = 0
     var lastRead = -1
     var isDuplicated = false
@@ -30,7 +31,8 @@ struct SetAnomalies {
   private(set) var list = AnomalyList()
 
   init(_ objects: ObjectHistory, isStopped: () -> Bool) {
-    (history, operations) = (objects.history, objects.operations)
+    history = objects.history
+    operations = objects.operations
     var reads: [Int32: [Int]] = [:]
     for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
       let isKnown = operation.span.outcome == .ok
@@ -56,6 +58,7 @@ struct SetAnomalies {
       default: break
       }
     }
+
     for (key, some) in reads.sorted(by: { $0.key < $1.key }) { take(reads: some, of: key, isStopped) }
     if list.stops(isStopped) { return }
     judge(reads)
@@ -111,19 +114,28 @@ struct SetAnomalies {
     }
   }
 
-  /// A final read that lacks what was acknowledged: the add of an element, or its removal.
+  /// Finds a final read that does not reflect an acknowledged add or removal of an element.
   private func finalViolation(of element: KeyedValue, _ state: Element, _ finals: [Int]) -> Violation? {
     guard let cause = state.isRemoved ? state.lastWord : state.known else { return nil }
     let isGone = operations[cause].call == .remove(element.value)
     let lacking = [finals.dropLast(state.finalStreak).last, state.lastFinalWithout].compactMap { $0 }.max()
     guard let read = isGone ? state.lastFinalWith : lacking, span(read).begin > span(cause).end else { return nil }
+
     // A replica that has not seen an add may ignore the remove, as in an observed-remove set.
     if isGone, let add = state.add,
       state.addCount > 1 || operations[cause].answer != 1 && span(add).process != span(cause).process
     {
       return nil
     }
-    let deed = isGone ? "removed" : operations[cause].call == .add(element.value) ? "added" : "read"
+
+    let deed =
+      if isGone {
+        "removed"
+      } else if operations[cause].call == .add(element.value) {
+        "added"
+      } else {
+        "read"
+      }
     var violation = Violation(
       core: [state.add ?? cause, cause, read],
       summary:
@@ -135,9 +147,11 @@ struct SetAnomalies {
 
   private mutating func judge(_ reads: [Int32: [Int]]) {
     var latencies = Latencies(history)
-    let (history, operations) = (history, operations)
+    let history = history
+    let operations = operations
     var unread = 0
     let finals = reads.mapValues { $0.filter { span($0).isFinal } }.filter { !$1.isEmpty }
+
     for (element, state) in elements {
       guard let known = state.known else { continue }
       var name: String { history.name(of: element) }
@@ -153,6 +167,7 @@ struct SetAnomalies {
         }
         continue
       }
+
       if let add = state.add, span(known).end < span(add).begin {
         list.add("premature", witness: name, forbiddenBy: ["set-full"]) {
           Violation(
@@ -166,7 +181,8 @@ struct SetAnomalies {
         ) { violation }
         continue
       }
-      // Another absence says nothing if somebody may have removed the element.
+
+      // Any other absence means nothing if the element may have been removed.
       if state.isRemoved { continue }
       let lastLacking = (reads[element.key] ?? []).dropLast(state.streak).last
       guard let absent = [lastLacking, state.lastAbsent].compactMap({ $0 }).max(), span(absent).begin > span(known).end
@@ -183,6 +199,7 @@ struct SetAnomalies {
             + (isLost ? ", and no later read has it" : "; later reads have it"))
       }
     }
+
     if list.all.isEmpty, !elements.contains(where: { $0.state.lastPresent != nil }) {
       list.showsNothing(because: "no read shows an element, and none had to")
     }
@@ -191,7 +208,7 @@ struct SetAnomalies {
   }
 }
 
-/// How long elements took to become stable.
+/// Measures how long elements took to become stable.
 struct Latencies {
   private let times: [Int64]
   private var all: [Int] = []
@@ -205,7 +222,7 @@ struct Latencies {
     all.append(times.isEmpty ? Int(end - start) : Int(clamping: Int128(times[Int(end)]) - Int128(times[Int(start)])))
   }
 
-  /// A sentence, unless no element was ever missed.
+  /// A sentence about the latencies, or no sentence if no element was ever missed.
   func note(_ goal: String) -> [String] {
     let sorted = all.sorted()
     guard let longest = sorted.last, longest > 0 else { return [] }
@@ -216,7 +233,7 @@ struct Latencies {
 }
 
 extension RecordedHistory {
-  /// `5`, or `5 of x` where there are several objects.
+  /// The name of an element, such as `5`, or `5 of x` if there are several objects.
   func name(of element: KeyedValue) -> String {
     names[element.value] + (keys[element.key].isEmpty ? "" : " of \(keys[element.key])")
   }

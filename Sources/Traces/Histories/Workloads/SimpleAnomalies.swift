@@ -2,27 +2,38 @@
 struct SimpleAnomalies {
   let objects: ObjectHistory
 
-  /// A read has all adds that were over when it began, and any of those that overlap it or have an unknown outcome.
+  /// Checks that each read includes all adds that had ended when it began. It may also include any that overlap it or
+  /// have an unknown outcome.
   func counterAnomalies(isStopped: () -> Bool) -> AnomalyList {
     let history = objects.history
-    /// The sums so far: of adds that ended, and of the negative and the positive ones that began and that ended.
+    /// The running sums of the negative and of the positive adds that have begun, and of those that have ended.
     struct Sums {
-      var (negativeBegun, positiveBegun, negativeEnded, positiveEnded): (Int128, Int128, Int128, Int128) = (0, 0, 0, 0)
+      var negativeBegun: Int128 = 0
+      var positiveBegun: Int128 = 0
+      var negativeEnded: Int128 = 0
+      var positiveEnded: Int128 = 0
     }
+
     let operations = objects.operations
     var events: [(moment: Int32, index: Int, isEnd: Bool)] = []
     for (index, operation) in operations.enumerated() where operation.span.outcome != .failed {
       events.append((operation.span.begin, index, false))
       if operation.span.outcome == .ok { events.append((operation.span.end, index, true)) }
     }
+
     var sums = [Sums](repeating: Sums(), count: objects.keyCount)
     var atBeginning: [Int: Sums] = [:]
-    var (list, hasReads) = (AnomalyList(), false)
+    var list = AnomalyList()
+    var hasReads = false
     for (_, index, isEnd) in events.sorted(by: { $0.moment < $1.moment }) {
       let key = Int(operations[index].key)
       if case .increment(let amount) = operations[index].call {
         let sum: WritableKeyPath<Sums, Int128> =
-          isEnd ? (amount < 0 ? \.negativeEnded : \.positiveEnded) : (amount < 0 ? \.negativeBegun : \.positiveBegun)
+          if isEnd {
+            amount < 0 ? \.negativeEnded : \.positiveEnded
+          } else {
+            amount < 0 ? \.negativeBegun : \.positiveBegun
+          }
         sums[key][keyPath: sum] += Int128(amount)
       } else if !isEnd {
         atBeginning[index] = sums[key]
@@ -39,20 +50,24 @@ struct SimpleAnomalies {
         }
       }
     }
+
     if !hasReads { list.showsNothing(because: "the counter was never read") }
     addFinalReads(to: &list, isStopped)
     return list
   }
 
-  /// A final read has all adds that were over when it began, and each other one either wholly or not at all.
+  /// Checks that each final read includes all adds that had ended when it began, and each other add either wholly or
+  /// not at all.
   private func addFinalReads(to list: inout AnomalyList, _ isStopped: () -> Bool) {
-    let (history, operations) = (objects.history, objects.operations)
+    let history = objects.history
+    let operations = objects.operations
     let adds = Dictionary(grouping: operations.filter { $0.call != .read && $0.span.outcome != .failed }, by: \.key)
     var known: [[Int128]: Bool?] = [:]
     for (index, read) in operations.enumerated()
     where read.call == .read && read.span.isFinal && read.span.outcome == .ok {
       guard !isStopped() else { return list.gap = Verdict.noTime }
-      var (sum, doubtful) = (Int128(history.initialCount), [Int128]())
+      var sum = Int128(history.initialCount)
+      var doubtful: [Int128] = []
       for add in adds[read.key] ?? [] where add.span.begin < read.span.end {
         if add.span.end < read.span.begin {
           sum += Int128(Effect(add).amount)
@@ -60,6 +75,7 @@ struct SimpleAnomalies {
           doubtful.append(Int128(Effect(add).amount))
         }
       }
+
       let found = history.names[read.result]
       let isPossible: Bool? =
         Int128(found).map { total in
@@ -84,9 +100,10 @@ struct SimpleAnomalies {
     }
   }
 
-  /// Subset sum, with the sums so far as ranges. Nil if there are too many.
+  /// Solves subset sum, keeping the reachable sums as ranges. It returns nil if there are too many.
   private static func isSum(_ wanted: Int128, ofSome amounts: [Int128], _ isStopped: () -> Bool) -> Bool? {
-    var (sums, work): ([ClosedRange<Int128>], Int) = ([0...0], 0)
+    var sums: [ClosedRange<Int128>] = [0...0]
+    var work: Int = 0
     if wanted == amounts.reduce(0, +) { return true }
     var gain = amounts.reduce(0) { $0 + max(0, $1) }
     var loss = amounts.reduce(0) { $0 + min(0, $1) }
@@ -119,7 +136,9 @@ struct SimpleAnomalies {
 
   func duplicatedIDs() -> AnomalyList {
     let history = objects.history
-    var (list, first, duplicated) = (AnomalyList(), [KeyedValue: Int](), Set<KeyedValue>())
+    var list = AnomalyList()
+    var first: [KeyedValue: Int] = [:]
+    var duplicated: Set<KeyedValue> = []
     for (index, operation) in objects.operations.enumerated() where operation.span.outcome == .ok {
       let id = KeyedValue(operation.key, operation.result)
       guard let earlier = first.updateValue(index, forKey: id), duplicated.insert(id).inserted else { continue }
