@@ -58,10 +58,11 @@ extension [String: String?] {
 }
 
 extension Outcome {
-  /// Standard output without what differs from run to run, and without the lists of constants and properties, which
-  /// `SummaryTests` covers.
+  /// Standard output without what differs from run to run, and without the plan and the lists of constants and
+  /// properties, which `SummaryTests` covers.
   var stableOutput: String {
     output.replacing(/\n    (for \w+=|holds: |reached: |also violated: |not fully checked: |left out: ).*/, with: "")
+      .replacing(/\n    plan: .*(\n      no .*, because .*)*/, with: "")
       .replacing(/\n    (with any |with at most |without faults).*/, with: "")
       .replacing(/\d+\.\d+ s, +\d+\.\d+ MB/, with: "TIME, MEMORY")
       .replacing(/, \d+\.\d+ s\)/, with: ", TIME)")

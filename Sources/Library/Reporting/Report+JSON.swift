@@ -72,11 +72,6 @@ extension Report.Checkpoint: JSONRecord {
   package static let keys: [JSONKey<Self>] = [.key("written", \.isWritten), .key("failure", \.failure)]
 }
 
-extension PlanEntry: JSONRecord {
-  package static let blank: Self = Self(feature: "", reason: nil)
-  package static let keys: [JSONKey<Self>] = [.key("feature", \.feature), .key("reason", \.reason)]
-}
-
 extension Report.Remark: JSONRecord {
   package static let blank: Self = Self()
   package static let keys: [JSONKey<Self>] = [

@@ -25,7 +25,7 @@ package struct QuantitySolver: Sendable {
   /// - Returns: Nil if the program gave no report.
   package func report(on given: Request.Check, ask: (Request.Check) async throws -> Report?) async throws -> Report? {
     if !given.options.checksLiveness || given.fewestFaults != nil {
-      return try await ask(given).map { withoutQuantities($0, on: given) }
+      return try await ask(given).map(withoutQuantities)
     }
 
     let start = ContinuousClock.now
@@ -77,10 +77,10 @@ package struct QuantitySolver: Sendable {
 
   /// The report of a distributed search or a search for the fewest faults, neither of which computes quantities. They
   /// count as inconclusive unless the user has left them out.
-  package func withoutQuantities(_ given: Report, on request: Request.Check) -> Report {
-    guard request.options.checksLiveness else { return given }
-    let option = request.fewestFaults == nil ? "--distributed" : "--fewest-faults"
-    return Self.unsolved(given, because: "\(option) computes no quantities; --safety leaves them out")
+  package func withoutQuantities(_ given: Report) -> Report {
+    let decision = given.facts.plan.first { $0.feature == SearchFeature.quantities.title }
+    guard let reason = decision?.reason else { return given }
+    return Self.unsolved(given, because: "\(reason); --safety leaves them out")
   }
 
   /// The report with all its quantities inconclusive.

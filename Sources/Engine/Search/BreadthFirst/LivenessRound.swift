@@ -113,7 +113,7 @@ final class LivenessRound<Store: NumberedStore> {
     let helpers = sharesProperties ? expansions : [expansions[0]]
     return LivenessWorkerPool(
       search.pool, search.store, frontierRuns, helpers, report: { self.search.pause() },
-      pause: { self.shouldGiveUp($0, $1) })
+      shouldStop: { self.shouldGiveUp($0, $1) })
   }
 
   /// One property after another, each by all workers.
@@ -129,7 +129,7 @@ final class LivenessRound<Store: NumberedStore> {
         let conditions = properties[0].conditions
         let endSearch = EndSearch(
           expansion: expansions[0], frontierRuns: frontierRuns, conditions: conditions,
-          pause: { [self] in shouldGiveUp(0, $0) }, livenessPool: livenessPool)
+          shouldStop: { [self] in shouldGiveUp(0, $0) }, livenessPool: livenessPool)
         ends = endSearch
         // The check of one of the properties meets an evaluation error again, and reports it.
         ignoringTraps { [self] in
@@ -179,7 +179,7 @@ final class LivenessRound<Store: NumberedStore> {
       property: liveness.properties[number], explains: liveness.explains,
       expansion: expansion, ends: ends, holdsByEnds: holdsByEnds, stateCount: search.storedStates, isClosed: isClosed,
       initial: initial, frontierRuns: frontierRuns, entries: entries, livenessPool: livenessPool,
-      pause: { [self] in shouldGiveUp(worker, $0) },
+      shouldStop: { [self] in shouldGiveUp(worker, $0) },
       obstacle: { [self] _ in search.byteCount + ownBytes > search.bounds.memory ? .memory : .stopped })
     do throws(EvaluationError) {
       try catchingEvaluationErrors { [self] in
@@ -213,7 +213,7 @@ final class LivenessRound<Store: NumberedStore> {
       property: Liveness.Property(index: 0, automaton: automaton, conditions: FairnessConditions(search.system)),
       explains: false, expansion: expansion, ends: nil, holdsByEnds: false, stateCount: search.storedStates,
       isClosed: false, initial: initial, frontierRuns: frontierRuns,
-      pause: { [self] in search.livenessPause($0, reports: true) }, obstacle: { _ in .stopped })
+      shouldStop: { [self] in search.livenessPause($0, reports: true) }, obstacle: { _ in .stopped })
     var obstacle: LivenessOutcome.Obstacle? = .stopped
     ignoringTraps {
       do throws(LivenessOutcome.Obstacle) { obstacle = try check.isViolable() ? nil : .noBehaviour } catch {

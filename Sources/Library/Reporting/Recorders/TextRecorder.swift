@@ -16,6 +16,8 @@ public final class TextRecorder: Recorder {
     public var countsModels = true
     /// Ends that line, if there is room.
     package var hint = ""
+    /// Whether each report lists the features of its search, and those that were turned off.
+    package var showsPlan: Bool = false
 
     public init() {}
   }
@@ -128,6 +130,7 @@ public final class TextRecorder: Recorder {
       [report.counts()] + Remarks(report: report, style: style).scope(context.traits)
         + report.quantityLines(style)
         + report.remarks(style), indent: 4)
+    if options.showsPlan { say(report.facts.plan.lines.map(style.dim), indent: 4) }
     for quantity in report.quantities { showSchedules(of: quantity, context) }
     say(report.facts.size?.text(style) ?? [], indent: 4)
     if let command = context.resumeCommand { write("    continue with: \(command)") }

@@ -78,6 +78,7 @@ extension CheckCommand {
   private var textOptions: TextRecorder.Options {
     var options = exports.textOptions(isFull: full.isSet, showsCoverage: coverage.isSet)
     options.witnesses = witness
+    options.showsPlan = verbose.isSet
     options.countsModels = !list && replay == nil && whyNot == nil && !explainGuards
     return options
   }

@@ -71,12 +71,6 @@ extension FileCheck {
     }
   }
 
-  private func traits(of model: ModelRunner.Model) -> ModelTraits? {
-    guard var traits = model.traits else { return nil }
-    if file.mayAlwaysStop(traits.specification) { traits.mayStop = true }
-    return traits
-  }
-
   /// Closes the entry of a search, and records its report with the commands that replay or resume it.
   ///
   /// - Parameter comparison: The comparison with an unoptimised build, if it can still withdraw the verdict.
@@ -84,7 +78,9 @@ extension FileCheck {
     let report = runner.companions.resolved(found)
 
     var context = RunEvent.Context(values: search.values, isChosen: isChosen)
-    context.traits = traits(of: search.model)
+    context.traits = search.model.traits
+    // Shards store the traits, but not this fact of the report.
+    if report.facts.mayStopEverywhere { context.traits?.mayStop = true }
     context.entry = search.entry
     search.entry.close(with: report, context.traits)
 
@@ -109,7 +105,7 @@ extension FileCheck {
 
   private func noteMissingTables(_ report: Report) {
     // A search can end at an initial state, before tables begin.
-    let absence = report.depth > 1 ? "a search with a View, a scenario or quantities has none" : nil
+    let absence = report.depth > 1 ? "scenarios and the search for quantities do not use them" : nil
     guard let obstacle = report.facts.tables == nil ? absence : report.facts.tables?.obstacle else { return }
     let extent = report.facts.tables?.states ?? 0 > 0 ? "the tables were given up" : "no tables were used"
     Terminal.complain("\(file.path): \(report.model): in spite of --tables always, \(extent): \(obstacle)")

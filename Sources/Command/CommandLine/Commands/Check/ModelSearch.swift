@@ -34,9 +34,7 @@ struct ModelSearch: Sendable {
       if let rankProcess {
         // Ranks have no tables.
         analysis?.postpone(false)
-        return try await rankProcess.nextReport(progress: progress(analysis)).map {
-          solver.withoutQuantities($0, on: request)
-        }
+        return try await rankProcess.nextReport(progress: progress(analysis)).map(solver.withoutQuantities)
       }
       return try await solver.report(on: request) { request in
         try await compiled.ask(.check(compiled.subject, request), deadline: deadline, progress: progress(analysis))
