@@ -15,7 +15,8 @@ import Testing
   }
 
   /// Each kind of object is read if it has only the keys that a release has written.
-  @Test(arguments: ["6ba4e50", "8f98dbf", "4f62dfaa", "c4f61c70"]) func keysOfReleasesSuffice(commit: String) throws {
+  @Test(arguments: ["6ba4e50", "8f98dbf", "4f62dfaa", "c4f61c70", "aa9174d5"])
+  func keysOfReleasesSuffice(commit: String) throws {
     let types: [(marks: Set<Substring>, type: any JSONRecord.Type)] = [
       (["distinctStates", "schema"], Report.self), (["walks", "changePoints"], SimulationReport.self),
       (["proved", "schema"], ProofReport.self), (["valences"], OutcomesReport.self),

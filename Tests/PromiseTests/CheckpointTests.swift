@@ -69,6 +69,32 @@ import Testing
     #expect(outcome.code == 12, "\(outcome.output)\(outcome.errors)")
   }
 
+  /// A later release may give these handlers more steps. It must then not trust the states that the checkpoint has explored.
+  ///
+  /// The results of aa9174d5 itself are wrong for the last three, so the reference is a new search with today's build.
+  @Test(
+    .needs(.slow),
+    arguments: ["concurrency", "late requests", "watch", "one step", "counter", "effect in the reply", "connections"])
+  func resumesASearchOfHandlersToTheResultOfANewSearch(model: String) async throws {
+    let workspace = try Workspace()
+    try await unpack(model.replacing(" ", with: "-"), of: .fifth, in: workspace)
+
+    let options = "--threads 1 --optimize never --json"
+    let resumed = try await Release.fifth.shell(#"distcheck resume "$scratch/saved" \#(options)"#, workspace)
+    let whole = try await Release.fifth.shell(
+      #"distcheck handlers.swift --model "$1" \#(options)"#, workspace, arguments: [model])
+    try #require([0, 12].contains(whole.code), "\(whole.output)\(whole.errors)")
+    try #require(resumed.code == whole.code, "\(resumed.output.prefix(1000))\(resumed.errors)")
+
+    // A violation ends a search within a level, so only a complete search has comparable counts.
+    let counts: [String] = whole.code == 0 ? [".distinctStates", ".generatedStates", ".depth"] : []
+    let found = try PrintedJSON(resumed.output).values
+    let expected = try PrintedJSON(whole.output).values
+    for path in [".model", ".verdict", ".properties[].verdict"] + counts {
+      #expect(try found[path] == #require(expected[path]), "\(path)")
+    }
+  }
+
   /// Format 4, from three ranks of a commit before 4f62dfaa, and from one rank of that release.
   @Test(.needs(.slow), arguments: ["Distributed", "Released/4f62dfaa/Checkpoints/distributed"])
   func resumesADistributedSearchOnOneMachine(folder: String) async throws {
@@ -111,6 +137,7 @@ import Testing
       "/var/tmp/distcheck-released/language.swift": release.files.appending(path: "language.swift").path,
       "/var/tmp/distcheck-released/calls.swift": release.files.appending(path: "calls.swift").path,
       "/var/tmp/distcheck-released/corrected.swift": release.files.appending(path: "corrected.swift").path,
+      "/var/tmp/distcheck-released/handlers.swift": release.files.appending(path: "handlers.swift").path,
       "/var/tmp/distcheck-released/connections.swift": release.files.appending(path: "connections.swift").path,
       "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(
         path: "Checkpoints/symmetric/pointers.swift"

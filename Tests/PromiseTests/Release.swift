@@ -11,7 +11,8 @@ struct Release: Sendable, CustomTestStringConvertible {
   static let second = Release(commit: "8f98dbf", checkpointFormat: 3)
   static let third = Release(commit: "4f62dfaa", checkpointFormat: 3)
   static let fourth = Release(commit: "c4f61c70", checkpointFormat: 3)
-  static let all = [first, second, third, fourth]
+  static let fifth: Release = Release(commit: "aa9174d5", checkpointFormat: 3)
+  static let all = [first, second, third, fourth, fifth]
 
   static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
