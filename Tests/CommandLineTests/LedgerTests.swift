@@ -95,7 +95,8 @@ import Testing
     open("c.swift", [nil, nil]).close(as: .failed(.usage), skippingRest: .afterFailure)
 
     let counts = ledger.counts
-    #expect([counts.passed, counts.failed, counts.open, counts.nightly, counts.onlyProved] == [2, 3, 3, 1, 1])
+    let numbers: [Int] = [counts.passed, counts.failed, counts.open, counts.nightly, counts.onlyProved]
+    #expect(numbers == [2, 3, 3, 1, 1])
     #expect(ledger.status == .usage)
   }
 
