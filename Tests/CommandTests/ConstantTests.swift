@@ -47,8 +47,7 @@ import Testing
             2         2    holds        24         89      6
             3         1    holds        16         45      6
             3         2    holds        32        121      7
-        Skipped model "blind": without --model, -D applies only to the first model. To check it, add --model
-          "blind".
+        Skipped model "blind": without --model, -D applies only to the first model. To check it, add --model "blind".
         models: 4 passed, 0 failed
 
         """)
