@@ -1,6 +1,7 @@
 import ArgumentParser
 import DistCheckDriver
 import DistCheckReporting
+import Foundation
 
 /// The command line: `distcheck Specs/raft.swift`.
 struct Command: AsyncParsableCommand {
@@ -93,7 +94,7 @@ package enum Main {
   }
 
   static func refusal(for error: any Error) -> CommandError {
-    if let error = error as? CommandError { return error }
+    if error is CommandError || error is CocoaError { return CommandError(error) }
     let message = Command.message(for: error)
     // An option's own refusal of a value names both already, so the parser's words before it are left out.
     let own = message.firstMatch(of: /(?s)' is invalid for '[^']*': (--.*)/).map { String($0.1) }

@@ -18,7 +18,25 @@ package struct CommandError: Error {
 
   package static var noReport: Self { Self(.internalError, "the compiled specification gave no report") }
 
-  package init(_ error: any Error) { self = error as? CommandError ?? CommandError(.internalError, "\(error)") }
+  /// The error for a program that exits with code 127 before it has answered, as it does if the system cannot load it.
+  package static func notLoaded(_ subject: String) -> Self {
+    Self(
+      .internalError,
+      "\(subject): the compiled specification could not start (exit code 127), probably because a shared library is "
+        + "missing; if the Swift toolchain has changed, build distcheck again with ./install")
+  }
+
+  package init(_ error: any Error) {
+    switch error {
+    case let error as CommandError:
+      self = error
+    case let error as CocoaError where error.isFileError:
+      let path = error.filePath ?? error.url?.path ?? "a file cannot be read or written"
+      self = CommandError(.internalError, "\(path): \(systemReason(error))")
+    default:
+      self = CommandError(.internalError, "\(error)")
+    }
+  }
 }
 
 /// Refuses an input that is missing or a folder.
@@ -47,6 +65,7 @@ package func systemReason(_ error: any Error) -> String {
   case .fileNoSuchFile, .fileReadNoSuchFile: String(cString: strerror(ENOENT))
   case .fileWriteFileExists: String(cString: strerror(EEXIST))
   case .fileWriteNoPermission, .fileReadNoPermission: String(cString: strerror(EACCES))
+  case .fileWriteOutOfSpace: String(cString: strerror(ENOSPC))
   default: error.localizedDescription
   }
 }

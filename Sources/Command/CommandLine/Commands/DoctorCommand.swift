@@ -67,9 +67,11 @@ struct DoctorCommand: AsyncParsableCommand {
       try CacheFolder.prepare(path)
       let count = CacheFolder.entryCount(path)
       return .found("\(path), \(grouped(count)) entries: keeps compiled specifications")
+    } catch let error as CacheFolder.Unusable {
+      return .absent("\(error.reason); each run compiles its specifications again")
     } catch {
-      let reason = (error as? CacheFolder.Unusable)?.reason ?? (error as? CommandError)?.message ?? "\(error)"
-      return .absent("\(reason); each run compiles its specifications anew")
+      // Every other command refuses such a folder.
+      return .broken(CommandError(error).message)
     }
   }
 

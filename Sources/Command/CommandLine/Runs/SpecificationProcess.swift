@@ -78,6 +78,7 @@ struct SpecificationProcess: Sendable {
     if answer.isOutOfTime || answer.isUnending { return .outOfTime(during: answer.phase) }
     if Interrupts.count > 0 { return .interrupted(during: answer.phase) }
     switch status {
+    case .exited(127) where !answer.hasBegun: throw .notLoaded(subject)
     case .exited(let code):
       throw CommandError(.evaluationError, "\(subject): the specification ended its own process (exit code \(code))")
     case .signaled(let signal) where [SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT, SIGSYS].contains(signal):
@@ -107,14 +108,15 @@ extension PipedProcess {
 /// The events of a process so far. One thread writes it, and the task that enforces the deadline reads the phase.
 private final class Transcript: @unchecked Sendable {
   private let lock = NSLock()
-  private var currentPhase = Event.Phase.models
+  private var currentPhase: Event.Phase?
   private var wasKilled = false
   private(set) var events: [Event] = []
   private(set) var isDone = false
   private(set) var isUnending = false
   var isForeign = false
 
-  var phase: Event.Phase { lock.withLock { currentPhase } }
+  var phase: Event.Phase { lock.withLock { currentPhase ?? .models } }
+  var hasBegun: Bool { lock.withLock { currentPhase != nil } }
   var isOutOfTime: Bool { lock.withLock { wasKilled } }
 
   func receive(_ event: Event, _ progress: (Event) -> Void) {

@@ -53,7 +53,9 @@ package struct CacheEntry {
   }
 
   private static func manifest(inputs: String, program: Data) -> String {
-    "\(magic)\nprogram \(program.count) \(Checksum.ofFile(program))\n\(inputs)"
+    // A program whose runtime has been removed or replaced no longer matches its manifest, and is compiled again.
+    let runtime = SwiftRuntime.identity(loadedBy: program).map { " \(Checksum.name(of: $0))" } ?? ""
+    return "\(magic)\nprogram \(program.count) \(Checksum.ofFile(program))\(runtime)\n\(inputs)"
   }
 
   /// This user's, and only this user can change it; links are not followed.

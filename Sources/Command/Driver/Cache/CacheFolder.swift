@@ -98,6 +98,7 @@ package enum CacheFolder {
 
   private static func isOurs(_ name: String) -> Bool {
     if CacheEntry.isName(name) || worker(name) != nil || name.hasPrefix(CacheMemo.fileName) { return true }
+    if name == ModuleCache.folderName { return true }
     return name.hasPrefix(logPrefix) && name.hasSuffix(".txt") || name.hasPrefix("damaged-") || name.hasPrefix(".nfs")
   }
 

@@ -36,13 +36,16 @@ final class SpecificationCache: @unchecked Sendable {
 
   private static func privateFolder(_ reason: String) throws(CommandError) -> URL {
     Terminal.complain("\(reason); a temporary folder is used; set DISTCHECK_CACHE")
-    return try PrivateFolder.make()
+    return try PrivateFolder.make(forPrograms: true)
   }
 
   var folder: URL { lock.withLock { current } }
 
-  /// A folder for the compiler's module cache, whose default is unusable if ours is; nil for the default.
-  var moduleCache: URL? { lock.withLock { isPrivate ? current.appending(path: "modules") : nil } }
+  /// The folder for the compiler's module cache, or nil to use the compiler's default. If our own cache is unusable,
+  /// then the default is likely to be unusable for the same reason.
+  var moduleCache: URL? {
+    lock.withLock { isPrivate || !ModuleCache.isDefaultUsable ? current.appending(path: ModuleCache.folderName) : nil }
+  }
 
   /// Changes with the compiler and with the contents of distcheck, but not with their times.
   func identity(of toolchain: Toolchain) -> String {

@@ -7,17 +7,54 @@ import Synchronization
 package enum PrivateFolder {
   private static let made: Mutex<[URL]> = Mutex([])
 
-  package static func make() throws(CommandError) -> URL {
-    let parents = [ProcessInfo.processInfo.environment["TMPDIR"], "/tmp"].compactMap { $0 }.filter { !$0.isEmpty }
+  /// Creates a folder in `TMPDIR`, or in one of the system's temporary folders if that fails.
+  ///
+  /// - Parameter forPrograms: Whether programs will be run from the folder, which rules out `noexec` mounts.
+  package static func make(forPrograms: Bool = false) throws(CommandError) -> URL {
+    let preferred = ProcessInfo.processInfo.environment["TMPDIR"] ?? ""
+    let system = ["/tmp", "/var/tmp"]
+    let parents = preferred.isEmpty || system.first == preferred ? system : [preferred] + system
+    var problems: [String] = []
+
     for parent in parents {
+      if forPrograms && runsNoPrograms(parent) {
+        problems.append("\(parent): mounted with noexec")
+        continue
+      }
+
       var template = Array("\(parent)/distcheck-XXXXXX".utf8CString)
-      guard mkdtemp(&template) != nil else { continue }
+      guard mkdtemp(&template) != nil else {
+        let reason = SystemError()
+        problems.append("\(parent): \(reason)")
+        continue
+      }
+
       let path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
       let folder = URL(fileURLWithPath: path)
       made.withLock { $0.append(folder) }
       return folder
     }
-    throw CommandError(.internalError, "\(parents.last ?? "/tmp"): no temporary folder can be made: \(SystemError())")
+
+    let purpose = forPrograms ? "write to and run programs from" : "write to"
+    throw CommandError(
+      .internalError,
+      "cannot create a temporary folder (\(problems.joined(separator: ", "))); "
+        + "set TMPDIR to a folder that you can \(purpose)")
+  }
+
+  /// Writes a file in a new private folder.
+  static func write(_ text: String, to name: String) throws(CommandError) -> URL {
+    let folder = try make()
+    let file = folder.appending(path: name)
+    do {
+      try Data(text.utf8).write(to: file)
+    } catch {
+      let parent = folder.deletingLastPathComponent().path
+      throw CommandError(
+        .internalError,
+        "\(parent): cannot write a temporary file: \(systemReason(error)); set TMPDIR to another folder")
+    }
+    return file
   }
 
   /// Called before the command exits.

@@ -101,11 +101,11 @@ package struct CompilerTrial: Sendable {
 
   /// - Throws: If the model fails even without any of the stages.
   package func failingStages() async throws -> Set<CompilerStage> {
-    let file = try PrivateFolder.make().appending(path: "trial.swift")
     // The key in the comment keeps the cache from returning a program that other tools built.
-    try Data("// \(memo?.key ?? "")\n\(Self.model)".utf8).write(to: file)
+    let file = try PrivateFolder.write("// \(memo?.key ?? "")\n\(Self.model)", to: "trial.swift")
 
     var failing: [CompilerStage] = []
+    var lastErrors = ""
     func report(_ options: String...) async throws -> JSON {
       let arguments = ["check", file.path, "--json", "--optimize", "always", "--no-self-check", "--timeout", "1m"]
       var process = ChildProcess(command, arguments + options, role: .disposable)
@@ -115,6 +115,7 @@ package struct CompilerTrial: Sendable {
       guard Interrupts.count == 0, case let result = try await process.run(), Interrupts.count == 0 else {
         throw CommandError(.inconclusive, "interrupted while the compiler was tried")
       }
+      lastErrors = result.errors
       return result.isSuccess ? JSON(parsing: result.output) ?? .null : .null
     }
 
@@ -127,17 +128,23 @@ package struct CompilerTrial: Sendable {
 
     var suspects: [CompilerStage] = toolchain.optimizer == nil ? [.optimization] : [.optimization, .inlining]
     while try await report("--tables", "never") == .null {
-      guard let stage = suspects.popLast() else {
-        throw CommandError(
-          .internalError,
-          await toolchain.mismatch ?? "\(toolchain.compiler.path) fails on a small model; use \(Self.testedVersions[0])"
-        )
-      }
+      guard let stage = suspects.popLast() else { throw await failure(printing: lastErrors) }
       failing += stage.withDependants
     }
 
     if try await report("--sieve", "always")["sievedStates"].integer ?? 0 == 0 { failing.append(.translation) }
     return Set(failing)
+  }
+
+  /// Explains why the model fails even without any of the stages. The cause may be a full disk, and not the compiler.
+  private func failure(printing errors: String) async -> CommandError {
+    if let mismatch = await toolchain.mismatch { return CommandError(.internalError, mismatch) }
+
+    let lastLine = errors.split(separator: "\n").last?.trimmingPrefix("distcheck: ")
+    let cause = lastLine.map { ": \($0)" } ?? ""
+    let advice = await isTested ? "" : "; try \(Self.testedVersions[0]), with which distcheck is tested"
+    return CommandError(
+      .internalError, "a small model cannot be checked with \(toolchain.compiler.path)\(cause)\(advice)")
   }
 
   /// Each node has five states, with one step from each. Swift's optimiser is known to lose the write to `stamp`.

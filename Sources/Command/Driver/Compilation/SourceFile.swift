@@ -42,12 +42,8 @@ package struct SourceFile: Sendable {
   /// Returns the file with a different text, which is written to a private temporary folder.
   func with(source: String) throws(CommandError) -> SourceFile {
     var changed = self
-    let copy = try PrivateFolder.make().appending(path: name)
-    guard FileManager.default.createFile(atPath: copy.path, contents: Data(source.utf8)) else {
-      throw CommandError(.internalError, "\(copy.path): cannot be written")
-    }
     changed.source = source
-    changed.copy = copy
+    changed.copy = try PrivateFolder.write(source, to: name)
     return changed
   }
 }

@@ -135,9 +135,10 @@ struct SpecificationCompiler: Sendable {
 
   /// The name of the specification's module, and the paths of the modules that it imports.
   private var moduleArguments: [String] {
-    ["-module-name", "CheckedSpecification"] + toolchain.library.compilerFlags
-      + (cache.moduleCache.map { ["-module-cache-path", $0.path] } ?? [])
+    ["-module-name", "CheckedSpecification"] + toolchain.library.compilerFlags + moduleCacheArguments
   }
+
+  private var moduleCacheArguments: [String] { cache.moduleCache.map { ["-module-cache-path", $0.path] } ?? [] }
 
   private func frontendArguments(_ arguments: [String]) async -> [String] {
     await ["-frontend"] + toolchain.frontendFlags + arguments + ["-swift-version", "6", "-parse-as-library"]
@@ -276,9 +277,13 @@ struct SpecificationCompiler: Sendable {
     if let library = cache.program(for: sharedLibraryInputs) { return library }
     let work = try cache.workFolder()
     // The compiler needs at least one source file.
-    let input = [try work.write("", to: "Empty.swift"), "-module-name", "Empty"]
+    let input = [try work.write("", to: "Empty.swift"), "-module-name", "Empty"] + moduleCacheArguments
     let arguments = ["-emit-library", "-Xlinker", "--strip-all", "-o", work.program.path] + input + linkArguments()
-    guard try await run(toolchain.compiler, arguments, in: work).isSuccess else { return nil }
+
+    // Any toolchain can link the library. But the result would load that toolchain's runtime, and would stay in the
+    // cache after the user has switched back to the right one.
+    async let mismatch = toolchain.mismatch
+    guard try await run(toolchain.compiler, arguments, in: work).isSuccess, await mismatch == nil else { return nil }
     return try cache.add(work, inputs: sharedLibraryInputs)
   }
 }

@@ -28,7 +28,8 @@ package struct Toolchain: Sendable {
   /// The parts of distcheck that go into a program. How that is compiled is up to this executable, too.
   var files: [String] { [Bundle.main.executablePath ?? ""] + library.files }
 
-  /// A program loads the runtime from the compiler's folder. The version is implied: a compiler reads only its own modules.
+  /// The version is implied, because a compiler reads only its own modules. Behind a version manager, this path stays
+  /// the same for all toolchains, so the cache also checks a program's `SwiftRuntime`.
   var compilerIdentity: String { compiler.resolvingSymlinksInPath().path }
 
   /// `Swift version 6.3.1 (swift-6.3.1-RELEASE)`; nil if the compiler does not say.
