@@ -39,7 +39,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - if: runner.os == 'Linux'
-        run: apt-get update && apt-get install -y --no-install-recommends libz3-4 graphviz python3
+        run: apt-get update && apt-get install -y --no-install-recommends libz3-4 graphviz procps python3
       - if: runner.os == 'macOS'
         run: brew install z3 graphviz coreutils
       - run: swift --version

@@ -118,7 +118,7 @@ import Testing
   }
 
   /// The unoptimised build waits before its first state. No other test has these constants, so they were never compared.
-  @Test func interruptedInTheBackground() async throws {
+  @Test(.needs(.pgrep)) func interruptedInTheBackground() async throws {
     try await Self.compiled.value
     let workspace = try Workspace(in: Library.workspace)
     let outcome = try await workspace.shell(

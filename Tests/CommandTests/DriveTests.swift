@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `distcheck drive`, with real processes as drivers.
-@Suite(.timed, .needs(.python)) struct DriveTests {
+@Suite(.timed, .needs(.python, .ps)) struct DriveTests {
   private let workspace: Workspace
   private let specification = Checkout.root.appending(path: "Examples/Logs/lock-server.swift").path
 

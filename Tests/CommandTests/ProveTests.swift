@@ -292,7 +292,7 @@ import Testing
   }
 
   /// While Z3 looks for an answer it takes SIGINT for itself.
-  @Test(.needs(.z3, .file("/proc/self/maps"), .nightly)) func controlCEndsAProof() async throws {
+  @Test(.needs(.z3, .pgrep, .file("/proc/self/maps"), .nightly)) func controlCEndsAProof() async throws {
     let workspace = try Workspace()
     // As a terminal does, the signal goes to both processes: once Z3 is loaded and has had five seconds of processor time.
     let outcome = try await workspace.shell(

@@ -20,7 +20,7 @@ import Testing
     "pgrep -P $! > /dev/null", "[ -e begun ]",
   ]
 
-  @Test(.enabled(if: loaderTells, "needs the loader of glibc"), arguments: moments, numbers)
+  @Test(.needs(.pgrep), .enabled(if: loaderTells, "needs the loader of glibc"), arguments: moments, numbers)
   func early(moment: String, number: Int32) async throws {
     try await Library.compiled.wait(for: .large)
     // A process is ended by the system until its libraries are loaded, however long that takes on a busy machine. The loader
@@ -82,7 +82,7 @@ import Testing
   }
 
   /// Whatever the parent dies of, what it has started ends, also in an endless effect.
-  @Test(arguments: [SIGHUP, SIGKILL], ["-D hangs=true", ""])
+  @Test(.needs(.pgrep), arguments: [SIGHUP, SIGKILL], ["-D hangs=true", ""])
   func orphans(number: Int32, options: String) async throws {
     try await Library.compiled.wait(for: .large)
     let outcome = try await workspace.shell(

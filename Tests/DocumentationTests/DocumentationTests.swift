@@ -22,7 +22,10 @@ import Testing
     try await saysWhatHappens(try #require(Document.all().first { $0.name == Self.tutorial }))
   }
 
-  @Test(.needs(.slow), arguments: try Document.all().filter { $0.name != tutorial })
+  @Test(.needs(.slow, .python), arguments: try Document.all().filter { $0.needsPython })
+  func pagesWithPythonSayWhatHappens(_ document: Document) async throws { try await saysWhatHappens(document) }
+
+  @Test(.needs(.slow), arguments: try Document.all().filter { $0.name != tutorial && !$0.needsPython })
   func saysWhatHappens(_ document: Document) async throws {
     let folder = try Workspace.forDocuments()
     var files: [String: String] = [:]
@@ -82,6 +85,7 @@ import Testing
 }
 
 extension Document {
+  fileprivate var needsPython: Bool { blocks.contains { $0.command?.contains("python3") == true } }
   fileprivate var longTranscripts: [Block] { blocks.filter { $0.isNightly && $0.language != "sh" } }
 }
 

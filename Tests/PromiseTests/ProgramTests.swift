@@ -14,14 +14,28 @@ import Testing
     let earlier: [ReleasedCommand] = try releases.flatMap { try ReleasedCommand.all(in: "commands.json", of: $0) }
     let codes = Set((earlier + commands).map { "\($0.exitCode)" })
     #expect(try codes == Set(release.lines(of: "exit-codes.txt")))
-    for command in commands { try await command.check(release) }
+    for command in commands where !command.needsPython { try await command.check(release) }
   }
 
   @Test(.needs(.slow), arguments: Release.all)
   func replayTokens(release: Release) async throws {
     let commands = try ReleasedCommand.all(in: "replays.json", of: release)
     try #require(!commands.isEmpty)
-    for command in commands { try await command.check(release) }
+    for command in commands where !command.needsPython { try await command.check(release) }
+  }
+
+  /// The command lines and replays that run a driver written in Python.
+  @Test(.needs(.slow, .python)) func drivers() async throws {
+    var count = 0
+    for release in Release.all {
+      for name in ["commands.json", "replays.json"] {
+        for command in try ReleasedCommand.all(in: name, of: release) where command.needsPython {
+          try await command.check(release)
+          count += 1
+        }
+      }
+    }
+    #expect(count > 0)
   }
 
   /// The first release had no proofs.
@@ -31,4 +45,8 @@ import Testing
     try #require(!commands.isEmpty)
     for command in commands { try await command.check(release) }
   }
+}
+
+extension ReleasedCommand {
+  fileprivate var needsPython: Bool { line.contains("python3") }
 }

@@ -18,6 +18,8 @@ package struct Requirement: Sendable {
   package static let cvc5 = python(module: "cvc5")
   package static let java = tool("java", isMandatoryInCI: true)
   package static let python = tool("python3", isMandatoryInCI: true)
+  package static let pgrep = tool("pgrep", isMandatoryInCI: true)
+  package static let ps = tool("ps", isMandatoryInCI: true)
   package static let browser = Requirement(name: "Chromium", isMandatoryInCI: true) { Browser.path != nil }
 
   package static func python(module: String, isMandatoryInCI: Bool = true) -> Requirement {
