@@ -58,6 +58,14 @@ import Testing
     #expect(try await text("late violation", "--replay", token).contains(#"violates "right""#))
   }
 
+  /// aa9174d5 printed these tokens. The first has a crash before a reply, and the second a lasso under named fairness.
+  @Test(arguments: [
+    ("booked twice", "ag02d6800000a006000g00g01m00800900", "one seat"), ("never booked", "d1b49gr00000a002", "booked"),
+  ])
+  func aTokenFromBeforeTheCorrectionsOfHandlersReplays(model: String, token: String, property: String) async throws {
+    #expect(try await text(model, "--replay", token).contains("violates \"\(property)\""))
+  }
+
   @Test func aCheckpointKnowsWhatWasDropped() async throws {
     _ = try await text("late read", "--checkpoint", "saved", "--max-states", "9", code: 20)
     let resumed = try await text("late read", "--checkpoint", "saved", "--continue")

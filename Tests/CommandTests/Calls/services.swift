@@ -246,3 +246,30 @@ struct LateRead: Specification {
     Model("late overflow", LateRead(twist: .overflow)).expects(.fails)
   }
 }
+
+/// Its handlers have more actions and more fairness than in aa9174d5, whose replay tokens must still work.
+struct Booking: Specification {
+  struct State: Variables {
+    var client = Single.Processes<NoLocals>(), server = Single.Processes<NoLocals>()
+    var hold = Method<Single, 2, Void, Void>(), book = Method<Single, 2, Void, Void>(.unordered.duplicating)
+    var seats = 0
+  }
+  var actions: Actions<State> {
+    Role(\.client) {
+      Call("reserve", to: \.hold)
+      Call("confirm", to: \.book, attempts: 2)
+    }
+    Role(\.server, crashes: .restarting) {
+      Handle("hold", \.hold, concurrency: 2) { Reply(to: \.hold) { s, me in } }
+      Handle("book", \.book) { s, me, _ in s.seats += 1 }
+    }
+  }
+  var properties: Properties<State> {
+    Always("one seat") { s in s.seats <= 1 }
+    Eventually("booked") { s in s.seats > 0 }
+  }
+  static var models: Models {
+    Model("booked twice", Booking()).faults([.crash: 1]).mayStopAnywhere().refutes("one seat")
+    Model("never booked", Booking()).faults(.none).fairness(.weak, of: "reserve", "hold").refutes("booked")
+  }
+}

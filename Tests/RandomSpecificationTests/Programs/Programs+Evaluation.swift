@@ -22,6 +22,8 @@ extension Programs {
     var observed: Set<Observed> = []
     var jump: Jump?
     private(set) var newCounters = 0
+    /// How many values the new counters of the step's effect have used, once its crash has begun.
+    private var earlierCounters = 0
     private var hasReturned = false
 
     init(_ design: Design, _ state: State, role: Int = 0, identity: Int = 0) {
@@ -144,7 +146,14 @@ extension Programs {
 
     mutating func newCounter() -> Int {
       newCounters += 1
-      return design.counters(in: before).last! + 1
+      return design.counters(in: before).last! + 1 + earlierCounters
+    }
+
+    /// `OnCrash` runs as if it were a step of its own, so its counters exceed those of the effect before it.
+    mutating func beginCrash() {
+      earlierCounters = newCounters
+      newCounters = 0
+      hasReturned = false
     }
 
     mutating func run(_ effects: [Effect]) {

@@ -139,14 +139,20 @@ extension Programs {
     }
 
     /// Ends a step with a crash, if the process can crash.
-    func addCrash(_ name: String, _ texts: [String], thread: Int, _ start: Evaluation) {
+    ///
+    /// - Parameter earlier: The fault that the step has injected before the crash.
+    func addCrash(_ name: String, _ texts: [String], thread: Int, _ start: Evaluation, after earlier: Fault? = nil) {
       var evaluation = start
       let role = design.roles[start.role]
       guard role.crashes != .never else { return }
+      if let earlier, !spend(earlier, in: &evaluation.state) { return }
+
       evaluation.visible = start.state.processes
+      evaluation.jump = nil
+      evaluation.beginCrash()
       evaluation.run(role.onCrash)
-      // The documentation does not say how two new counters of one step compare.
-      if evaluation.newCounters > 1 { mistakes.note(isCertain: false) }
+      // The interpreter does not model a counter that one effect makes largest twice.
+      if max(start.newCounters, evaluation.newCounters) > 1 { mistakes.note(isCertain: false) }
       for (index, local) in role.locals.enumerated() where !role.durable.contains(index) {
         evaluation.store(local.initial, in: .local(index))
       }

@@ -24,15 +24,23 @@ extension Programs.Interpreter {
           if routine.kind == .shortHandlers && design.isFairToEachCaller {
             agent = .handler(step.title, link: request.link)
           }
-          if routine.kind == .shortHandlers && fault == nil && request.number != 0 {
+          if routine.kind == .shortHandlers && request.number != 0 {
             var crashing = evaluation
             // The closure calculates the reply, although that is not sent.
             _ = crashing.value(server.result!)
-            addCrash(step.title + ": crash before reply", texts, thread: thread, crashing)
+            let title = step.title + ": crash before reply"
+            if delivery?.fault == nil {
+              addCrash(title, texts, thread: thread, crashing, after: fault)
+            } else if design.roles[start.role].crashes == .restarting || design.hasServe(of: server.service) {
+              addCrash(title + " to a copy", texts + delivery!.remark, thread: thread, crashing, after: fault)
+            }
           }
           reply(server, to: request, &evaluation)
         } else if case .reply(let server) = step.kind {
           guard let request = evaluation.process.threads[thread].held else { return mistakes.note(isCertain: true) }
+          var crashing = evaluation
+          _ = crashing.value(server.result!)
+          addCrash(step.title + ": crash before sending", texts, thread: thread, crashing)
           evaluation.process.threads[thread].held = nil
           reply(server, to: request, &evaluation)
         }
@@ -81,7 +89,8 @@ extension Programs.Interpreter {
         }
       case .answer(let server):
         let earlier = start.process.threads[thread - routine.rank..<thread]
-        if earlier.contains(where: { $0.stack.next!.beginsHandler }) { continue }
+        let leavesToEarlier = earlier.contains { $0.stack.next!.beginsHandler }
+        if leavesToEarlier && design.hasInterchangeableThreads(routine, in: start.role) { continue }
         for delivery in requests(of: server.service, offeredTo: start) {
           attempt(server.body, delivery.message.values, texts(ofRequest: delivery.message), delivery)
         }
@@ -116,5 +125,35 @@ extension Programs.Interpreter {
       agent: agent ?? .thread(role: evaluation.role, identity: evaluation.identity, index: thread, handler: handler))
     if isAllowed { usage.note(evaluation, thread: thread, isTaken: true) }
     mistakes.noteWrites(evaluation, thread: thread, isTaken: isAllowed)
+  }
+}
+
+extension Programs.Design {
+  private func serves(of service: Int) -> [Programs.Action] {
+    actions.filter { action in
+      switch action.kind {
+      case .serve(let server): server.service == service
+      case .store: services[service].kind == .store
+      default: false
+      }
+    }
+  }
+
+  fileprivate func hasServe(of service: Int) -> Bool { !serves(of: service).isEmpty }
+
+  /// Whether a request goes to the first idle thread of a handler, and not to any.
+  fileprivate func hasInterchangeableThreads(_ routine: Programs.Routine, in role: Int) -> Bool {
+    let oneStepHandlers = roles.flatMap(\.routines).filter { $0.kind == .shortHandlers }.flatMap { $0.program[0].all }
+    func isFairToEachCaller(_ service: Int) -> Bool {
+      let hasHandler = oneStepHandlers.contains { $0.server?.service == service && $0.server?.isFaulty == false }
+      return self.isFairToEachCaller && (hasHandler || serves(of: service).contains { $0.fairness != .none })
+    }
+
+    let hasOwnConnection = routine.program.flatMap(\.all).compactMap(\.call).contains { call in
+      let transport = services[call.service].channel.transport
+      let leavesRequests = call.attempts != nil || call.quorum != nil || transport.duplicates
+      return call.accepting == .toAnyCall || leavesRequests && (transport.isFIFO || isFairToEachCaller(call.service))
+    }
+    return !hasOwnConnection && roles[role].fairness != .strong
   }
 }

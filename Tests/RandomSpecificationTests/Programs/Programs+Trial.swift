@@ -92,10 +92,14 @@ extension Programs {
       let values = Shared.plain.map { Condition.equal(.cell(.shared($0)), .constant(graph.states[node].shared[$0])) }
       scenario.check = .and(values[0], values[1])
       guard stumbles else { return scenario }
-      /// In a scenario, a name without arguments stands for all steps of its action.
+      /// In a scenario, a name without arguments stands for all steps of its action, and one without `#` for any thread.
+      func names(_ title: String, _ step: Step) -> Bool {
+        let shared = step.title.replacing(/#[2-4]/, with: "")
+        return step.title.hasPrefix(title + "(") || shared == title || shared.hasPrefix(title + "(")
+      }
       func targets(_ nodes: Set<Int>, _ title: String) -> Set<Int> {
         let edges = nodes.flatMap {
-          graph.edges(from: $0, titled: title) + graph.edges[$0].filter { $0.step.title.hasPrefix(title + "(") }
+          graph.edges(from: $0, titled: title) + graph.edges[$0].filter { names(title, $0.step) }
         }
         return Set(edges.map(\.target))
       }

@@ -1,0 +1,94 @@
+import DistCheck
+import DistCheckEngine
+import DistCheckKernel
+import Foundation
+import TestSupport
+import Testing
+
+/// The search runs a handler in every state to test that dropped requests change nothing, even where no request arrives.
+@Suite(.timed) struct RequestProbeTests {
+  /// The client asks only after the directory has opened. The handler misbehaves only if it was cancelled instead.
+  struct Directory: Specification {
+    enum Misbehaviour: CaseIterable { case none, loops, traps, isSlow }
+    var misbehaviour = Misbehaviour.none
+    /// The steps before a cancellation. The random walks before the search do not take 14 of them.
+    var delay = 14
+
+    struct State: Variables {
+      var clock = 0
+      var isOpen = false
+      var isCancelled = false
+      var client = Single.Processes<NoLocals>()
+      var directory = Single.Processes<NoLocals>()
+      var find = Method<Single, 2, Void, Void>()
+    }
+
+    var actions: Actions<State> {
+      Action("wait") { s in
+        !s.isOpen && s.clock < delay + (s.isCancelled ? 20 : 0)
+      } then: { s in
+        s.clock += 1
+      }
+      Action("open") { s in
+        !s.isOpen && !s.isCancelled
+      } then: { s in
+        s.isOpen = true
+      }
+      Action("cancel") { s in
+        !s.isOpen && !s.isCancelled && s.clock == delay
+      } then: { s in
+        s.isCancelled = true
+      }
+      Role(\.client) {
+        Await("is open") { s, me in s.isOpen }
+        Call("ask", to: \.find, attempts: 2)
+      }
+      Role(\.directory) { Handle("find", \.find) { s, me, _ in if s.isCancelled { misbehave() } } }
+    }
+
+    func mayStop(_ s: State) -> Bool { s.isCancelled }
+
+    private func misbehave() {
+      precondition(misbehaviour != .traps)
+      while misbehaviour == .loops {}
+
+      let end = Self.processorMilliseconds() + (misbehaviour == .isSlow ? 50 : 0)
+      while Self.processorMilliseconds() < end {}
+    }
+
+    private static func processorMilliseconds() -> Int {
+      var time = timespec()
+      clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+      return time.tv_sec * 1_000 + time.tv_nsec / 1_000_000
+    }
+  }
+
+  private func search(_ directory: Directory, drops: Bool) throws -> CheckResult {
+    // The threads of the test runner block the signal that interrupts an evaluation, and workers inherit their mask.
+    var none = sigset_t()
+    var mask = sigset_t()
+    sigemptyset(&none)
+    pthread_sigmask(SIG_SETMASK, &none, &mask)
+    defer { pthread_sigmask(SIG_SETMASK, &mask, nil) }
+
+    // The timeout only ends a search that hangs.
+    let system = try Model("", directory).lowered()
+    var checker = Checker(system, bounds: Bounds(timeout: .seconds(120)), options: SearchOptions(threads: 1))
+    checker.dropsLateRequests = drops
+    return checker.check()
+  }
+
+  @Test func aWellBehavedHandlerHasItsLateRequestsDropped() throws {
+    let reduced = try search(Directory(), drops: true)
+    #expect(reduced.holds && reduced.facts.droppedRequests == ["find"])
+    #expect(try reduced.distinctStates < search(Directory(), drops: false).distinctStates)
+  }
+
+  @Test(arguments: [(Directory.Misbehaviour.loops, 14), (.loops, 0), (.traps, 14), (.isSlow, 14)])
+  func theSearchKeepsTheRequestsOfAHandlerThatMisbehaves(misbehaviour: Directory.Misbehaviour, delay: Int) throws {
+    let directory = Directory(misbehaviour: misbehaviour, delay: delay)
+    let result = try search(directory, drops: true)
+    #expect(result.holds && result.facts.droppedRequests.isEmpty)
+    #expect(try result.distinctStates == search(directory, drops: false).distinctStates)
+  }
+}
