@@ -1,0 +1,205 @@
+import CDistCheckEngine
+import DistCheck
+import Foundation
+import TestSupport
+
+@testable import DistCheckKernel
+@testable import DistCheckSearch
+
+/// A search of `Climbers` with a given set of features.
+///
+/// The command gets the tracing, the sieve and the analyses of `--reduce` from the compiler's output, which a test in this
+/// process does not have. So they are written by hand here. The random tests of the executable cover the analyses themselves.
+struct FeatureRun: Hashable {
+  var features: Set<SearchFeature>
+  var bug = ClimbersBug.none
+  /// Whether only the features that change the question are used, on the same specification.
+  var isPlain = false
+
+  /// These features decide what is checked. All others must leave the verdict alone.
+  private static let questions: Set<SearchFeature> = [
+    .faultBudget, .chance, .laterStart, .temporalProperties, .quantities, .witnesses,
+  ]
+  private static let budget = FaultBudget(limits: [.crash: 1], others: 1, total: 1)
+
+  func uses(_ feature: SearchFeature) -> Bool {
+    features.contains(feature) && (!isPlain || Self.questions.contains(feature))
+  }
+
+  // MARK: The system
+
+  func system() throws -> TransitionSystem {
+    if features.contains(.lateRequests) { return try system(CallExtra.self) }
+    switch (features.contains(.chance), features.contains(.erasure)) {
+    case (true, true): return try system(ChanceAndGhostExtra.self)
+    case (true, false): return try system(ChanceExtra.self)
+    case (false, true): return try system(GhostExtra.self)
+    case (false, false): return try system(NoExtra.self)
+    }
+  }
+
+  private func system<Extra: ClimbersExtra>(_ extra: Extra.Type) throws -> TransitionSystem {
+    typealias State = ClimbersState<Extra>
+    let climbers = Climbers<Extra>(
+      bug: bug, hasTemporalProperty: uses(.temporalProperties), hasQuantity: uses(.quantities), hasView: uses(.view))
+    var system = try climbers.lowered()
+
+    if isPlain { system.erasure = nil }
+    if uses(.symmetry) { system = try system.symmetric() }
+    if uses(.tables) { traceByHand(&system) }
+    // A search for the fewest faults goes through budgets of its own.
+    if uses(.faultBudget) && !uses(.fewestFaults) { system = system.withFaults(Self.budget) }
+
+    if uses(.laterStart) {
+      let climb = Path.Choice(action: 2, ordinal: 0)
+      system.initialStates = [try Path(initial: 0, choices: [climb, climb]).states(in: system)[2]]
+      system.start = "two steps up"
+    }
+
+    let never = BitCondition(tests: [], first: 0)
+    if uses(.partialOrder) { system.relation = relation(of: system) }
+    if uses(.deadFields) {
+      let offset = MemoryLayout<State>.offset(of: \.scratch)!
+      system.deadValues.fields = [DeadField(name: "scratch", offset: offset, change: .reset([0]), isLive: never)]
+    }
+    if uses(.deadMessages) {
+      let offset = MemoryLayout<State>.offset(of: \.notes)!
+      system.deadValues.messages = [
+        DeadMessages(name: "notes", offset: offset, isLive: never, firstBitOfMessage: 8 * system.layout.size)
+      ]
+    }
+    return system
+  }
+
+  /// "Prepare" commutes with every other step, and nothing enables it.
+  private func relation(of system: TransitionSystem) -> StepRelation {
+    let count = system.actions.count
+    var relation = StepRelation(actions: (0..<count).map { StepRelation.Action(first: $0, .none) }, count: count)
+    relation.conflicts[0] = StepRelation.Steps(of: count)
+    relation.conflicts[0].insert(0)
+    relation.enablers[0] = StepRelation.Steps(of: count)
+    relation.accesses = StateAccesses()
+    return relation
+  }
+
+  /// Makes every function admit to reading the whole state.
+  private func traceByHand(_ system: inout TransitionSystem) {
+    let size = system.layout.size
+    func traced(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> (UnsafeRawPointer) -> Bool {
+      { state in
+        ce_touch(state, size)
+        return holds(state)
+      }
+    }
+
+    for (index, action) in system.actions.enumerated() {
+      system.actions[index].expand = { state, buffer, first, limit in
+        ce_touch(state, size)
+        return action.expand(state, buffer, first, limit)
+      }
+    }
+    system.isWithinConstraint = traced(system.isWithinConstraint)
+    for (index, property) in system.properties.enumerated() {
+      if case .always(let holds) = property.predicate { system.properties[index].predicate = .always(traced(holds)) }
+      if case .sometimes(let holds) = property.predicate {
+        system.properties[index].predicate = .sometimes(traced(holds))
+      }
+    }
+  }
+
+  /// Writes a sieve that runs the two instances of "Prepare" only if `isPrepared` is false.
+  private func writeSieve(of system: TransitionSystem, to path: String) throws {
+    var prepared = [UInt64](repeating: 0, count: system.layout.words)
+    prepared.withUnsafeMutableBytes { $0[MemoryLayout<ClimbersState<NoExtra>>.offset(of: \.isPrepared)!] = 1 }
+    let input = UInt16(1 + system.packing.pack(prepared)[0].trailingZeroBitCount)
+
+    var prepare = Sieve.Action()
+    prepare.instanceCount = 2
+    prepare.runs = 65
+    prepare.runsAny = 65 + 64
+
+    var sieve = Sieve(inputWords: 1)
+    sieve.wireCount = prepare.runsAny + 1
+    sieve.actions = [prepare] + system.actions.dropFirst().map { _ in Sieve.Action() }
+    sieve.gates = (prepare.runs...prepare.runsAny).map { wire in
+      let isUsed = wire < prepare.runs + prepare.instanceCount || wire == prepare.runsAny
+      return ce_gate(target: UInt16(wire), test: input, yes: 0, no: isUsed ? 1 : 0)
+    }
+    try sieve.write(to: path, behaviour: 0)
+  }
+
+  // MARK: The search
+
+  private func options(in folder: String) -> SearchOptions {
+    var options = SearchOptions(threads: uses(.threads) ? 2 : 1)
+    options.searchThresholds.sources = 3
+    options.searchThresholds.leastShared = 0
+    options.searchThresholds.leastSieved = 1
+    options.checksItself = uses(.selfCheck)
+    options.minimizes = uses(.minimization)
+    options.dropsLateRequests = uses(.lateRequests)
+    options.sieve = uses(.sieve) ? .auto : .never
+    options.sieveFile = "\(folder)/sieve"
+
+    if uses(.depthFirst) { options.strategy = .depthFirst }
+    if uses(.lossyStorage) { options.lossy = .hashCompaction(bits: 32) }
+    if uses(.fullStorage) || isPlain { options.storage = .full }
+    if uses(.compactStorage) { options.storage = .compact }
+    if uses(.checkpoints) { options.checkpoint = CheckpointOptions(folder: "\(folder)/saved") }
+    if uses(.spilling) {
+      options.spillFolder = "\(folder)/disk"
+      options.thresholds = .tiny(1)
+      options.thresholds.mostTableSlots = 32
+      options.searchThresholds.successors = 3
+    }
+
+    options.tables.use = .never
+    if uses(.tables) {
+      options.tables = TableThresholds(rows: 1_000)
+      options.tables.isTracedByHand = true
+      // A fault budget reads bytes behind the state, and does not say so. So "Slip" is left to the compiled code.
+      options.tables.directInterval = 4
+    }
+    if uses(.tables) && uses(.sieve) {
+      // The sieve serves the first levels, until the tables take over.
+      options.tables.use = .auto
+      options.tables.leastStates = 30
+      options.tables.leastLevel = 2
+      options.tables.grace = .seconds(1_000)
+    }
+    return options
+  }
+
+  /// Runs the search. With checkpoints, it is stopped at depth 4 and then resumed.
+  func result() throws -> CheckResult {
+    let workspace = try Workspace()
+    defer { withExtendedLifetime(workspace) {} }
+    let options = options(in: workspace.folder.path)
+    if uses(.sieve), let path = options.sieveFile { try writeSieve(of: try system(), to: path) }
+    guard let saved = options.checkpoint?.folder else { return try search(options, Bounds(), resuming: nil) }
+
+    let stopped = try search(options, Bounds(maxDepth: 4), resuming: nil)
+    guard stopped.stopReason == .maxDepth else { return stopped }
+    return try search(options, Bounds(), resuming: saved)
+  }
+
+  private func search(_ options: SearchOptions, _ bounds: Bounds, resuming folder: String?) throws -> CheckResult {
+    func adjust(_ checker: inout Checker) {
+      checker.behaviourOfSieve = { 0 }
+      if uses(.witnesses) { checker.wantedWitnesses = ["at the top"] }
+    }
+
+    if uses(.distribution) {
+      var ranks = Ranks(2, batch: 3, credits: 2)
+      ranks.options = options
+      ranks.bounds = bounds
+      return try ranks.check(resuming: folder, adjust: { checker, _ in adjust(&checker) }, system)
+    }
+
+    var checker = Checker(try system(), bounds: bounds, options: options)
+    adjust(&checker)
+    if let folder { return try checker.resume(from: folder) }
+    guard uses(.fewestFaults) else { return checker.check() }
+    return checker.checkWithFewestFaults(limit: 2, within: uses(.faultBudget) ? Self.budget : .unlimited)
+  }
+}

@@ -1,0 +1,111 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import DistCheckKernel
+
+@Suite(.timed) struct SearchPlanTests {
+  private func plan(preferring preferred: [SearchFeature] = [], demanding demanded: [SearchFeature]) -> SearchPlan {
+    var wishes = SearchWishes(demanding: demanded)
+    for feature in preferred { wishes.prefer(feature) }
+    return SearchPlan(wishes)
+  }
+
+  /// A plan decides in the order of the features, so a rule that looked ahead would be ignored.
+  @Test func rulesDependOnlyOnEarlierFeatures() {
+    for rule in SearchRule.all {
+      let inputs = rule.causes + [rule.condition, rule.exception].compactMap { $0 }
+      let first = rule.features.map(\.rawValue).min() ?? -1
+      #expect(inputs.allSatisfy { $0.rawValue < first }, "\(rule.reason)")
+      #expect(!inputs.isEmpty || rule.circumstance != nil, "\(rule.reason)")
+    }
+  }
+
+  @Test func aDefaultGivesWayWithAReason() {
+    let plan = plan(preferring: [.tables, .threads], demanding: [.spilling])
+    #expect(plan.features == [.threads, .spilling])
+    #expect(plan.refusal == nil)
+    #expect(plan.note(on: .tables)?.hasPrefix("no transition cache, because ") == true)
+    #expect(plan.reason(against: .sieve) == nil)
+  }
+
+  @Test func twoExplicitRequestsAreRefused() {
+    let message = plan(demanding: [.checkpoints, .lossyStorage]).refusal?.message()
+    #expect(message == "--lossy and --checkpoint exclude each other: a lossy search keeps only hashes of states")
+  }
+
+  @Test func aFeatureThatIsOffRulesNothingOut() {
+    let plan = plan(preferring: [.tables], demanding: [.symmetry, .deadFields])
+    #expect(plan.features == [.symmetry, .tables])
+    #expect(plan.refusal == nil)
+  }
+
+  @Test func rulesAboutThreeFeatures() {
+    #expect(plan(demanding: [.symmetry, .partialOrder]).isOn(.partialOrder))
+    #expect(!plan(demanding: [.symmetry, .laterStart, .partialOrder]).isOn(.partialOrder))
+    #expect(!plan(demanding: [.symmetry, .temporalProperties, .tables]).isOn(.tables))
+    #expect(!plan(demanding: [.checkpoints, .fullStorage]).isOn(.fullStorage))
+    #expect(plan(demanding: [.distribution, .checkpoints, .fullStorage]).isOn(.fullStorage))
+  }
+
+  @Test func onlyAnExplicitSieveRulesOutTheTables() {
+    #expect(plan(preferring: [.sieve, .tables], demanding: []).features == [.sieve, .tables])
+    #expect(plan(preferring: [.tables], demanding: [.sieve]).features == [.sieve])
+    #expect(plan(demanding: [.sieve, .tables]).refusal?.feature == .tables)
+  }
+
+  /// The engine plans again for the system that a plan has restricted, and must come to the same features.
+  @Test func randomWishesGiveStablePlansWithoutConflicts() {
+    var generator = SplitMix64(seed: 1)
+    for _ in 0..<500 {
+      let wanted = SearchFeature.allCases.filter { _ in Int.random(in: 0..<4, using: &generator) == 0 }
+      let first = plan(demanding: wanted)
+      let second = plan(demanding: first.features)
+      #expect(second.features == first.features, "\(wanted)")
+      #expect(second.refusal == nil, "\(wanted)")
+      #expect(wanted.allSatisfy { first.isOn($0) == (first.reason(against: $0) == nil) }, "\(wanted)")
+    }
+  }
+
+  // MARK: The manual
+
+  /// With `DISTCHECK_WRITE_REFERENCE=1`, this writes the table instead.
+  @Test func theManualHasTheRules() throws {
+    let page = Checkout.root.appending(path: "Documentation/Combinations.md")
+    let text = try String(contentsOf: page, encoding: .utf8)
+    let header = "| feature | is off with | because | if you ask for both |\n|---|---|---|---|\n"
+    let start = try #require(text.range(of: header)).upperBound
+    let end = text.range(of: "\n\n", range: text.index(before: start)..<text.endIndex)?.lowerBound ?? text.endIndex
+    let table = SearchRule.all.map(row).joined(separator: "\n")
+
+    if ProcessInfo.processInfo.environment["DISTCHECK_WRITE_REFERENCE"] != nil {
+      try text.replacingCharacters(in: start..<end, with: table).write(to: page, atomically: true, encoding: .utf8)
+    } else {
+      #expect(text[start..<end] == table, "run this test with DISTCHECK_WRITE_REFERENCE=1")
+    }
+    for feature in SearchFeature.allCases { #expect(text.contains("\n| \(feature.title) | "), "\(feature)") }
+  }
+
+  private func row(_ rule: SearchRule) -> String {
+    let circumstance =
+      switch rule.circumstance {
+      case .exactExpectation: "`.expects` with counts or `.fails`"
+      case .reductionRequested: "`--reduce`"
+      case .versionComparison: "`distcheck diff`"
+      case nil: ""
+      }
+    let causes =
+      rule.causes.map(\.title).joined(separator: ", ") + circumstance
+      + (rule.condition.map { " together with \($0.title)" } ?? "")
+      + (rule.exception.map { ", except in a \($0.title)" } ?? "")
+    let effect =
+      switch rule.effect {
+      case .turnsOff: "turned off"
+      case .refuses: "refused"
+      case .refusesExplicitRequests: "refused; by default, timing chooses"
+      case .limits: "tried"
+      }
+    let reason = rule.reason.replacing(/--[a-z-]+/) { "`\($0.output)`" }
+    return "| \(rule.features.map(\.title).joined(separator: ", ")) | \(causes) | \(reason) | \(effect) |"
+  }
+}
