@@ -40,9 +40,8 @@ import Testing
       "a.swift --lossy bitstate=9999G",
       "--lossy bitstate=9999G: must be bits=8 to bits=32, bitstate, or bitstate with a size such as 256M"
     ),
-    ("a.swift --lossy bits=32 --storage full", "--lossy and --storage exclude each other"),
-    ("a.swift --lossy bits=32 --checkpoint c", "--lossy and --checkpoint exclude each other"),
-    ("a.swift --lossy bits=32 --spill c", "--lossy and --spill exclude each other"),
+    ("a.swift --list --self-check", "--list and --self-check exclude each other"),
+    ("a.swift --replay x --self-check", "--replay and --self-check exclude each other"),
     ("a.swift --list --lossy bits=32", "--list and --lossy exclude each other"),
     ("a.swift --replay x --lossy bits=32", "--replay and --lossy exclude each other"),
     ("a.swift --list --replay x", "--list and --replay exclude each other"),
@@ -53,41 +52,41 @@ import Testing
     ("a.swift --replay x --max-states 5", "--replay and --max-states exclude each other"),
     ("a.swift --replay x --witness y", "--replay and --witness exclude each other"),
     ("a.swift --strategy sideways", "--strategy sideways: must be breadth-first, depth-first or iterative-deepening"),
-    (
-      "a.swift --strategy depth-first --threads 2",
-      "--strategy depth-first and --threads 2 exclude each other: there is one stack"
-    ),
-    (
-      "a.swift --strategy iterative-deepening --storage auto",
-      "--strategy iterative-deepening and --storage exclude each other: states are kept with their depth"
-    ),
-    (
-      "a.swift --minimize --strategy depth-first",
-      "--strategy depth-first and --minimize exclude each other: that compares shortest counterexamples, level by level"
-    ),
-    (
-      "a.swift --minimize --lossy bits=32",
-      "--minimize and --lossy exclude each other: what it compares may have been left out"
-    ),
     ("a.swift --list --strategy depth-first", "--list and --strategy exclude each other"),
     ("a.swift a.swift --model counter", "--model, -D, --replay and --with need a single specification"),
     ("a.swift --faults crash", "--faults crash: write none, a number up to 254, or kinds such as crash=1,loss=any"),
     ("a.swift --fewest-faults 0", "--fewest-faults 0: must be 1 to 64"),
-    (
-      "a.swift --fewest-faults 1 --checkpoint c",
-      "--fewest-faults and --checkpoint exclude each other: it takes many searches"
-    ),
     ("new", "Missing expected argument '<name>'"),
     ("a.swift --direct-every 0", "--direct-every 0: must be at least 1"),
     ("a.swift --table-rows 0", "--table-rows 0: must be at least 1"),
-    ("a.swift --tables always --sieve always", "--tables always and --sieve always exclude each other"),
-    ("a.swift --tables always --strategy depth-first", "--tables always and --strategy exclude each other"),
     ("a.swift --timeout 1 --timeout=2", "--timeout: is given twice"),
     ("a.swift --json --json", "--json: is given twice"),
     ("a.swift --max-states 5 --max-depth 5 --max-states 6", "--max-states: is given twice"),
   ])
   func refused(line: String, message: String) throws {
     #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
+  }
+
+  /// Each option reaches the plan, and the message names it as the user wrote it. `SearchPlanTests` covers the rules.
+  @Test(arguments: [
+    ("--lossy bits=32 --storage full", "--lossy and --storage full"),
+    ("--lossy bits=32 --checkpoint c", "--lossy and --checkpoint"),
+    ("--lossy bits=32 --spill c", "--lossy and --spill"),
+    ("--lossy bits=32 --minimize", "--lossy and --minimize"),
+    ("--self-check --spill c", "--spill and --self-check"),
+    ("--storage full --checkpoint c", "--checkpoint and --storage full"),
+    ("--strategy depth-first --threads 2", "--strategy depth-first and --threads 2"),
+    ("--strategy iterative-deepening --storage compact", "--strategy iterative-deepening and --storage compact"),
+    ("--strategy depth-first --tables always", "--strategy depth-first and --tables always"),
+    ("--fewest-faults 1 --witness goal", "--fewest-faults and --witness"),
+    ("--fewest-faults 1 --exact", "--fewest-faults and --exact"),
+    ("--distributed --reduce", "--distributed and --reduce"),
+    ("--reduce --spill c", "--spill and --reduce"),
+    ("--reduce --explain", "--reduce and --explain"),
+    ("--tables always --sieve always", "--sieve always and --tables always"),
+  ])
+  func conflictingFeatures(options: String, names: String) throws {
+    #expect(try refusal(of: "a.swift \(options)").hasPrefix("\(names) exclude each other: "))
   }
 
   @Test(arguments: [

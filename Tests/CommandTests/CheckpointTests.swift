@@ -328,16 +328,8 @@ import Testing
       "--checkpoint needs a single specification (see distcheck --help)"
     ),
     (
-      "../long.swift --model narrow --storage full --checkpoint saved", 64,
-      "--storage full and --checkpoint exclude each other: what is written to disk is compact (see distcheck --help)"
-    ),
-    (
       "../long.swift --model narrow --lossy bitstate --checkpoint saved", 64,
-      "--lossy and --checkpoint exclude each other (see distcheck --help)"
-    ),
-    (
-      "../long.swift --model narrow --strategy depth-first --checkpoint saved", 64,
-      "--strategy depth-first and --checkpoint exclude each other: states are kept with their depth (see distcheck --help)"
+      "--lossy and --checkpoint exclude each other: a lossy search keeps only hashes of states (see distcheck --help)"
     ),
     (
       "../long.swift --model narrow --checkpoint-every 1s", 64,

@@ -87,17 +87,12 @@ import Testing
     #expect(outcome.output.contains(" is full (") && outcome.output.contains("4. Write\n"), "\(outcome.output)")
   }
 
-  @Test(
-    .needs(.slow),
-    arguments: [
-      ("", "speaks of whole behaviours; leave such properties out with --safety"),
-      ("--safety --strategy depth-first", "exclude each other"),
-      ("--safety --spill x", "all states have to be in memory"),
-    ])
-  func refusals(arguments: String, reason: String) async throws {
+  /// Only the compiled specification knows that it has temporal properties, so `OptionTests` cannot cover this.
+  @Test(.needs(.slow)) func temporalPropertiesAreRefused() async throws {
+    let reason = "a reduced search checks no temporal properties; add --safety"
     let workspace = try Workspace()
     let path = Checkout.root.appending(path: "Specs/ring-election.swift").path
-    let outcome = try await workspace.shell("exec \"$distcheck\" '\(path)' --reduce \(arguments)")
+    let outcome = try await workspace.shell("exec \"$distcheck\" '\(path)' --reduce")
     #expect(outcome.code == 64 && outcome.errors.contains(reason), "\(outcome.output)\(outcome.errors)")
   }
 }

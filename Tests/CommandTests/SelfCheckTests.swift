@@ -145,24 +145,4 @@ import Testing
         "  \(model): fails: self-check: \(place) is not the same in an unoptimized build, in some state at depth \(depth); or it is not deterministic\n"
       ))
   }
-
-  @Test(arguments: [
-    ("--lossy bitstate", "--self-check and --lossy exclude each other: it compares whole searches"),
-    ("--spill disk", "--self-check and --spill exclude each other: it compares whole searches"),
-    ("--checkpoint saved", "--self-check and --checkpoint exclude each other: it compares whole searches"),
-    (
-      "--strategy depth-first",
-      "--strategy depth-first and --self-check exclude each other: states are kept with their depth"
-    ),
-    ("--list", "--list and --self-check exclude each other"),
-    ("--replay x", "--replay and --self-check exclude each other"),
-  ])
-  func refused(options: String, message: String) async throws {
-    let outcome = try await Library.workspace.shell("exec \"$distcheck\" counter.swift --self-check \(options)")
-    #expect(outcome.code == 64)
-    #expect(outcome.errors == "distcheck: \(message) (see distcheck --help)\n")
-    #expect(outcome.output.isEmpty)
-    #expect(!Library.workspace.names().contains("disk"))
-    #expect(!Library.workspace.names().contains("saved"))
-  }
 }

@@ -20,7 +20,7 @@ import Testing
         Action("Idle") { s in top > 9 } then: { s in }
       }
       func constraint(_ s: State) -> Bool { s.count.max <= ceiling }
-      func mayStop(_ s: State) -> Bool { s.count.max >= 0 }
+      func mayStop(_ s: State) -> Bool { s.count.max > 0 }
       var properties: Properties<State> {
         Always("bounded") { s in s.count.max <= top }
         for k in 0...1 { Eventually("node \\(k) counts") { s in s.count[Node(k)] > 0 } }
