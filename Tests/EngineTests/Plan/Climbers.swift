@@ -8,6 +8,7 @@ struct Climbers<Extra: ClimbersExtra>: Specification {
   typealias State = ClimbersState<Extra>
   typealias Climber = State.Climber
 
+  var top = 5
   var bug = ClimbersBug.none
   var hasTemporalProperty = false
   var hasQuantity = false
@@ -25,18 +26,18 @@ struct Climbers<Extra: ClimbersExtra>: Specification {
     }
     Action("Read", receiving: \.notes) { _, _ in }
     Action("Climb", for: Climber.self, fairness: .weak.each) { s, climber in
-      s.height[climber] < .max
+      s.height[climber].value < top
     } then: { s, climber in
       s.height[climber] += 1
       s.extra.noteClimb()
     }
     Action("Slip", for: Climber.self, fault: .crash) { s, climber in
-      s.height[climber] == 2
+      s.height[climber] == 2 && s.height.max == 2
     } then: { s, climber in
       s.height[climber] = 0
     }
     Action("Rest") { s in
-      s.height.min == .max
+      s.height.min.value == top
     } then: { _ in
     }
     Extra.actions
@@ -46,10 +47,10 @@ struct Climbers<Extra: ClimbersExtra>: Specification {
 
   var properties: Properties<State> {
     // The bug shows only in states just outside the constraint.
-    Always("close together") { s in s.spread <= (bug == .invariant && s.height.max > 3 ? 2 : 3) }
-    Sometimes("at the top") { s in s.height.min == .max }
+    Always("close together") { s in s.spread <= (bug == .invariant && s.height.max.value > top - 2 ? 2 : 3) }
+    Sometimes("at the top") { s in s.height.min.value == top }
     if hasTemporalProperty { Eventually("prepared") { s in s.isPrepared } }
-    if hasQuantity { Probability("reaches the top") { s in s.height.min == .max } }
+    if hasQuantity { Probability("reaches the top") { s in s.height.min.value == top } }
     if hasView { View("without scratch") { s in s.scratch = 0 } }
   }
 }
@@ -65,7 +66,7 @@ struct ClimbersState<Extra: ClimbersExtra>: Variables {
 
   var scratch: Bounded<0, 2> = 0
   var isPrepared = false
-  var height = Climber.Map<Bounded<0, 6>>(0)
+  var height = Climber.Map<Bounded<0, 63>>(0)
   var notes = Network<1, ClimbersNote>(.unordered)
   var extra = Extra()
 
@@ -99,7 +100,7 @@ struct ChanceExtra: ClimbersExtra {
 
   static var actions: Actions<ClimbersState<Self>> {
     Action("Toss") { s in
-      s.extra.coin == nil && s.height.min == .max
+      s.extra.coin == nil && s.height.min == 5
     } then: { s in
       s.extra.coin = s.extra.chance.flip()
     }
@@ -115,7 +116,7 @@ struct ChanceAndGhostExtra: ClimbersExtra {
 
   static var actions: Actions<ClimbersState<Self>> {
     Action("Toss") { s in
-      s.extra.coin == nil && s.height.min == .max
+      s.extra.coin == nil && s.height.min == 5
     } then: { s in
       s.extra.coin = s.extra.chance.flip()
     }

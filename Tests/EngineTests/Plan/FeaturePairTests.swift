@@ -39,7 +39,10 @@ import Testing
     #expect(Self.pairs.count { $0.features.contains(feature) } >= 5)
   }
 
-  @Test(arguments: pairs) func agreesWithThePlainSearch(pair: Pair) throws {
+  /// CI runs all pairs. A plain `swift test` takes every seventh.
+  private static let tested: [Pair] = stride(from: 0, to: pairs.count, by: Scale.isSmall ? 7 : 1).map { pairs[$0] }
+
+  @Test(arguments: tested) func agreesWithThePlainSearch(pair: Pair) throws {
     let holding = try compare(FeatureRun(features: pair.features), pair, expecting: .holds)
     let failing = try compare(FeatureRun(features: pair.features, bug: .invariant), pair, expecting: .violated)
     if pair.features.contains(.temporalProperties) && !pair.isLimited {
@@ -55,22 +58,22 @@ import Testing
   // MARK: Verdicts
 
   private func compare(_ run: FeatureRun, _ pair: Pair, expecting verdict: CheckResult.Verdict) throws -> CheckResult {
-    var plainRun = run
-    plainRun.isPlain = true
-    let plain = try plainRun.result()
+    let plain = try run.plain.result()
     let result = try run.result()
     try #require(plain.verdict == verdict, "the plain search: \(plain)")
     try #require(result.fault == nil, "\(result)")
 
     if verdict == .violated {
-      try expectSameViolation(result, plain, of: try plainRun.system(), run)
+      try expectSameViolation(result, plain, of: try run.plain.system(), run)
     } else if run.uses(.lossyStorage) || pair.isLimited {
       // These searches never claim that all holds, but must not find a violation either.
       #expect(result.verdict == .inconclusive, "\(result)")
     } else {
       #expect(result.verdict == .holds, "\(result)")
       #expect(result.properties.allSatisfy { $0.verdict == .holds || $0.kind == .sometimes && run.uses(.fewestFaults) })
-      #expect(result.remarks.count { $0.text.contains("hidden deadlock") } == 1)
+      // A system whose processes are all done may stop.
+      let stalls = run.features.contains(.lateRequests) ? 0 : 1
+      #expect(result.remarks.count { $0.text.contains("hidden deadlock") } == stalls)
       #expect(result.remarks.map(\.text) == plain.remarks.map(\.text))
       #expect(!result.facts.mayStopEverywhere)
     }
@@ -104,8 +107,9 @@ import Testing
   private func wasActive(_ feature: SearchFeature, in pair: Pair, _ holding: CheckResult, _ failing: CheckResult) throws
     -> Bool
   {
-    func without(adding other: SearchFeature? = nil) throws -> CheckResult {
-      try FeatureRun(features: pair.features.subtracting([feature]).union([other].compactMap { $0 })).result()
+    func without(adding other: SearchFeature? = nil, bug: ClimbersBug = .none) throws -> CheckResult {
+      let features = pair.features.subtracting([feature]).union([other].compactMap { $0 })
+      return try FeatureRun(features: features, bug: bug).result()
     }
 
     switch feature {
@@ -125,16 +129,17 @@ import Testing
     case .temporalProperties:
       let temporal = holding.properties.compactMap(\.temporal).first
       return pair.isLimited ? temporal?.obstacle != nil : temporal?.productStates ?? 0 > 0
-    case .faultBudget: return holding.faults?.isLimited == true && holding.faults?.budget.total == 1
-    case .chance: return holding.facts.hasChance && holding.actions.contains { $0.name == "Toss" && $0.coverage.taken > 1 }
-    case .laterStart: return failing.facts.start != nil && failing.counterexample?.path.choices.count ?? .max < 9
+    case .faultBudget: return holding.faults?.isLimited == true && holding.faults?.budget.limit(of: .crash) == 1
+    case .chance:
+      return holding.facts.hasChance && holding.actions.contains { $0.name == "Toss" && $0.coverage.taken > 1 }
+    case .laterStart: return try failing.depth < without(bug: .invariant).depth
     case .erasure: return holding.facts.ghosts.map(\.isStored) == [false]
     case .fewestFaults: return failing.faults?.fewest?.count == 1
     case .distribution: return holding.ranks.count == 2 && holding.ranks.allSatisfy { $0.states > 0 }
-    case .depthFirst: return try holding.strategy == .depthFirst && holding.depth > without().depth
+    case .depthFirst: return try failing.distinctStates < without(bug: .invariant).distinctStates
     case .threads: return holding.contention?.meetings ?? 0 > 0
     case .lossyStorage: return holding.loss != nil
-    case .spilling: return holding.spilledBytes > 0
+    case .spilling: return holding.spilledBytes > 0 && failing.spilledBytes > 0
     // `FeatureRun` has stopped the search and resumed it.
     case .checkpoints: return holding.checkpoint != nil && holding.depth > 4
     case .selfCheck: return !holding.sums.isEmpty

@@ -26,6 +26,12 @@ struct FeatureRun: Hashable {
     features.contains(feature) && (!isPlain || Self.questions.contains(feature))
   }
 
+  /// The run that asks the same question of the same specification, without any other feature.
+  var plain: FeatureRun {
+    let shapingTheState: Set<SearchFeature> = [.erasure, .lateRequests, .spilling]
+    return FeatureRun(features: features.intersection(Self.questions.union(shapingTheState)), bug: bug, isPlain: true)
+  }
+
   // MARK: The system
 
   func system() throws -> TransitionSystem {
@@ -40,8 +46,11 @@ struct FeatureRun: Hashable {
 
   private func system<Extra: ClimbersExtra>(_ extra: Extra.Type) throws -> TransitionSystem {
     typealias State = ClimbersState<Extra>
+    // The smallest store holds more than 1,600 states for each thread, and only a full store spills.
+    let top = features.contains(.spilling) ? 60 : 5
     let climbers = Climbers<Extra>(
-      bug: bug, hasTemporalProperty: uses(.temporalProperties), hasQuantity: uses(.quantities), hasView: uses(.view))
+      top: top, bug: bug, hasTemporalProperty: uses(.temporalProperties), hasQuantity: uses(.quantities),
+      hasView: uses(.view))
     var system = try climbers.lowered()
 
     if isPlain { system.erasure = nil }
@@ -148,9 +157,8 @@ struct FeatureRun: Hashable {
     if uses(.checkpoints) { options.checkpoint = CheckpointOptions(folder: "\(folder)/saved") }
     if uses(.spilling) {
       options.spillFolder = "\(folder)/disk"
-      options.thresholds = .tiny(1)
-      options.thresholds.mostTableSlots = 32
-      options.searchThresholds.successors = 3
+      options.thresholds.tableSlots = 1
+      options.thresholds.mostTableSlots = uses(.threads) ? 4_096 : 2_048
     }
 
     options.tables.use = .never
@@ -170,8 +178,19 @@ struct FeatureRun: Hashable {
     return options
   }
 
-  /// Runs the search. With checkpoints, it is stopped at depth 4 and then resumed.
+  /// Many pairs are compared with the same runs.
+  nonisolated(unsafe) private static var results: [FeatureRun: CheckResult] = [:]
+  private static let lock = NSLock()
+
   func result() throws -> CheckResult {
+    if let known = Self.lock.withLock({ Self.results[self] }) { return known }
+    let result = try run()
+    Self.lock.withLock { Self.results[self] = result }
+    return result
+  }
+
+  /// Runs the search. With checkpoints, it is stopped at depth 4 and then resumed.
+  private func run() throws -> CheckResult {
     let workspace = try Workspace()
     defer { withExtendedLifetime(workspace) {} }
     let options = options(in: workspace.folder.path)
