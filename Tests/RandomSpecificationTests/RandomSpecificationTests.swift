@@ -26,7 +26,7 @@ import Testing
   /// How many specifications are compiled together: more in a file cost less each.
   private static let batchSize = 8
 
-  /// Each notices a fault of `Tests/Scripts/Mutation/seed-faults`; Documentation/Engine/Testing.md says which.
+  /// Each notices a fault of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in that folder says which.
   private static let tellingSeeds = [3, 4, 8, 10, 14, 34, 55, 66, 77, 152]
 
   @Test(.disabled(if: isShrinking)) func randomSpecificationsAreExploredRightly() async throws {

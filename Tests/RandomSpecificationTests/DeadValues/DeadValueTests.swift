@@ -12,7 +12,7 @@ import Testing
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
   }
 
-  /// These notice faults of `Tests/Scripts/Mutation/seed-faults`; Documentation/Engine/Testing.md says which.
+  /// These notice faults of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in that folder says which.
   private static let tellingSeeds = Scale.isSmall ? [34] : [1, 3, 5, 14, 22, 34, 39]
 
   @Test func aReducedSearchAgreesWithThePlainOne() async throws {

@@ -13,6 +13,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import tomllib
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
@@ -123,12 +124,10 @@ def first_failure(copy: Path, variables: dict[str, str], pattern: str) -> str | 
     return "a crash"
 
 
-def documented(what: str) -> str | None:
-    """What Documentation/Engine/Testing.md says notices a fault. That is tried first."""
-    row = re.search(
-        rf"^\| {re.escape(what)} \| `?([^|`]*)`? \|", (ROOT / "Documentation/Engine/Testing.md").read_text(), re.M
-    )
-    return row[1] if row else None
+def first_test(what: str) -> str | None:
+    """The test that is known to notice a fault, and is therefore tried first."""
+    tests: dict[str, str] = tomllib.loads(Path(__file__).with_name("first-tests.toml").read_text())
+    return tests.get(what)
 
 
 def run(
@@ -157,7 +156,7 @@ def run(
     unnoticed = []
     for fault in faults:
         name, what, *_ = fault
-        found = (documented(what) and attempt(fault, documented(what))) or attempt(fault, None)
+        found = (first_test(what) and attempt(fault, first_test(what))) or attempt(fault, None)
         if not found:
             unnoticed.append(name)
         print(f"| {what} | {found or '**nothing**'} |", flush=True)
