@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
 /// The folder `Sources/Group/X` is the module `DistCheckX`, and `CX` is `CDistCheckX`.

@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
 // A package of your own that checks a specification inside its tests. In yours, depend on distcheck by its URL.
