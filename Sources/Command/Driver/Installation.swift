@@ -30,7 +30,7 @@ package enum Installation {
 /// Identifies this version of distcheck.
 package enum Product {
   /// The version in the newest section of the changelog.
-  package static let version = "0.4.1"
+  package static let version = "0.4.2"
 
   /// The version with the commit that `./install` built, since any commit can be released.
   package static var description: String {
