@@ -38,6 +38,7 @@ struct PropertyMatrix {
 
   private var footnotes: [String] {
     (results.limits + results.budgets).map { "* " + $0 } + results.assumptions + results.ignoredDeadlocks
+      + results.hiddenDeadlocks
   }
 
   /// Two specifications may mean different things by one name.

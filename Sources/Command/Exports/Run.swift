@@ -98,7 +98,8 @@ public struct ModelRun {
 
 /// A problem, with a source location at which an editor can show it.
 public struct Finding {
-  /// The kind of problem: `always`, `deadlock`, `temporal`, `fault`, `expectation`, `driver`, `inconclusive`, `not-checked`.
+  /// The kind of problem: `always`, `deadlock`, `temporal`, `fault`, `expectation`, `driver`, `inconclusive`, `not-checked`,
+  /// `hidden-deadlock`.
   public var rule: String
   public var message: String
   public var line: Int?
@@ -108,8 +109,8 @@ public struct Finding {
   /// The companion file that has the line, or nil for the specification's own file.
   package var file: String?
 
-  /// Whether the check was incomplete, but found no violation.
-  public var isWarning: Bool { rule == "inconclusive" }
+  /// Whether the check found no violation, but was incomplete or may have missed a deadlock.
+  public var isWarning: Bool { rule == "inconclusive" || rule == "hidden-deadlock" }
   var level: String { isWarning ? "warning" : "error" }
 
   /// The file that has the line.

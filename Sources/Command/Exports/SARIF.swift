@@ -167,6 +167,7 @@ extension Finding {
 
   static func explanation(of rule: String) -> String {
     switch rule {
+    case "hidden-deadlock": "The system can reach a state in which every enabled step changes nothing."
     case "always": "An invariant is false in a state that can be reached."
     case "step": "A step is taken that a property excludes."
     case "refinement": "A step is taken that the abstract specification does not allow."

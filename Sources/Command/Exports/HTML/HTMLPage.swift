@@ -26,21 +26,27 @@ public struct HTMLPage {
     return filled(PackageResources.report_html, values)
   }
 
-  /// `3 models: 2 as expected, 1 failed`
+  /// `3 models: 2 as expected, 1 failed; 2 skipped; 1 file not checked`
   private var summary: String {
+    let models = run.models.filter { $0.model != nil }
     let counts = [ModelRun.Status.passed, .failed, .inconclusive, .notChecked].compactMap { status in
-      let count = run.models.count { $0.status == status }
+      let count = models.count { $0.status == status }
       return count == 0 ? nil : "\(grouped(count)) \(status == .passed ? "as expected" : status.rawValue)"
     }
-    let total = "\(grouped(run.models.count)) \(run.models.count == 1 ? "model" : "models")"
-    return counts.isEmpty ? total : "\(total): \(counts.joined(separator: ", "))"
+    var parts = [counted(models.count, "model") + (counts.isEmpty ? "" : ": \(counts.joined(separator: ", "))")]
+
+    let skipped = run.gaps.filter { $0.kind == .model }.flatMap(\.names).count
+    if skipped > 0 { parts.append("\(grouped(skipped)) skipped") }
+    let files = Set(run.models.filter { $0.model == nil }.map(\.specification)).count
+    if files > 0 { parts.append("\(counted(files, "file")) not checked") }
+    return parts.joined(separator: "; ")
   }
 
   /// The work that was skipped or never evaluated. The list stays visible whichever model is chosen.
   private var gaps: String {
     let items = run.gaps.map { "<li>\(escaped("\($0.file): \($0.sentence)"))</li>" }
     return items.isEmpty
-      ? "" : "<aside class=\"gaps\"><h2>Not checked</h2><ul class=\"remarks\">\(items.joined())</ul></aside>"
+      ? "" : "<aside class=\"gaps\"><h2>Skipped in this run</h2><ul class=\"remarks\">\(items.joined())</ul></aside>"
   }
 
   private var plot: String {

@@ -100,7 +100,14 @@ extension FileResults {
 
   /// The remarks on the specification, each once.
   var specificationNotes: [String] {
-    collect(\.specificationNotes).map(\.text)
+    collect(\.specificationNotes).map(\.text).filter { !$0.hasPrefix(HiddenDeadlock.title) }
+  }
+
+  /// One remark for all models in which a deadlock may be hidden.
+  var hiddenDeadlocks: [String] {
+    let found = collect { $0.specificationNotes.filter { $0.hasPrefix(HiddenDeadlock.title) } }
+    guard let first = found.first else { return [] }
+    return ["In \(names(found.flatMap(\.models).sorted())), there is a \(first.text)."]
   }
 
   /// The behaviour that the models lack in which all holds.

@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckReporting
 
 extension FileResults {
@@ -25,6 +26,7 @@ extension FileResults {
       + (counts.map(Self.skippedModels) ?? [])
     var remarks = bounds.flatMap { paragraph([$0.text]) }
     remarks += paragraph(star + limits + (isShortened ? budgets + assumptions : []) + ignoredDeadlocks, style.yellow)
+    remarks += paragraph(hiddenDeadlocks, style.yellow)
     remarks += paragraph((bounds.isEmpty ? [] : ["Nothing is known beyond these bounds."]) + options)
     remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
     remarks += (omissions + specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(style.dim)
@@ -71,6 +73,7 @@ extension FileResults {
       (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
       (hasNoDeadlock ? 1 : 0, "no deadlock\(star)"), (vacuous, "\(vacuous) vacuously"), (open, "\(open) unchecked"),
       (unevaluated, "\(counted(unevaluated, "property", "properties")) never evaluated"),
+      (hiddenDeadlocks.count, HiddenDeadlock.title),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
       (broken, "\(broken) broken on purpose"),
     ]

@@ -38,12 +38,7 @@ struct StoppingFacts: Equatable {
 
     guard let stall, result.verdict == .holds else { return }
     let action = system.actions[stall.action]
-    let text = """
-      possible hidden deadlock: in one reachable state, "\(action.name)" is enabled but no step changes anything. \
-      If an effect returns early, move its condition into the guard: Action(…) { s in condition } then: { s in … }. \
-      If the protocol is meant to end there, say so in mayStop
-      """
-    result.remarks.append((action.location, text))
+    result.remarks.append((action.location, HiddenDeadlock.remark(action: action.name)))
   }
 }
 

@@ -1,3 +1,5 @@
+import DistCheckKernel
+
 /// Text for a person: the name of each file, under it a verdict for each model, and counterexamples.
 public final class TextRecorder: Recorder {
   /// The details that the user wants to see beside the verdicts.
@@ -216,7 +218,8 @@ public final class TextRecorder: Recorder {
   // MARK: Sweeps
 
   private func addRow(_ report: Report, _ context: RunEvent.Context) {
-    let verdict = report.finding + report.inEnvironment + (report.expectation.isMet ? "" : " (unexpected)")
+    var verdict = report.finding + report.inEnvironment + (report.expectation.isMet ? "" : " (unexpected)")
+    if report.specificationRemarks.hiddenDeadlock != nil { verdict += " (\(HiddenDeadlock.title))" }
     if let row = sweep?.rows.count { sweep?.quantities[row] = report.quantities.filter { $0.verdict != .leftOut } }
     sweep?.rows.append(
       context.values.map(\.value) + [
