@@ -2,7 +2,7 @@ import DistCheckKernel
 
 // How traces show the steps of an action.
 extension Action {
-  /// The action, taken by somebody who has no identity. Sequence diagrams give this name a lane.
+  /// Names the actor that takes this action, when that actor has no identity. Sequence diagrams give the name a lane.
   ///
   /// ```swift
   /// Action("Charge", receiving: \.network) { s, m in … } then: { s, m in … }.by("bank")
@@ -15,7 +15,7 @@ extension Action {
     }
   }
 
-  /// The action, taken by the process that its first parameter leads to: `.by { (m: Message) in m.target }`.
+  /// Derives the process that takes this action from the first parameter: `.by { (m: Message) in m.target }`.
   public func by<First: BitwiseCopyable, Actor: BitwiseCopyable>(_ actor: @escaping (First) -> Actor) -> Action {
     let arguments = InstanceArguments(table.identity)
     return with { table in
@@ -26,7 +26,7 @@ extension Action {
     }
   }
 
-  /// The action, as one that only lets time pass. Traces show a run of such steps as one. An action that is called `Tick`,
-  /// or is declared with `ticking:`, needs no such mark.
+  /// Marks an action that only lets time pass. Traces show consecutive steps of such an action as one step. An action
+  /// that is named `Tick`, or is declared with `ticking:`, does not need this mark.
   public func tick() -> Action { with { $0.isTick = true } }
 }

@@ -1,15 +1,15 @@
 import DistCheckKernel
 
-// Guards that bind: what a guard finds out is handed to the effect. Such a guard returns an optional, nil where the action is
-// not enabled, and is evaluated once more where the action is taken.
+// Binding guards pass a value to the effect. Such a guard returns an optional, which is nil if the action is not
+// enabled. The guard is evaluated again when the action is taken.
 // ```swift
 // Action("Deliver", for: Node.self, finding: Message.self) { s, n in s.inbox[n].front } then: { s, n, message in … }
 // ```
-// The label is what keeps Swift from trying these initialisers with every guard and effect that there is, which takes a minute
-// where effects are long.
+// The `finding:` label stops Swift from trying these initialisers for every other guard and effect, which takes a
+// minute when effects are long.
 
 extension Action {
-  /// An action without parameters whose guard finds out what the effect needs.
+  /// An action without parameters, whose guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<Content>(
     _ name: String, finding: Content.Type = Content.self, fairness: Fairness = .none, fault: FaultKind? = nil,
@@ -26,7 +26,7 @@ extension Action {
       })
   }
 
-  /// An action with a parameter that ranges over a finite type, whose guard finds out what the effect needs.
+  /// An action with a parameter that ranges over a finite type. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, Content>(
     _ name: String, for a: A.Type, finding: Content.Type = Content.self, fairness: Fairness = .none,
@@ -43,7 +43,7 @@ extension Action {
       })
   }
 
-  /// An action with two parameters that range over finite types, whose guard finds out what the effect needs.
+  /// An action with two parameters that range over finite types. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, finding: Content.Type = Content.self, fairness: Fairness = .none,
@@ -60,7 +60,7 @@ extension Action {
       })
   }
 
-  /// An action with three parameters that range over finite types, whose guard finds out what the effect needs.
+  /// An action with three parameters that range over finite types. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, finding: Content.Type = Content.self,
@@ -77,7 +77,7 @@ extension Action {
       })
   }
 
-  /// An action with four parameters that range over finite types, whose guard finds out what the effect needs.
+  /// An action with four parameters that range over finite types. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, finding: Content.Type = Content.self,
@@ -94,7 +94,7 @@ extension Action {
       })
   }
 
-  /// An action with five parameters that range over finite types, whose guard finds out what the effect needs.
+  /// An action with five parameters that range over finite types. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type,
@@ -112,7 +112,7 @@ extension Action {
       })
   }
 
-  /// An action with six parameters that range over finite types, whose guard finds out what the effect needs.
+  /// An action with six parameters that range over finite types. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type,
@@ -131,7 +131,7 @@ extension Action {
       })
   }
 
-  /// An action with seven parameters that range over finite types, whose guard finds out what the effect needs.
+  /// An action with seven parameters that range over finite types. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, G: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type, _ g: G.Type,
@@ -150,7 +150,7 @@ extension Action {
       })
   }
 
-  /// An action with eight parameters that range over finite types, whose guard finds out what the effect needs.
+  /// An action with eight parameters that range over finite types. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, G: Finite, H: Finite, Content>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type, _ g: G.Type,
@@ -169,8 +169,8 @@ extension Action {
       })
   }
 
-  /// An action with a parameter that ranges over the elements of a part of the state, whose guard finds out what the effect
-  /// needs.
+  /// An action with a parameter that ranges over the elements of a container in the state. The guard returns a value
+  /// for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<Elements: Choosable & BitwiseCopyable, Content>(
     _ name: String, each path: KeyPath<State, Elements>, finding: Content.Type = Content.self,
@@ -187,8 +187,8 @@ extension Action {
       })
   }
 
-  /// An action with a parameter over a finite type, and one over the elements of a part of the state that belongs to it,
-  /// whose guard finds out what the effect needs.
+  /// An action with two parameters. The first ranges over a finite type, and the second over the elements of a
+  /// container that depends on the first. The guard returns a value for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Finite, Elements: Choosable, Content>(
     _ name: String, for a: A.Type, each elements: @escaping (borrowing State, A) -> Elements,

@@ -9,7 +9,8 @@ import DistCheckKernel
 /// On("Charge", \.network, Message.charge) { s, customer in s.charges[customer] += 1 }
 /// On("Vote", \.network, Message.vote) { s, voter, term in term == s.term } then: { s, voter, term in … }
 /// ```
-/// The message is taken off the network as with `receiving:`. A payload of more than three values comes as one tuple.
+/// The message is removed from the network, as with `receiving:`. A payload of more than three values is passed as one
+/// tuple.
 @inlinable @inline(__always)
 public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCopyable>(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A) -> Message,
@@ -49,7 +50,7 @@ public func On<State: BitwiseCopyable, let capacity: Int, Message>(
     then: { s, _ in effect(&s) })
 }
 
-/// The same for a case with two values.
+/// An action that receives messages of a case with two associated values.
 @inlinable @inline(__always)
 public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCopyable, B: BitwiseCopyable>(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A, B) -> Message,
@@ -71,7 +72,7 @@ public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCop
     })
 }
 
-/// The same for a case with three values.
+/// An action that receives messages of a case with three associated values.
 @inlinable @inline(__always)
 public func On<
   State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable
@@ -139,7 +140,7 @@ public func On<State: BitwiseCopyable, let capacity: Int, Node, Body>(
     then: { s, m in effect(&s, m) })
 }
 
-/// The same for a case with two values.
+/// An action that receives packets whose body is a case with two associated values.
 @inlinable @inline(__always)
 public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: BitwiseCopyable, B: BitwiseCopyable>(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Packet<Node, Body>>>, _ kind: (A, B) -> Body,
@@ -161,7 +162,7 @@ public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: Bitwise
     })
 }
 
-/// The same for a case with three values.
+/// An action that receives packets whose body is a case with three associated values.
 @inlinable @inline(__always)
 public func On<
   State: BitwiseCopyable, let capacity: Int, Node, Body, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable

@@ -1,9 +1,10 @@
 import DistCheckKernel
 
-// Fairness of a part of an action: of those of its instances that satisfy a condition, which may depend on the state.
+// Conditional fairness applies only to those instances of an action that satisfy a condition, which may depend on the
+// state.
 extension Action {
-  /// The action, which is fair only while a condition on the state is true. It is as if there were two actions: one has
-  /// this condition in its guard and is fair, the other is not.
+  /// Makes the action fair only while a condition on the state is true. The result behaves like two actions: a fair one
+  /// that has this condition in its guard, and an unfair one.
   ///
   /// ```swift
   /// Action("Deliver", fairness: .strong) { s in … } then: { s in … }
@@ -11,12 +12,12 @@ extension Action {
   /// ```
   /// ``Model/fairness(_:of:)`` replaces both the fairness and the condition.
   ///
-  /// - Parameter holds: Is asked where an instance is enabled and changes the state.
+  /// - Parameter holds: The condition. It is evaluated when an instance is enabled and changes the state.
   public func fair(where holds: @escaping (borrowing State) -> Bool) -> Action {
     fair(types: []) { state, _ in holds(state.assumingMemoryBound(to: State.self).pointee) }
   }
 
-  /// The action, of which only those instances are fair whose first parameter satisfies a condition:
+  /// Restricts the action's fairness to the instances whose first parameter satisfies a condition:
   ///
   /// ```swift
   /// Action("Receive", receiving: \.network, fairness: .strong.each) { s, m in … } then: { s, m in … }
@@ -32,7 +33,7 @@ extension Action {
     }
   }
 
-  /// The action, of which only those instances are fair whose first two parameters satisfy a condition.
+  /// Restricts the action's fairness to the instances whose first two parameters satisfy a condition.
   public func fair<A: BitwiseCopyable, B: BitwiseCopyable>(
     for a: A.Type, _ b: B.Type, where holds: @escaping (borrowing State, A, B) -> Bool
   ) -> Action {
@@ -44,7 +45,7 @@ extension Action {
     }
   }
 
-  /// The action, of which only those instances are fair whose first three parameters satisfy a condition.
+  /// Restricts the action's fairness to the instances whose first three parameters satisfy a condition.
   public func fair<A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable>(
     for a: A.Type, _ b: B.Type, _ c: C.Type, where holds: @escaping (borrowing State, A, B, C) -> Bool
   ) -> Action {
@@ -75,10 +76,10 @@ extension ActionTable {
   }
 }
 
-/// The values of the parameters of instances, from what tells these apart.
+/// Recovers the parameter values of an instance from the action's `InstanceIdentity`.
 struct InstanceArguments {
   private let identity: InstanceIdentity
-  /// Of the values of each parameter. To ask for them allocates.
+  /// The number of values of each parameter. It is cached because computing it allocates memory.
   private let counts: [Int]
 
   init(_ identity: InstanceIdentity) {

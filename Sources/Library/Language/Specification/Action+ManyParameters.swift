@@ -2,7 +2,8 @@ import DistCheckKernel
 
 // MARK: Five parameters over finite types, and more
 
-// The last one would do for all of these, but Swift 6.3 infers no closure's types from a parameter pack.
+// The last initialiser could replace all the others, but Swift 6.3 cannot infer a closure's types from a parameter
+// pack.
 
 extension Action {
   /// An action with five parameters that range over finite types; the first changes fastest.
@@ -121,9 +122,10 @@ extension Action {
 
   /// An action with nine or more parameters that range over finite types; the first changes fastest.
   ///
-  /// From nine parameters on, Swift 6.3 wants to see the type of the effect's first one:
+  /// With nine or more parameters, Swift 6.3 needs an explicit type for the effect's first parameter:
   /// `then: { (s: inout State, a, b, c, d, e) in … }`.
-  // Otherwise Swift prefers it where a guard compares a parameter with an optional, and leaves its code generic.
+  // Disfavoured because Swift would otherwise choose this overload when a guard compares a parameter with an optional,
+  // and would not specialise its code.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<each Parameter: Finite>(
     _ name: String, for parameters: repeat (each Parameter).Type, fairness: Fairness = .none, fault: FaultKind? = nil,

@@ -1,22 +1,22 @@
 import DistCheckKernel
 
 extension Network {
-  /// How many ways to receive there are to try: each slot once, or twice where the network duplicates, once to go and
-  /// once to stay.
+  /// The number of receipts, which are the ways to receive a message. Each slot has one receipt. On a duplicating
+  /// network it has two: one removes the message, and the other leaves it in flight.
   @inlinable @inline(__always)
   var receiptCount: Int { transport.duplicates ? elements.count &* 2 : elements.count }  // a capacity is at most 65,535
 
-  /// Which message a receipt delivers, and whether it stays.
+  /// The index of the message that a receipt delivers, and whether the message stays in the network.
   @inlinable @inline(__always)
   func receipt(_ ordinal: Int) -> (index: Int, stays: Bool) {
     transport.duplicates ? (ordinal &>> 1, ordinal & 1 == 1) : (ordinal, transport.isGrowing)
   }
 
-  /// Whether a receipt is one of a message that can be received once more, though it was sent once.
+  /// Whether a receipt duplicates its message, by leaving it in the network to be received again.
   @inlinable @inline(__always)
   func isDuplication(_ ordinal: Int) -> Bool { transport.duplicates && ordinal & 1 == 1 }
 
-  /// The message of a receipt, taken off the network unless it stays.
+  /// Returns the message of a receipt, and removes it from the network unless the receipt says that it stays.
   @inlinable @inline(__always)
   mutating func receive(_ ordinal: Int) -> Message {
     let (index, stays) = receipt(ordinal)
@@ -25,7 +25,7 @@ extension Network {
     return message
   }
 
-  /// The message of a receipt by its bytes: whether it stays is the network's affair.
+  /// Writes the bytes that identify the message of a receipt. Whether the message stays is not part of that identity.
   @inlinable
   func writeMessage(of ordinal: Int, _ identity: ValueIdentity<Message>, to bytes: UnsafeMutableRawPointer) -> Int {
     identity.write(elements[receipt(ordinal).index], to: bytes)
@@ -39,8 +39,8 @@ extension Network {
 }
 
 extension Action {
-  /// An action that receives a message: its parameter ranges over the messages that can be received, and the message
-  /// is taken off the network before the effect, as the network's ``Transport`` says.
+  /// An action that receives a message. Its parameter ranges over the messages that can be received. Before the effect
+  /// runs, the message is removed from the network according to the network's ``Transport``.
   ///
   /// - Parameter path: The network, a stored property of the state: `\.network`.
   @inlinable @inline(__always)
@@ -67,10 +67,10 @@ extension Action {
     }
   }
 
-  /// An action that receives one kind of message, taken apart.
+  /// An action that receives one kind of message, and extracts its content.
   ///
-  /// The guard returns what the effect needs to know of the message, or nil if the action is not for this message or
-  /// not enabled. Write the type that it returns. Otherwise the compiler reports mistakes in other actions here:
+  /// The guard returns the content that the effect needs, or nil if the action does not handle this message or is not
+  /// enabled. Write the guard's return type, or the compiler may report mistakes in other actions here:
   /// ```swift
   /// Action("HandleVote", receiving: \.network) { s, m -> Bool? in
   ///   if case .vote(let granted) = m.body { granted } else { nil }
@@ -102,8 +102,8 @@ extension Action {
     }
   }
 
-  /// An action that receives one kind of message, taken apart. `finding:` names the type that the guard returns, so
-  /// that the compiler does not have to infer it.
+  /// An action that receives one kind of message, and extracts its content. `finding:` names the type that the guard
+  /// returns, so that the compiler does not have to infer it.
   @inlinable @inline(__always)
   public init<let capacity: Int, Message: NetworkMessage, Content>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>, finding: Content.Type,
@@ -115,9 +115,9 @@ extension Action {
       name, receiving: path, fairness: fairness, fault: fault, file: file, line: line, when: content, then: effect)
   }
 
-  /// A channel that holds a limited number of messages: while more are on their way, any of them can be lost.
+  /// Models a channel that holds a limited number of messages. While more are in flight, any of them can be lost.
   ///
-  /// The capacity of the ``Network`` is not such a limit: to exceed it is an error of the specification.
+  /// The capacity of the ``Network`` is not such a limit: exceeding the capacity is an evaluation error.
   ///
   /// - Parameter limit: How many messages the channel holds.
   @inlinable @inline(__always)
@@ -138,7 +138,8 @@ extension Action {
   /// The loss of a message, if the network's ``Transport`` loses messages. Any message that could be received can be
   /// lost.
   ///
-  /// Declare it once, beside the actions that receive. It is never enabled on a network that loses nothing.
+  /// Declare this action once, next to the actions that receive. It is never enabled on a network that does not lose
+  /// messages.
   @inlinable @inline(__always)
   public init<let capacity: Int, Message: NetworkMessage>(
     _ name: String, losing path: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID,
@@ -155,7 +156,8 @@ extension Action {
   }
 }
 
-// These are inlined, since proofs and tables read the code of `instanceCount` and `isFaulty`.
+// These initialisers are inlined, because proofs and the transition cache read the code of `instanceCount` and
+// `isFaulty`.
 extension ActionTable {
   /// An action with an instance for each way to receive a message.
   @inlinable @inline(__always)

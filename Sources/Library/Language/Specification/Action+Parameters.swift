@@ -1,10 +1,10 @@
 import DistCheckKernel
 
-// How many instances an action over finite types has is tested before the search (`Parameters`): at most 2 to the 32. So the
-// products of counts do not overflow.
+// Before the search, `Parameters` checks that an action over finite types has at most 2^32 instances. The products of
+// counts in this file therefore cannot overflow.
 //
-// Every initialiser spells out the closure that expands a state, so that it captures the guard and the effect themselves:
-// one more function between them and the loop, and they are no longer inlined.
+// Every initialiser spells out the closure that expands a state, so that the closure captures the guard and the effect
+// directly. With one more function between them and the loop, they would no longer be inlined.
 
 // MARK: Parameters over finite types
 
@@ -107,7 +107,7 @@ extension Action {
   }
 }
 
-/// How many combinations of values some finite types have. Tested before the search not to overflow.
+/// The number of combinations of values of the given finite types. A check before the search rules out an overflow.
 @inlinable @inline(__always)
 func combinations<each P: Finite>(_ types: repeat (each P).Type) -> Int {
   var product = 1
@@ -115,8 +115,8 @@ func combinations<each P: Finite>(_ types: repeat (each P).Type) -> Int {
   return product
 }
 
-/// How many instances there are of an action with some owners, each of which has some slots to choose from. Ordinals have
-/// 32 bits.
+/// The number of instances of an action that has `owners` owners with `slots` choices each. It is an evaluation error
+/// if their ordinals do not fit into 32 bits.
 @inlinable @inline(__always)
 func instances(_ owners: Int, _ slots: Int) -> Int {
   let (product, isTooLarge) = owners.multipliedReportingOverflow(by: slots)
@@ -126,11 +126,11 @@ func instances(_ owners: Int, _ slots: Int) -> Int {
   return product
 }
 
-/// Ordinals of instances have 32 bits.
+/// The maximum number of instances of an action, whose ordinals have 32 bits.
 @inlinable @inline(__always)
 var mostInstances: Int { 1 << 32 }
 
-/// Splits the value of one parameter off an ordinal.
+/// Extracts the value of the next parameter from an ordinal, and leaves the remaining parameters in `rest`.
 @inlinable @inline(__always)
 func digit<P: Finite>(_: P.Type, _ rest: inout Int) -> P {
   let digit = rest % P.count
@@ -140,16 +140,16 @@ func digit<P: Finite>(_: P.Type, _ rest: inout Int) -> P {
 
 // MARK: Parameters over what is in the state
 
-/// Something in the state whose elements a parameter can range over; they are `BitwiseCopyable`.
+/// A container in the state whose elements a parameter can range over. The elements must be `BitwiseCopyable`.
 public protocol Choosable {
   associatedtype Choice
-  /// How many places there are to look at.
+  /// The number of slots to choose from.
   var choiceCount: Int { get }
-  /// The element at a place; nil when there is none to choose.
+  /// The element in a slot, or nil if the slot offers no choice.
   func choice(at index: Int) -> Choice?
 }
 
-/// A stored property of a state, by its offset: a key path is too slow where states are explored.
+/// A stored property of a state, accessed by its offset because a key path is too slow for the search.
 @frozen @usableFromInline
 struct Part<State, Value> {
   @usableFromInline let offset: Int
@@ -175,7 +175,7 @@ struct Part<State, Value> {
 
 extension Action {
   /// An action with a parameter that ranges over the elements of a set, bag, queue, log or network in the state, or
-  /// over what an optional holds.
+  /// over the value of an optional.
   ///
   /// - Parameter path: A stored property of the state: `\.members`.
   @inlinable @inline(__always)
@@ -204,8 +204,8 @@ extension Action {
       }, parameterTypes: [Elements.Choice.self])
   }
 
-  /// An action with a parameter over a finite type, and one over the elements of a part of the state that belongs to
-  /// it: `for: Server.self, each: { s, i in s.inbox[i] }`.
+  /// An action with two parameters. The first ranges over a finite type, and the second over the elements of a
+  /// container that depends on the first: `for: Server.self, each: { s, i in s.inbox[i] }`.
   @inlinable @inline(__always)
   public init<A: Finite, Elements: Choosable>(
     _ name: String, for a: A.Type, each elements: @escaping (borrowing State, A) -> Elements,
@@ -214,7 +214,7 @@ extension Action {
     then effect: @escaping (inout State, A, Elements.Choice) -> Void
   ) where Elements.Choice: BitwiseCopyable {
     let choices = ValueIdentity<Elements.Choice>()
-    // Instances are numbered owner by owner, with as many slots for each as the fullest has elements.
+    // The owner changes fastest in the ordinal. Every owner gets as many slots as the fullest container has.
     table = ActionTable(
       name: name, location: SourceLocation(file: file, line: line),
       expand: { source, buffer, first, limit in
@@ -251,8 +251,8 @@ extension Action {
   }
 }
 
-/// Writes bytes that identify a value within its type. One of a finite type is known by its ordinal, as it is where a
-/// parameter ranges over all of them.
+/// Writes bytes that identify a value within its type. A value of a finite type is identified by its ordinal, just as
+/// it is when a parameter ranges over the whole type.
 @usableFromInline
 struct ValueIdentity<T: BitwiseCopyable> {
   private let ordinal: ((UnsafeRawPointer) -> Int)?
@@ -260,7 +260,7 @@ struct ValueIdentity<T: BitwiseCopyable> {
   @usableFromInline @inline(never)
   init() { ordinal = (T.self as? any Finite.Type)?.readOrdinal }
 
-  /// Writes it, and says how many bytes that takes.
+  /// Writes the bytes that identify a value, and returns their number.
   @usableFromInline @inline(never)
   func write(_ value: T, to bytes: UnsafeMutableRawPointer) -> Int {
     guard let ordinal else { return DistCheckLanguage.write(value, to: bytes) }
@@ -287,7 +287,7 @@ func write<T: BitwiseCopyable>(_ value: T, to bytes: UnsafeMutableRawPointer) ->
 }
 
 extension Value {
-  /// A value of a finite type as traces write it, and any other value as Swift does.
+  /// Describes a value as traces do if its type is finite, and with Swift's own description otherwise.
   @usableFromInline @inline(never)
   init<T>(describing value: T) { self = (try? Layout.of(T.self))?.value(of: value) ?? .name("\(value)") }
 }

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A guarded action: in a state in which the guard is true, the effect may happen, all at once.
+/// A guarded action. In any state in which the guard is true, the effect may happen as one atomic step.
 ///
 /// ```swift
 /// Action("RMPrepare", for: RM.self) { s, rm in
@@ -11,15 +11,15 @@ import DistCheckKernel
 /// ```
 /// An action without a guard is always enabled: `Action("Reset") { s in s.count = 0 }`.
 ///
-/// Whatever can be chosen is a parameter: the action has an instance for each combination of their values. Parameters
+/// Every choice is a parameter, and the action has an instance for each combination of parameter values. Parameters
 /// range over finite types (`for:`), over the elements of a container in the state (`each:`), or over the messages that
 /// can be received (`receiving:`).
 ///
-/// `fairness:` says that the action cannot be put off for ever: the action as a whole (`.weak`) or each of its
-/// instances (`.weak.each`), see ``Fairness``. Only temporal properties such as ``Eventually`` depend on it.
+/// `fairness:` says that the action cannot be postponed forever. It applies to the action as a whole (`.weak`) or to
+/// each instance (`.weak.each`); see ``Fairness``. Only temporal properties such as ``Eventually`` depend on it.
 ///
-/// Whatever can go wrong around the protocol is an action, too, and is marked as a fault: `fault: .crash`, see
-/// ``FaultKind``. Traces and coverage show the mark. A model or the command line says how often faults may happen, see
+/// A failure in the protocol's environment is an action too, and is marked as a fault with `fault: .crash` or another
+/// ``FaultKind``. Traces and coverage show the mark. A model or the command line sets the fault budget; see
 /// ``Model/faults(_:)``.
 ///
 /// An enabled instance whose effect changes nothing is still a step, and counts as a generated state, as in TLC.
@@ -40,7 +40,7 @@ public struct Action<State: BitwiseCopyable> {
   }
 }
 
-/// A role or a server among the actions. Lowering makes the actions that it stands for.
+/// A role or a server in the list of actions. Lowering expands it into ordinary actions.
 @usableFromInline
 enum ActionDeclaration {
   case role(RoleDeclaration)
@@ -50,7 +50,8 @@ enum ActionDeclaration {
 /// The actions of a specification, in the order of their declaration.
 public typealias Actions<State: BitwiseCopyable> = [Action<State>]
 
-/// None of this is inlined: it runs once, and would be compiled again for every size of every model.
+/// Builds the list of actions. It is not inlined, because it runs only once and would be recompiled for every size of
+/// every model.
 @resultBuilder
 public enum ActionsBuilder<State: BitwiseCopyable> {
   public static func buildExpression(_ action: Action<State>) -> Actions<State> { [action] }
@@ -62,14 +63,14 @@ public enum ActionsBuilder<State: BitwiseCopyable> {
   public static func buildArray(_ parts: [Actions<State>]) -> Actions<State> { parts.flatMap { $0 } }
 }
 
-/// Describes an action's parameters for reports. Made by functions that are not inlined: it is wanted for a few
-/// steps of a trace, and would be compiled again for every size of every model.
+/// Describes an action's parameters for reports. The functions that build it are not inlined, because they are needed
+/// only for a few steps of a trace, and would be recompiled for every size of every model.
 @usableFromInline
 struct Parameters {
   let types: [Any.Type]
-  /// Why they cannot be the parameters of an action; nil when they can.
+  /// Returns the reason why these types cannot be the parameters of an action, or nil if they can.
   let flaw: () -> String?
-  /// How many values each has.
+  /// Returns the number of values of each parameter.
   let counts: () -> [Int]
   let instanceCount: (UnsafeRawPointer) -> Int
   let arguments: (UnsafeRawPointer, Int) -> [Value]

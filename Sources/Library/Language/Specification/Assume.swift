@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Something that the constants have to satisfy: `Assume("quorums intersect") { 2 * quorum > acceptors }`.
+/// A condition that the constants have to satisfy: `Assume("quorums intersect") { 2 * quorum > acceptors }`.
 public struct Assume {
   public let name: String
   public let location: SourceLocation

@@ -1,11 +1,12 @@
 import DistCheckKernel
 
-/// Tells whether a value of an enum is of one case, and takes its payload out, by looking at its bytes. Swift has no way to
-/// name a case but its constructor, so the case is found by calling that. The memory is never released.
+/// Matches one case of an enum, and extracts its payload, by inspecting a value's bytes. Swift can refer to a case only
+/// through its constructor, so the matcher identifies the case by calling that constructor. The matcher's memory is
+/// never released.
 @frozen @usableFromInline
 struct CaseMatcher<Value: BitwiseCopyable, Payload: BitwiseCopyable> {
   @usableFromInline let tests: UnsafeBufferPointer<Layout.ByteTest>
-  /// By byte, the bits of the payload. The others can tell the case.
+  /// The bits of each byte that belong to the payload. The other bits may hold the enum's tag.
   @usableFromInline let mask: UnsafePointer<UInt8>
 
   @inlinable @inline(__always)
@@ -30,14 +31,15 @@ struct CaseMatcher<Value: BitwiseCopyable, Payload: BitwiseCopyable> {
     }
   }
 
-  /// - Parameter constructor: Of a case with a payload.
+  /// - Parameter constructor: The constructor of a case with a payload.
   @usableFromInline @inline(never)
   init(_ constructor: (Payload) -> Value) {
     guard let layout = try? Layout.of(Value.self), case .enumeration(let enumeration) = layout.kind,
       let payloadLayout = try? Layout.of(Payload.self), payloadLayout.size <= layout.size
     else { Self.refuse() }
     let bits = Packing.significantBits(payloadLayout).withUnsafeBytes { Array($0) }
-    /// The case of the value that the constructor makes of some bytes; nil if these are not its payload.
+
+    /// The tag of the value that the constructor builds from `bytes`, or nil if that value has a different payload.
     func tag(of bytes: [UInt8]) -> Int? {
       withMemory(of: constructor(bytes.withUnsafeBytes { $0.loadUnaligned(as: Payload.self) })) { value in
         let found = (0..<payloadLayout.size).map {
@@ -47,33 +49,38 @@ struct CaseMatcher<Value: BitwiseCopyable, Payload: BitwiseCopyable> {
         return isSame[0] == isSame[1] ? enumeration.tag(value) : nil
       }
     }
+
     let zeros = bits.map { _ in UInt8(0) }
     guard let own = tag(of: zeros), enumeration.cases[own].payload?.size == payloadLayout.size,
       let tests = enumeration.tests(for: own, size: layout.size)
     else { Self.refuse() }
-    // A closure that changes the payload on the way is no constructor.
+
+    // Reject a closure that changes the payload, because it is not a constructor.
     for byte in bits.indices where bits[byte] & 1 == 1 {
       var bytes = zeros
       bytes[byte] = 1
       if tag(of: bytes) != own { Self.refuse() }
     }
+
     self.tests = UnsafeBufferPointer(lasting: tests)
     mask = UnsafeBufferPointer(lasting: bits).baseAddress!
   }
 
-  /// - Parameter value: Of a case without payload.
+  /// - Parameter value: A case without a payload.
   @usableFromInline @inline(never)
   init(equalTo value: Value) {
     guard let layout = try? Layout.of(Value.self) else { Self.refuse() }
     var bytes = [UInt8](repeating: 0, count: layout.size + 1)
     UnusedBytes.write(value, to: &bytes)
     let bits = Packing.significantBits(layout).withUnsafeBytes { Array($0) }
-    // Containers have cleared what the case does not use, and a copy leaves anything only in padding.
+
+    // Containers clear the bytes that a case does not use, and copying leaves garbage only in padding.
     var used = bits
     if case .enumeration(let enumeration) = layout.kind {
       let tag = withMemory(of: value) { enumeration.tag($0) }
       if enumeration.cases[tag].payload == nil { used = enumeration.tagBits(size: layout.size)[tag] }
     }
+
     tests = UnsafeBufferPointer(
       lasting: (0..<layout.size).filter { used[$0] != 0 }.map {
         Layout.ByteTest(offset: $0, mask: used[$0], value: bytes[$0] & used[$0], isEqual: true)

@@ -3,8 +3,8 @@ import DistCheckTemporal
 
 /// A formula of linear temporal logic over predicates of states and steps.
 ///
-/// Made from ``now(_:)``, ``step(_:)``, ``enabled(_:_:)`` and ``taken(_:_:)`` by `always`, `eventually`, `next`, `until`,
-/// `release`, `weakUntil`, `~>` (leads to), `==>` (implies), `!`, `&&` and `||`:
+/// Build a formula from ``now(_:)``, ``step(_:)``, ``enabled(_:_:)`` and ``taken(_:_:)`` with the operators `always`,
+/// `eventually`, `next`, `until`, `release`, `weakUntil`, `~>` (leads to), `==>` (implies), `!`, `&&` and `||`:
 /// ```swift
 /// var request: Formula<State> { now { s in s.isWaiting } }
 /// var reply: Formula<State> { now { s in s.isServed } }
@@ -12,21 +12,21 @@ import DistCheckTemporal
 ///   Temporal("every request is answered", always(request ~> reply))
 /// }
 /// ```
-/// A formula is true or false at each position of a behaviour; a property says that it is true at the first one. A
-/// behaviour is a sequence of steps, each of which changes the state. It goes on for ever, or it stops: then its last
-/// state is repeated for ever. (Pnueli, "The Temporal Logic of Programs", 1977.)
+/// A formula is true or false at each position of a behaviour, and a property claims that it is true at the first
+/// position. A behaviour is a sequence of steps, each of which changes the state. If a behaviour stops, its last state
+/// is repeated forever. (Pnueli, "The Temporal Logic of Programs", 1977.)
 public struct Formula<State: BitwiseCopyable> {
   var formula: LTL
-  /// The predicates, each once: a formula that occurs twice in another one is evaluated once.
+  /// The distinct predicates of the formula. A subformula that occurs twice is evaluated only once.
   private(set) var atoms: [Atom]
-  /// The formulas without temporal operators that stand to the left of `~>` or `==>`.
+  /// The subformulas to the left of `~>` or `==>` that have no temporal operators.
   private(set) var triggers: [LTL] = []
 
-  /// A class, so that it is known when it comes twice.
+  /// A predicate of the formula. It is a class so that repeated occurrences can be recognised by identity.
   final class Atom {
     enum Content {
       case predicate(TemporalProperty.Atom)
-      /// Of the action with a name, whose first parameters have these values.
+      /// A predicate about the named action, restricted to instances whose first parameters have these values.
       case action(String, Relation, arguments: [(type: any Finite.Type, ordinal: Int)])
     }
     enum Relation { case enabled, taken }
@@ -105,8 +105,8 @@ public func step<State: BitwiseCopyable>(
     })
 }
 
-/// An action can be taken: the guard of some instance is true. With arguments, only instances count whose first
-/// parameters have these values.
+/// The action is enabled: the guard of some instance is true. If you pass arguments, only the instances whose first
+/// parameters have these values count.
 ///
 /// ```swift
 /// Temporal("the lock is fair", forAll(Client.self) { c in always(eventually(enabled("Enter", c))) })
@@ -119,8 +119,8 @@ public func enabled<State, each Argument: Finite>(
   Formula(.enabled, action, ordinals(repeat each arguments))
 }
 
-/// The next step is one of this action: it changes the state, and some instance leads to the new state. With arguments,
-/// only instances count whose first parameters have these values.
+/// The next step takes this action: the step changes the state, and some instance leads to the new state. If you pass
+/// arguments, only the instances whose first parameters have these values count.
 ///
 /// If two actions lead to the same state, the step counts for both. If a behaviour stops, no action is taken.
 /// (Lamport's ⟨A⟩ over all variables: "The Temporal Logic of Actions", 1994, section 2.4.)
@@ -170,18 +170,18 @@ public func next<State: BitwiseCopyable>(_ holds: @escaping (borrowing State) ->
 /// The second formula becomes true, here or later, and the first one is true until then.
 public func until<State>(_ f: Formula<State>, _ g: Formula<State>) -> Formula<State> { f.joined(g) { .until($0, $1) } }
 
-/// The first formula is true until the second one becomes true, or for ever.
+/// The first formula is true until the second one becomes true, or forever.
 public func weakUntil<State>(_ f: Formula<State>, _ g: Formula<State>) -> Formula<State> {
   f.joined(g) { .weakUntil($0, $1) }
 }
 
-/// The second formula is true up to and including the position where the first one becomes true, or for ever.
+/// The second formula is true up to and including the position where the first one becomes true, or forever.
 public func release<State>(_ f: Formula<State>, _ g: Formula<State>) -> Formula<State> {
   f.joined(g) { .release($0, $1) }
 }
 
-/// The formula is true for every value of a finite type: `forAll(Client.self) { c in waits(c) ~> isServed(c) }`. Takes
-/// as long as a property for each value.
+/// The formula is true for every value of a finite type: `forAll(Client.self) { c in waits(c) ~> isServed(c) }`.
+/// Checking it takes as long as checking a separate property for each value.
 public func forAll<Parameter: Finite, State>(
   _ type: Parameter.Type, _ formula: (Parameter) -> Formula<State>
 ) -> Formula<State> {
@@ -189,8 +189,9 @@ public func forAll<Parameter: Finite, State>(
   return formulas.dropFirst().reduce(formulas.first ?? .true) { $0 && $1 }
 }
 
-/// The formula is true for at least one value of a finite type, the same one all the time:
-/// `forSome(Process.self) { p in always(isTrusted(p)) }`. Takes as long as a property for each value.
+/// The formula is true for at least one value of a finite type, which stays the same throughout the behaviour:
+/// `forSome(Process.self) { p in always(isTrusted(p)) }`. Checking it takes as long as checking a separate property for
+/// each value.
 public func forSome<Parameter: Finite, State>(
   _ type: Parameter.Type, _ formula: (Parameter) -> Formula<State>
 ) -> Formula<State> {
@@ -207,8 +208,8 @@ infix operator ==> : TemporalPrecedence
 extension Formula {
   /// Leads to: whenever the left side is true, the right side is true then or later.
   ///
-  /// The standard library declares this operator. It does not bind tighter or looser than `&&`, `||` and `==>`, so
-  /// write parentheses beside these.
+  /// The standard library declares this operator. It has no precedence relative to `&&`, `||` and `==>`, so use
+  /// parentheses when you combine it with them.
   public static func ~> (_ f: Formula, _ g: Formula) -> Formula {
     f.joined(g, hasTrigger: true) { .leadsTo($0, $1) }
   }

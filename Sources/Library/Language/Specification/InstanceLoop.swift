@@ -3,7 +3,7 @@ import DistCheckKernel
 /// The loop over instances that actions, lines of programs and servers share.
 @usableFromInline
 enum InstanceLoop<State: BitwiseCopyable> {
-  /// Writes the successors under the enabled instances. Guard and effect are inlined into the loop.
+  /// Writes the successor of each enabled instance. The guard and the effect are inlined into the loop.
   ///
   /// The function types here have no type parameters of their own; otherwise the optimiser leaves a call and a
   /// conversion at each instance.
@@ -11,7 +11,7 @@ enum InstanceLoop<State: BitwiseCopyable> {
   /// - Parameters:
   ///   - count: How many instances there are in this state.
   ///   - isEnabled: Whether the instance with this ordinal is enabled.
-  ///   - effect: Applies it to a copy of the state; the state itself is still there to read.
+  ///   - effect: Applies the instance to a copy of the state. The original state remains readable.
   @inlinable @inline(__always)
   static func explore(
     _ source: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int,

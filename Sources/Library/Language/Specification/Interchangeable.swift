@@ -6,9 +6,9 @@ import DistCheckKernel
 /// ```swift
 /// var interchangeable: Interchangeable { RM.self }
 /// ```
-/// Write one identity type a line. Where such identities occur follows from the types of the state. You thereby claim
-/// that no action, property, constraint or initial state treats one of them differently from the others, for example by
-/// its `index` or its `next`. The claim is tested on states while a symmetric model is explored.
+/// Write one identity type per line. distcheck finds the identities from the types in the state. By listing a type, you
+/// claim that no action, property, constraint or initial state treats one identity differently from the others, for
+/// example by using its `index` or `next`. The search of a symmetric model tests this claim on states that it explores.
 public struct Interchangeable {
   @usableFromInline let kinds: [Layout.IdentityKind]
 

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// An instance of a specification to check, and what is expected of it.
+/// An instance of a specification to check, together with its expected result.
 ///
 /// ```swift
 /// Model("three resource managers", TwoPhaseCommit<3>()).expects(.holds, distinctStates: 288)
@@ -9,37 +9,37 @@ import DistCheckKernel
 /// Without an expectation a model is expected to hold.
 public struct Model {
   public let name: String
-  /// Where it is written.
+  /// The place where the model is declared.
   public let location: SourceLocation
   public private(set) var expectation = Expectation(outcome: .holds)
   /// Whether states that differ only by an exchange of interchangeable identities are explored once.
   public private(set) var isSymmetric = false
-  /// Whether it takes too long for every day, and is checked only on request.
+  /// Whether the model is too slow for everyday runs, and is checked only on request.
   public private(set) var isNightly = false
   package private(set) var isOnlyProved: Bool = false
-  /// Fairness that is assumed instead of what the actions say; the last one that names an action counts.
+  /// Overrides of the fairness that the actions declare. If several name the same action, the last one wins.
   package private(set) var fairness: [(actions: [String], fairness: Fairness)] = []
   /// How often faults may happen.
   package private(set) var faultBudget = FaultBudget.unlimited
-  /// The properties that are checked; all where there are none.
+  /// The names of the properties to check. If the list is empty, all properties are checked.
   package private(set) var checked: [String] = []
   /// The expected values of quantities, by their names.
   package var claims: [(quantity: String, claim: Question.Claim)] = []
   /// Whether the `Inductive` properties are kept.
   private var hasStrengthenings = false
-  /// Whether it may stop in any state: deadlocks are not looked for.
+  /// Whether the system may stop in any state, which turns off the deadlock check.
   package private(set) var mayStop = false
-  /// Of a scenario, the steps and checks that take the place of a search.
+  /// For a scenario, the steps and checks that run instead of a search.
   package internal(set) var script: Script?
-  /// Of a model of other sizes, the one that has given the constants their values; empty of all others.
+  /// For a resized model, the original model that supplied the values of the constants. Empty for all other models.
   var origin: [Model] = []
-  /// The type of the specification, of which the constants are stored properties.
+  /// The type of the specification. Its stored properties are the constants.
   package let type: Any.Type
-  /// Shows the constants as the model gives them.
+  /// Calls `body` with the address of the specification, with the constants that the model sets.
   package let given: (_ body: (UnsafeRawPointer) -> Void) -> Void
-  /// Shows the constants as they are where nothing gives them a value.
+  /// Calls `body` with the address of a specification whose constants have their default values.
   package let defaults: (_ body: (UnsafeRawPointer) -> Void) -> Void
-  /// Erases the types, after a change to the constants in place.
+  /// Applies a change to the constants, and lowers the specification to an untyped transition system.
   @usableFromInline let lower: (ConstantChange) throws(SpecificationError) -> TransitionSystem
 
   @inlinable @inline(__always)
@@ -81,8 +81,7 @@ public struct Model {
     return model
   }
 
-  /// Says what result is expected. If you give counts, they have to be exactly right, provided that the search was
-  /// complete.
+  /// Sets the expected result. If you give counts and the search is complete, the counts must match exactly.
   public func expects(
     _ outcome: Expectation.Outcome, distinctStates: Int? = nil, generatedStates: Int? = nil, depth: Int? = nil
   ) -> Model {
@@ -96,37 +95,40 @@ public struct Model {
   /// ``Interchangeable``. Such a group of states is an orbit, and the expected counts are then numbers of orbits.
   public func symmetric() -> Model { with { $0.isSymmetric = true } }
 
-  /// Marks a model that takes too long for every day. It is checked only with `--nightly`, or if it is named.
+  /// Marks a model that is too slow for everyday runs. It is checked only with `--nightly`, or if you select it by
+  /// name.
   public func nightly() -> Model { with { $0.isNightly = true } }
 
-  /// The model for `prove`, without the bounds that a search needs. Not even `--nightly` searches it.
+  /// Marks a model that is only for `prove`, and lacks the bounds that a search needs. Not even `--nightly` searches
+  /// it.
   public func onlyProved() -> Model { nightly().with { $0.isOnlyProved = true } }
 
-  /// Assumes another fairness than the actions declare.
+  /// Overrides the fairness that the actions declare.
   ///
   /// ```swift
   /// Model("unfair", Mutex<2>()).fairness(.none).expects(.violates("everyone enters"))
   /// Model("fair channel", Bit()).fairness(.strong.each, of: "Receive")
   /// ```
-  /// - Parameter actions: The names of the actions; when there are none, all that are no faults: nothing has to go wrong.
-  ///   In a handler with `concurrency:`, a name without `#` means that step of each thread.
+  /// - Parameter actions: The names of the actions. If you name none, the fairness applies to all actions except
+  ///   faults, which are never forced to happen. In a handler with `concurrency:`, a name without `#` means that step
+  ///   of each thread.
   public func fairness(_ fairness: Fairness, of actions: String...) -> Model {
     with { $0.fairness.append((actions, fairness)) }
   }
 
-  /// Says how often faults may happen at most.
+  /// Sets the fault budget, which limits how often each kind of fault may happen.
   ///
   /// ```swift
   /// Model("one crash", Raft<3>()).faults([.crash: 1])
   /// Model("a perfect world", Raft<3>()).faults(.none)
   /// ```
-  /// Kinds of faults that are not named do not happen then. Without a budget, there are as many faults as the actions
-  /// allow. `--faults crash=1` on the command line replaces the budget.
+  /// Kinds of faults that the budget does not name never happen. Without a budget, faults happen as often as the
+  /// actions allow. `--faults crash=1` on the command line replaces the budget.
   public func faults(_ budget: FaultBudget) -> Model { with { $0.faultBudget = budget } }
 
-  /// Checks only these properties. That helps if the model violates another property on a shorter path: the search
-  /// would end there, and never come to the violation that you want to see.
-  /// A proof still uses the `Inductive` properties.
+  /// Checks only these properties. This helps if the model violates another property on a shorter path, where the
+  /// search would end before it reaches the violation that you want to see. A proof still uses the `Inductive`
+  /// properties.
   ///
   /// ```swift
   /// Model("any number of crashes", Bully<3>()).checking("one coordinator")
@@ -143,10 +145,10 @@ public struct Model {
   /// Allows the system to stop in every state, so that no deadlock is reported.
   public func mayStopAnywhere() -> Model { with { $0.mayStop = true } }
 
-  /// The model with the properties that only support a proof, which no search looks at.
+  /// A copy of the model that keeps the `Inductive` properties, which support proofs and which a search ignores.
   package func withStrengthenings() -> Model { with { $0.hasStrengthenings = true } }
 
-  /// The model with the expectation and the settings of another one.
+  /// A copy of the model with the expectation and the settings of another model.
   func saying(as other: Model) -> Model {
     var model = self
     model.expectation = other.expectation.withoutCounts
@@ -155,7 +157,7 @@ public struct Model {
     model.mayStop = other.mayStop
     model.faultBudget = other.faultBudget
     model.checked = other.checked
-    // Its checks are compiled for the states of its own sizes.
+    // A scenario's checks are compiled for the state type of the original sizes, so they do not work with other sizes.
     model.script = type == other.type ? other.script : other.script?.withoutChecks
     return model
   }
@@ -167,6 +169,7 @@ public struct Model {
       if system.interchangeable.isEmpty { throw .nothingInterchangeable }
       system = try system.symmetric()
     }
+
     for (names, fairness) in fairness {
       for name in names where !system.actions.contains(where: { $0.names.contains(name) }) {
         throw .noSuchAction(name)
@@ -191,6 +194,7 @@ public struct Model {
     }
     if !fairness.isEmpty { try system.validateFairness() }
     if system.chooseIdleThreads(system.actions) { system.hasCorrectedHandlers = true }
+
     if !hasStrengthenings { system = system.withoutStrengthenings() }
     let names = system.properties.map(\.name) + system.quantities.map(\.question.name)
     for name in checked where !names.contains(name) { throw .noSuchProperty(name) }
@@ -201,6 +205,7 @@ public struct Model {
       system.unselected = declared.filter { !(checked + claims.map(\.quantity)).contains($0) }
       system.properties.removeAll { !checked.contains($0.name) && !$0.isStrengthening }
     }
+
     if mayStop { system.mayStop = { _ in true } }
     for kind in faultBudget.limits.keys.sorted(by: { $0.name < $1.name }) where !system.faultKinds.contains(kind) {
       throw .noSuchFault(kind.name, others: system.faultKinds.map(\.name))
@@ -218,19 +223,19 @@ public struct Expectation: Equatable {
     case violates(String)
     /// A deadlock is found.
     case deadlocks
-    /// The specification itself fails: a capacity is exceeded, a value is out of range.
+    /// The specification has an evaluation error, such as an exceeded capacity or a value that is out of range.
     case fails
   }
   public var outcome: Outcome
-  /// Compared when they are given and the search was complete.
+  /// The expected counts. Each is compared only if it is given and the search was complete.
   public var distinctStates: Int?
   public var generatedStates: Int?
   public var depth: Int?
 
-  /// The same without counts: for other constants than those it was written for.
+  /// The expectation without its counts, for use with constants other than those that it was written for.
   package var withoutCounts: Expectation { Expectation(outcome: outcome) }
 
-  /// In what way a result differs from the expected one. Empty if it does not differ, or if the property that is
+  /// Describes how a result differs from the expected one. The list is empty if they agree, or if the property that is
   /// expected to be violated was not checked.
   public func mismatches(_ result: CheckResult) -> [String] {
     if case .violates(let name) = outcome, result.holds,
@@ -238,17 +243,20 @@ public struct Expectation: Equatable {
     {
       return []
     }
-    // A search leaves quantities to the command.
+
+    // The command evaluates quantities after the search, so only the counts can be compared here.
     if case .violates(let name) = outcome, result.holds, result.questions.contains(where: { $0.name == name }) {
       var counts = self
       counts.outcome = .holds
       return counts.mismatches(result)
     }
+
     let found = Self.outcomes(of: result)
     guard found.contains(outcome) else {
       return ["expected \(outcome), but \(found.first.map { "it \($0)" } ?? "the search is inconclusive")"]
     }
-    // Where something else than a temporal property is violated, the search ends there.
+
+    // The search ends early at any violation except that of a temporal property, and its counts are then incomplete.
     guard outcome == .holds || result.isComplete else { return [] }
     func mismatch(_ name: String, _ expected: Int?, _ found: Int) -> String? {
       guard let expected, expected != found else { return nil }

@@ -2,9 +2,9 @@ import DistCheckKernel
 
 /// This specification implements a more abstract one: every step is one that the abstract specification allows.
 ///
-/// The mapping says which abstract state a state stands for. Each initial state has to stand for a state in which the
-/// abstract specification begins. Each step has to be a step of the abstract specification, or to leave the abstract
-/// state as it is.
+/// The mapping computes the abstract state that corresponds to a state. Each initial state must map to an initial state
+/// of the abstract specification. Each step must either be a step of the abstract specification, or leave the abstract
+/// state unchanged.
 /// ```swift
 /// Refines("voting is consensus", Consensus<2>()) { s in
 ///   Consensus<2>.State(chosen: chosen(s))

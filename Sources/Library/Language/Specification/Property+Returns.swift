@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// What the steps of an action return, given the states before and after them. `distcheck drive` compares it with the
-/// `result` of a reply, and a search ignores it.
+/// Declares the value that a step of an action returns, given the states before and after the step. `distcheck drive`
+/// compares this value with the `result` of a reply, and a search ignores it.
 /// ```swift
 /// Returns("Get", for: Key.self) { s, next, key in s.value[key] }
 /// ```
@@ -15,7 +15,7 @@ public func Returns<State: BitwiseCopyable, Result: BitwiseCopyable>(
   }
 }
 
-/// The same with the first argument of the step.
+/// Declares the value that a step of an action returns, given the two states and the step's first argument.
 @inlinable @inline(__always)
 public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, Result: BitwiseCopyable>(
   _ action: String, for a: A.Type, file: String = #fileID, line: Int = #line,
@@ -26,7 +26,7 @@ public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, Result: BitwiseC
   }
 }
 
-/// The same with two arguments.
+/// Declares the value that a step of an action returns, given the two states and the step's first two arguments.
 @inlinable @inline(__always)
 public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, B: BitwiseCopyable, Result: BitwiseCopyable>(
   _ action: String, for a: A.Type, _ b: B.Type, file: String = #fileID, line: Int = #line,
@@ -40,7 +40,7 @@ public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, B: BitwiseCopyab
   }
 }
 
-/// The same with three arguments.
+/// Declares the value that a step of an action returns, given the two states and the step's first three arguments.
 @inlinable @inline(__always)
 public func Returns<
   State: BitwiseCopyable, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable, Result: BitwiseCopyable

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A value that traces show beside the state. It is not a condition, so it cannot be violated.
+/// A value that traces show next to the state. It is not a condition, so it cannot be violated.
 /// ```swift
 /// Show("leader") { s in Server.all.first { n in s.role[n] == .leader } }
 /// ```
@@ -14,7 +14,7 @@ public func Show<State: BitwiseCopyable, Shown: BitwiseCopyable>(
   }
 }
 
-/// The same as a text.
+/// A text that traces show next to the state.
 @inlinable @inline(__always)
 public func Show<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, text: @escaping (borrowing State) -> String

@@ -20,8 +20,8 @@ public func LeadsTo<State: BitwiseCopyable>(
   Temporal(name, file: file, line: line, now(trigger) ~> now(goal))
 }
 
-/// The same for every value of a finite type: whenever the first condition is true of a value, the second one is true
-/// of it then or later. Takes as long as a property for each value.
+/// For every value of a finite type: whenever the first condition is true for the value, the second one is true for it
+/// then or later. Checking this takes as long as checking a separate property for each value.
 /// ```swift
 /// LeadsTo("every request is served", for: Client.self) { s, c in
 ///   s.waiting.contains(c)
@@ -38,7 +38,7 @@ public func LeadsTo<State: BitwiseCopyable, Parameter: Finite>(
   return Temporal(name, file: file, line: line, formula)
 }
 
-/// In every behaviour, the condition is true again and again.
+/// In every behaviour, the condition is true infinitely often.
 @inlinable @inline(__always)
 public func AlwaysEventually<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
@@ -46,7 +46,7 @@ public func AlwaysEventually<State: BitwiseCopyable>(
   Temporal(name, file: file, line: line, always(eventually(now(holds))))
 }
 
-/// In every behaviour, the condition is true for ever from some point on.
+/// In every behaviour, the condition eventually becomes true and stays true forever.
 @inlinable @inline(__always)
 public func EventuallyAlways<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool

@@ -1,4 +1,5 @@
-/// The claim that some states behave alike, so that a search need explore only one of them. It stands among the properties.
+/// Claims that some states behave alike, so that a search needs to explore only one of them. Declare it among the
+/// properties.
 ///
 /// ```swift
 /// View("time is relative") { s in
@@ -6,9 +7,9 @@
 ///   s.now = 0
 /// }
 /// ```
-/// The closure changes a state into the representative of all that behave like it. As with TLC's `VIEW`, you are responsible
-/// for the claim. The search tests it on samples, and its verdict says that it rests on the view. Traces show the states
-/// without the view, and a counterexample that is no execution is an error.
+/// The closure turns a state into the representative of all states that behave like it. As with TLC's `VIEW`, you are
+/// responsible for the claim. The search tests the claim on samples, and its verdict says that it depends on the view.
+/// Traces show the states without the view. A counterexample that is not a real execution is reported as an error.
 @inlinable @inline(__always)
 public func View<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, represent: @escaping (inout State) -> Void

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A claim about a specification: made by `Always`, `Step`, `Sometimes` and others.
+/// A claim about a specification. Create one with `Always`, `Step`, `Sometimes` or a similar function.
 public struct Property<State: BitwiseCopyable> {
   let name: String
   private let location: SourceLocation
@@ -12,7 +12,7 @@ public struct Property<State: BitwiseCopyable> {
     case predicate(PropertyTable.Predicate)
     case formula(Formula<State>)
     case refinement(RefinementClaim)
-    /// Nothing is claimed: a value that traces show.
+    /// A value that traces show. It claims nothing.
     case view((UnsafeRawPointer) -> Value, Any.Type)
     case result(ActionResult)
     /// The claim that some states behave alike, which a search relies on.
@@ -73,10 +73,10 @@ public struct Property<State: BitwiseCopyable> {
 
   var result: ActionResult? { if case .result(let result) = claim { result } else { nil } }
 
-  /// Whether it becomes a `PropertyTable`.
+  /// Whether the property is lowered to a `PropertyTable`.
   var hasTable: Bool { view == nil && abstractView == nil && quantity == nil && result == nil }
 
-  /// The quantity with another question.
+  /// A copy of the quantity with a modified question. Lowering rejects the result if the property is not a number.
   func changing(_ change: (inout Question) -> Void) -> Property {
     guard var quantity, quantity.question.kind != .almostSurely else {
       return Property(name, location, claim: .noQuantity)
@@ -123,8 +123,8 @@ public typealias Properties<State: BitwiseCopyable> = [Property<State>]
 
 /// An invariant: true in every reachable state.
 ///
-/// A function, like the other two, and not a type: the builder then has one kind of expression, and a mistake in a closure
-/// is reported where it is.
+/// Like `Step` and `Sometimes`, this is a function instead of a type. The builder then has only one kind of expression,
+/// so the compiler reports a mistake in a closure at the right place.
 @inlinable @inline(__always)
 public func Always<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
@@ -135,7 +135,7 @@ public func Always<State: BitwiseCopyable>(
 /// An invariant that helps to prove others. `distcheck prove` asks whether all invariants together are inductive: no
 /// action leads from a state in which all are true to a state in which one of them is false.
 ///
-/// A search ignores it. Whether it is true is for the proof to show.
+/// A search ignores this property. Only a proof shows whether it is true.
 @inlinable @inline(__always)
 public func Inductive<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
@@ -158,8 +158,8 @@ public func Step<State: BitwiseCopyable>(
     })
 }
 
-/// Something that must be possible: true in at least one reachable state. If a complete search finds no such state, the
-/// property is violated. Then the model is too small, or the protocol too careful.
+/// A condition that must be true in at least one reachable state. If a complete search finds no such state, the
+/// property is violated. That means that the model is too small, or that the protocol is too cautious.
 @inlinable @inline(__always)
 public func Sometimes<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
@@ -167,12 +167,13 @@ public func Sometimes<State: BitwiseCopyable>(
   Property(name, file, line, .sometimes { holds($0.assumingMemoryBound(to: State.self).pointee) })
 }
 
-/// Something that stays possible: from every reachable state, the system can reach a state in which it is true.
+/// A condition that always stays reachable: from every reachable state, the system can get to a state in which it is
+/// true.
 ///
-/// It finds traps, from which the protocol can never recover, and needs no fairness for that. The counterexample is a
-/// shortest path into a trap. What is possible need not happen: to check that it does, use
-/// ``Eventually``. In computation tree logic it is `AG EF` (Clarke and Emerson 1981). The check keeps all states whole
-/// in memory.
+/// This property finds traps, from which the protocol can never recover, and needs no fairness. The counterexample is a
+/// shortest path into a trap. A reachable condition may still never become true; to check that it does, use
+/// ``Eventually``. In computation tree logic, this is `AG EF` (Clarke and Emerson 1981). The check keeps all states in
+/// memory, uncompressed.
 @inlinable @inline(__always)
 public func AlwaysPossible<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool

@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// An execution that has to be possible: its steps as traces name them, with checks in between. It stands among the models.
+/// An execution that must be possible. List its steps as traces name them, with checks in between. Declare it among the
+/// models.
 ///
 /// ```swift
 /// Scenario("a retry is refused", TableCommit<2>()) {
@@ -9,11 +10,11 @@ import DistCheckKernel
 ///   Check("w0 has committed") { s in s.pointer == 0 }
 /// }
 /// ```
-/// In a step, `*` stands for any text, and the name of an action alone for any of its instances. If several executions fit,
-/// one that comes to the end is enough. A step that is not enabled is explained.
+/// In a step, `*` matches any text, and an action's name alone matches any of its instances. If several executions
+/// match, one of them has to reach the end. If a step is not enabled, the report explains why.
 ///
-/// Invariants and step properties are checked on the way, and a deadlock at the end. So `.expects(.violates(…))` applies as it
-/// does to a model. `--from` begins a search at the end of a scenario.
+/// Invariants and step properties are checked along the way, and the last state is checked for a deadlock. So
+/// `.expects(.violates(…))` works as it does for a model. `--from` starts a search at the end of a scenario.
 @inlinable @inline(__always)
 public func Scenario<S: Specification>(
   _ name: String, _ specification: S, file: String = #fileID, line: Int = #line,

@@ -29,21 +29,21 @@ public protocol Specification {
   /// The states in which the system can begin.
   @InitialBuilder<State> var initial: Initial<State> { get }
 
-  /// The actions: what can happen.
+  /// The actions, which describe the steps that the system can take.
   @ActionsBuilder<State> var actions: Actions<State> { get }
 
-  /// The properties: what must be true. None by default. Deadlocks are reported in any case.
+  /// The properties to check. None by default. Deadlocks are reported even without any.
   @PropertiesBuilder<State> var properties: Properties<State> { get }
 
   /// The state constraint: a state outside it is checked against the properties, but neither counted nor explored
   /// further. No state is outside by default.
   func constraint(_ state: State) -> Bool
 
-  /// Whether it is legitimate that nothing can happen any more in this state. If not, which is the default, such a
-  /// state is a deadlock.
+  /// Whether the system may legitimately stop in this state. The default is false, which makes every state without a
+  /// successor a deadlock.
   func mayStop(_ state: State) -> Bool
 
-  /// The identities that can be exchanged without making a difference: one identity type a line. None by default.
+  /// The identity types whose values can be swapped without changing the behaviour, one type per line. None by default.
   @InterchangeableBuilder var interchangeable: Interchangeable { get }
 
   /// The models to check: instances of the specification that hold, and others that must fail.
@@ -69,14 +69,14 @@ extension Specification where State: Variables {
   public var initial: Initial<State> { [State()] }
 }
 
-/// The initial states of a specification. If there are several, write one a line, or use a loop.
+/// The initial states of a specification. If there are several, write one per line, or use a loop.
 public typealias Initial<State> = [State]
 
 @resultBuilder
 public enum InitialBuilder<State> {
   public static func buildExpression(_ state: State) -> [State] { [state] }
   public static func buildExpression(_ states: [State]) -> [State] { states }
-  /// A statement, such as one that changes a state before it is named as initial.
+  /// Allows a statement, such as one that changes a state before it is listed as an initial state.
   public static func buildExpression(_ statement: Void) -> [State] { [] }
   public static func buildBlock(_ parts: [State]...) -> [State] { parts.flatMap { $0 } }
   public static func buildOptional(_ part: [State]?) -> [State] { part ?? [] }
