@@ -1,8 +1,8 @@
 import DistCheckKernel
 
 extension Finite {
-  /// All values, in the order of their ordinals: of an enum, of identities, and also of sets, maps and optionals where they
-  /// are few. `for voters in Node.Set.allValues { … }` goes through every set of nodes.
+  /// All values, in the order of their ordinals. This works for enums and identities, and for sets, maps and optionals
+  /// with few enough values. `for voters in Node.Set.allValues { … }` iterates over every set of nodes.
   @inlinable @inline(__always)
   public static var allValues: AllValues<Self> { AllValues() }
 }
@@ -23,7 +23,8 @@ public struct AllValues<Element: Finite>: RandomAccessCollection {
   public subscript(position: Int) -> Element { Element(ordinal: position) }
 }
 
-/// Every assignment of values to keys: at most 2 to the 20. The value of the first key changes fastest.
+/// The values are all assignments of values to keys, of which there can be at most 2^20. The value of the first key
+/// changes fastest.
 extension Map: Finite where Value: Finite {
   @inlinable @inline(__always)
   public static var count: Int {
@@ -55,7 +56,7 @@ extension Map: Finite where Value: Finite {
     var index = size
     while index > 0 {
       index &-= 1
-      // Less than the number of maps.
+      // This cannot overflow, because the result is less than the number of maps.
       ordinal = ordinal &* Value.count &+ storage[index].ordinal
     }
     return ordinal

@@ -4,7 +4,7 @@ import DistCheckKernel
 ///
 /// Takes the memory of `capacity` elements plus two bytes. Elements are sorted by their bytes, so equal bags have equal
 /// bytes. Two elements are the same if all their fields are equal. Operations are O(capacity). Exceeding the capacity
-/// is an error of the specification.
+/// is an evaluation error.
 @frozen
 public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Element>()
@@ -12,7 +12,7 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
   @inlinable @inline(__always)
   public init() {}
 
-  /// How many elements there are, each counted as often as it is in the bag.
+  /// The number of elements, including duplicates.
   @inlinable @inline(__always)
   public var count: Int { elements.count }
 
@@ -22,14 +22,14 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
   @inlinable @inline(__always)
   public var isFull: Bool { elements.count == capacity }
 
-  /// How many elements there is room for.
+  /// The maximum number of elements.
   @inlinable @inline(__always)
   public var capacity: Int { Self.capacity }
 
   @inlinable @inline(__always)
   public func contains(_ element: Element) -> Bool { elements.has(UnusedBytes.cleared(element)) }
 
-  /// How often an element is in the bag.
+  /// The number of copies of an element in the bag.
   @inlinable @inline(__always)
   public func multiplicity(of element: Element) -> Int {
     let (first, isPresent) = elements.position(of: UnusedBytes.cleared(element))
@@ -44,7 +44,7 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
     elements.add(UnusedBytes.cleared(element), isSet: false, full: "a bag of capacity % is full")
   }
 
-  /// Removes one copy of an element; an error of the specification when there is none.
+  /// Removes one copy of an element. It is an evaluation error if the bag has none.
   @inlinable @inline(__always)
   public mutating func remove(_ element: Element) {
     let position = elements.position(of: UnusedBytes.cleared(element))
@@ -61,7 +61,7 @@ extension Bag: Sequence {
 extension Bag: Choosable {
   @inlinable @inline(__always)
   public var choiceCount: Int { count }
-  /// Each element once, however often it is in the bag.
+  /// Offers each distinct element once, however many copies the bag has.
   @inlinable @inline(__always)
   public func choice(at index: Int) -> Element? {
     index > 0 && elements.areSame(index &- 1, index) ? nil : elements[index]

@@ -1,5 +1,5 @@
-// Arithmetic on bounded integers gives an `Int`, and they are compared as integers, whatever their ranges are. The
-// last group is for `s.next = s.base + 1`, where nothing but a `Bounded` will do.
+// Arithmetic on bounded integers gives an `Int`, and they are compared as integers, whatever their ranges are. The last
+// group of operators supports `s.next = s.base + 1`, where the result has to be a `Bounded`.
 
 extension Bounded {
   // MARK: Arithmetic
@@ -153,7 +153,7 @@ extension Bounded {
 }
 
 extension Int {
-  /// The integer that a bounded one is.
+  /// Converts a bounded integer to an `Int`.
   @inlinable @inline(__always)
   public init<let lower: Int, let upper: Int>(_ bounded: Bounded<lower, upper>) { self = bounded.value }
 }

@@ -1,10 +1,10 @@
 import DistCheckKernel
 
-/// An integer from `lower` to `upper`, both included: a ballot, a term, a clock.
+/// An integer from `lower` to `upper` inclusive, such as a ballot, a term or a clock.
 ///
 /// Arithmetic gives an `Int`, which need not be in the range. So you can write `s.next < s.base + window`. The range is
 /// checked when a number is stored: `s.next += 1`, `s.next = Index(s.base + window)`. A number outside the range is
-/// then an error of the specification; it never wraps around. To prevent that, use a guard or a state constraint.
+/// then an evaluation error; it never wraps around. To prevent the error, use a guard or a state constraint.
 ///
 /// Takes two bytes. There can be at most 65,536 values.
 @frozen
@@ -43,7 +43,7 @@ public struct Bounded<let lower: Int, let upper: Int>: Finite, Hashable, Compara
     return distance + 1
   }
 
-  /// The integer.
+  /// The value as an `Int`.
   @inlinable @inline(__always)
   public var value: Int { lower &+ Int(raw) }  // at most upper
 
@@ -56,11 +56,11 @@ public struct Bounded<let lower: Int, let upper: Int>: Finite, Hashable, Compara
   @inlinable @inline(__always)
   public static func < (left: Self, right: Self) -> Bool { left.raw < right.raw }
 
-  /// The one after it; after the last comes the first.
+  /// The next value, wrapping around from `upper` to `lower`.
   @inlinable @inline(__always)
   public var next: Self { Self(uncheckedOrdinal: ordinal + 1 == Self.count ? 0 : ordinal + 1) }
 
-  /// The one before it; before the first comes the last.
+  /// The previous value, wrapping around from `lower` to `upper`.
   @inlinable @inline(__always)
   public var previous: Self { Self(uncheckedOrdinal: ordinal == 0 ? Self.count - 1 : ordinal - 1) }
 }
@@ -89,7 +89,7 @@ extension Bounded: LayoutDescribing {
 }
 
 extension Bounded {
-  // Written out, since proofs see a derived `==` only where the library is optimised.
+  // Written by hand, because proofs can see a synthesised `==` only when the library is optimised.
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.raw == right.raw }
 }

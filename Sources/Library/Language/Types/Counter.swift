@@ -8,12 +8,12 @@ import DistCheckKernel
 /// s.revision.makeLargest()
 /// if m.revision < s.revision { … }
 /// ```
-/// Counters can only be compared, copied, and made larger than all others. So only their order matters, and after each step
-/// they are renumbered by rank, wherever they lie in the state. That is exact, and makes the states finitely many. Traces
-/// show numbers that grow. Takes one byte.
+/// Counters can only be compared, copied, and made larger than all others. Only their order matters, so after each step
+/// all counters in the state are renumbered by rank. This is exact, and keeps the number of states finite. Traces show
+/// increasing numbers. A counter takes one byte.
 public typealias Counter = CounterOf<Void>
 
-/// A ``Counter`` that is compared only with those of the same kind. Separate kinds make fewer states.
+/// A ``Counter`` that can be compared only with counters of the same kind. Separate kinds reduce the number of states.
 @frozen
 public struct CounterOf<Kind>: BitwiseCopyable, Comparable {
   @usableFromInline let raw: UInt8
@@ -25,16 +25,17 @@ public struct CounterOf<Kind>: BitwiseCopyable, Comparable {
   @inlinable @inline(__always)
   init(raw: UInt8) { self.raw = raw }
 
-  /// Makes the counter larger than it is, and than every counter that the state had before the step.
+  /// Makes the counter larger than its current value, and larger than every counter in the state before the step.
   ///
-  /// Different counters that one step makes largest once each are equal.
+  /// If one step calls this once on each of several counters, those counters become equal.
   @inlinable @inline(__always)
   public mutating func makeLargest() {
     if raw == .max { specificationFailure("one step makes more than 64 counters, each larger than the one before") }
     self = Self(raw: Int(raw) < firstFreshCounter ? UInt8(truncatingIfNeeded: firstFreshCounter) : raw &+ 1)
   }
 
-  // There is no "plus 1", also not as a name for `makeLargest`: it would hide every race for the same number.
+  // There is deliberately no increment, not even as an alias of `makeLargest`: it would hide every race for the same
+  // number.
   @available(
     *, unavailable, message: "a Counter has no plus 1; use makeLargest(), or a Bounded if two can get one number"
   )

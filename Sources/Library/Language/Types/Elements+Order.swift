@@ -1,11 +1,11 @@
 import DistCheckKernel
 
-// The order of elements by their bytes, in which bags, sets and networks keep them. Comparisons skip padding
-// (``Blanks``); a program looks up a type's padding only if some type has any. Callers clear the unused payload bytes of an
-// element before they look for it.
+// Bags, sets and networks keep their elements sorted by their bytes. Comparisons skip padding (``Blanks``), but a
+// type's padding is looked up only if some type has any. Callers must clear the unused payload bytes of an element
+// before they search for it.
 
 extension Elements {
-  /// Where an element is, or would have to be inserted, among elements in the order of their bytes.
+  /// The index that an element has, or at which it should be inserted. The elements must be sorted by their bytes.
   @inlinable @inline(__always)
   func position(of element: Element) -> (index: Int, isPresent: Bool) {
     if UnusedBytes.includePadding { return positionIgnoringPadding(of: element) }
@@ -30,7 +30,8 @@ extension Elements {
     return (index, false)
   }
 
-  /// Restores the order after some elements have become greater. Its loops have fixed indices, which proofs translate best.
+  /// Restores the order after some elements have increased. The loops use fixed indices, which are easiest for proofs
+  /// to translate.
   @inlinable @inline(__always)
   mutating func sort(droppingCopies: Bool) {
     for round in 1..<Swift.max(1, count) {
@@ -47,7 +48,7 @@ extension Elements {
     for index in (1..<Swift.max(1, count)).reversed() where areSame(index &- 1, index) { remove(at: index) }
   }
 
-  /// Where an element is first, in whatever order; nil when it is not there.
+  /// The first index of an element, or nil if it is absent. The elements need not be sorted.
   @inlinable @inline(__always)
   func firstIndex(of element: Element) -> Int? {
     var index = 0
@@ -62,7 +63,7 @@ extension Elements {
   @inlinable @inline(__always)
   func areSame(_ first: Int, _ second: Int) -> Bool { Self.areSame(storage[first], storage[second]) }
 
-  /// Whether two runs have the same elements.
+  /// Whether two lists have the same elements in the same order.
   @inlinable
   func hasSameElements(as other: Self) -> Bool {
     guard count == other.count else { return false }

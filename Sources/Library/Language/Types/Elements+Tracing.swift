@@ -1,8 +1,9 @@
 import CDistCheckEngine
 
-// A large set that only grows has nearly as many values as there are states. So the tables of a search treat each of its
-// elements as a variable. For that, the traced twins of these functions say which elements they depend on; `tracing.h` has the
-// rules. The functions are never inlined, so that the optimiser cannot move a read of the whole list before that branch.
+// A large set that only grows has nearly as many values as there are states, so the transition cache treats each of its
+// elements as a separate variable. For this, the instrumented copies of these functions report which elements they
+// depend on; `tracing.h` has the rules. The functions are never inlined, so that the optimiser cannot move a read of
+// the whole list before the test of `ce_is_traced`.
 
 extension Elements {
   @inlinable @inline(__always)
@@ -10,13 +11,13 @@ extension Elements {
     capacity >= Int(CE_LEAST_SPLIT_CAPACITY) && MemoryLayout<Element>.size > 0 && MemoryLayout<Element>.size <= 8
   }
 
-  /// Whether an element is among elements in the order of their bytes.
+  /// Whether the list contains an element. The elements must be sorted by their bytes.
   @inlinable @inline(__always)
   func has(_ element: Element) -> Bool {
     Self.canBeSplit ? withUnsafePointer(to: self) { Self.has(element, in: $0) } : position(of: element).isPresent
   }
 
-  /// Inserts an element among elements in the order of their bytes.
+  /// Inserts an element, keeping the elements sorted by their bytes.
   @inlinable @inline(__always)
   mutating func add(_ element: Element, isSet: Bool, full: StaticString) {
     guard Self.canBeSplit else { return insertInOrder(element, isSet: isSet, full: full) }
@@ -58,7 +59,8 @@ extension Elements {
     list.pointee.insertInOrder(element, isSet: isSet, full: full)
   }
 
-  /// How many elements satisfy a predicate; unless it `isCounting`, only whether that is 0. `SwiftSymbol` knows its name.
+  /// Counts the elements that satisfy a predicate. Unless `isCounting` is true, the result only tells whether there are
+  /// any. `SwiftSymbol` recognises this function by its name.
   @inlinable @inline(never)
   static func scan(_ list: UnsafePointer<Self>, isCounting: Bool, _ predicate: (Element) -> Bool) -> Int {
     var result = 0

@@ -1,17 +1,17 @@
 import DistCheckKernel
 
-/// A counted run of elements in place: what logs, queues, bags and networks are made of.
+/// A list with a fixed capacity and inline storage. Logs, queues, bags and networks are built on it.
 ///
-/// Elements have canonical bytes (``Blanks``): callers clear an element before they store it or look for it. Slots beyond
-/// the count are zero, so that equal runs have equal bytes. Exceeding the capacity is an error of the specification.
-/// Insertion and removal move the later elements: O(capacity).
+/// Elements have canonical bytes (``Blanks``): callers clear an element before they store it or search for it. Slots
+/// beyond the count are zero, so that equal lists have equal bytes. Exceeding the capacity is an evaluation error.
+/// Insertion and removal move the later elements, and take O(capacity) time.
 ///
-/// Elements are written through pointers: Swift 6.3 can otherwise take a whole array from before one of its elements was
-/// stored.
+/// Elements are written through pointers. Otherwise, Swift 6.3 can read a stale copy of the whole array, from before an
+/// element was stored.
 @frozen @usableFromInline
 struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var storage: InlineArray<capacity, Element>
-  /// How many there are. Behind the elements, where there is no gap before it but with an odd number of bytes.
+  /// The number of elements. It comes after them, where it needs padding only if they take an odd number of bytes.
   @usableFromInline var size: UInt16
 
   @inlinable @inline(__always)
@@ -21,7 +21,7 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
     UnusedBytes.learn(Element.self)
   }
 
-  /// All bytes zero: a value of every type that is admitted to a state.
+  /// The value whose bytes are all zero, which is valid for every type that a state may contain.
   @inlinable @inline(__always)
   static var zero: Element {
     withUnsafeTemporaryAllocation(of: Element.self, capacity: 1) { buffer in
@@ -34,7 +34,7 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   var count: Int {
     @inline(__always) get {
-      // No instruction is left of this. It tells the translation to formulas where loops over the elements end.
+      // This compiles to no instructions. It gives the translation to formulas a bound for loops over the elements.
       let count: Int? = Int(size) <= capacity ? Int(size) : nil
       return count.unsafelyUnwrapped
     }
@@ -86,7 +86,7 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
     count = last
   }
 
-  /// The elements that stay keep their order.
+  /// Removes the matching elements, and keeps the order of the others.
   @inlinable @inline(__always)
   mutating func removeAll(where isRemoved: (Element) -> Bool) {
     let old = self
@@ -115,7 +115,7 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
     withSlots { $0[index] = element }
   }
 
-  /// The callers keep to the capacity.
+  /// Calls `body` with a pointer to the slots. The caller must stay within the capacity.
   @inlinable @inline(__always)
   mutating func withSlots(_ body: (UnsafeMutablePointer<Element>) -> Void) {
     withUnsafeMutablePointer(to: &storage) {
@@ -124,7 +124,7 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   }
 }
 
-/// Goes through the elements of a log, queue, bag, set or network, in order.
+/// Iterates over the elements of a log, queue, bag, set or network, in order.
 @frozen
 public struct ElementIterator<let capacity: Int, Element: BitwiseCopyable>: IteratorProtocol {
   @usableFromInline let elements: Elements<capacity, Element>

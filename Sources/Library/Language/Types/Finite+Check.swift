@@ -1,9 +1,10 @@
 import DistCheckKernel
 
 extension Finite {
-  /// Tests what the library relies on: that the numbers 0 to `count - 1` are those of the values, each of one.
+  /// Checks the library's assumption that the ordinals 0 to `count - 1` correspond one-to-one to the values.
   ///
-  /// Takes time in proportion to the number of values: at most 65,536 but for subsets as parameters, which need no test.
+  /// The time is proportional to the number of values. That is at most 65,536, except for subsets that are used as
+  /// parameters, which need no check.
   ///
   /// - Throws: `LayoutError` that says what is wrong with the type.
   static func checkOrdinals() throws(LayoutError) {

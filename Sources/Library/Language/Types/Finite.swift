@@ -1,16 +1,16 @@
 import DistCheckKernel
 
-/// A type with finitely many values, numbered from 0: what an action's parameter can range over, what a set can be a set
-/// of, and what a map can be indexed by.
+/// A type with finitely many values, numbered from 0. You can use it for an action's parameters, a set's elements and a
+/// map's keys.
 ///
 /// Identities, bounded integers, `Bool`, subsets and optionals of finite types are finite. An enum without payload is
 /// finite if it conforms to ``Enumeration``. A specification can also make a type of its own finite. Before the search,
-/// a test then checks that every number from 0 to `count - 1` makes a value that has this number.
+/// distcheck then checks that every ordinal from 0 to `count - 1` creates a value with that ordinal.
 public protocol Finite: BitwiseCopyable, Equatable {
   /// How many values there are.
   static var count: Int { get }
 
-  /// The value with the given number; an error of the specification when there is none.
+  /// Creates the value with the given ordinal. It is an evaluation error if there is no such value.
   ///
   /// - Parameter ordinal: From 0 to `count - 1`.
   init(ordinal: Int)
@@ -18,10 +18,10 @@ public protocol Finite: BitwiseCopyable, Equatable {
   /// The number of this value, from 0 to `count - 1`.
   var ordinal: Int { get }
 
-  /// The same as ``init(ordinal:)``, where it is known that there is such a value. For the library.
+  /// Like ``init(ordinal:)``, but assumes that the ordinal is valid. Only the library should call it.
   init(uncheckedOrdinal ordinal: Int)
 
-  /// Whether there can be no value whose number is out of range. For the types of the library.
+  /// Whether the type guarantees that no ordinal is out of range. Only the library's types should implement it.
   static var hasCheckedOrdinals: Bool { get }
 }
 
@@ -113,7 +113,7 @@ extension Optional: Finite where Wrapped: Finite {
   public static var hasCheckedOrdinals: Bool { Wrapped.hasCheckedOrdinals }
 }
 
-/// The value in an optional part of the state, as a choice of one or none: `each: \.pending`.
+/// Lets a parameter range over an optional in the state, which offers one choice or none: `each: \.pending`.
 extension Optional: Choosable {
   @inlinable @inline(__always)
   public var choiceCount: Int { 1 }
@@ -124,13 +124,13 @@ extension Optional: Choosable {
 /// A type that describes how its bytes are to be read. Structs and enums of a specification need not do that: their
 /// layout comes from Swift's reflection data.
 public protocol LayoutDescribing {
-  /// - Throws: `LayoutError` when a part of it is not finite, or a limit is exceeded.
+  /// - Throws: `LayoutError` if a part of the type is not finite, or a limit is exceeded.
   static func layout() throws(LayoutError) -> Layout
 }
 
-/// A type cannot be part of a state.
+/// The error for a type that cannot be part of a state.
 public struct LayoutError: Error, Equatable, CustomStringConvertible {
-  /// The field: `log.entries`; empty for the type itself.
+  /// The path of the offending field, such as `log.entries`. It is empty if the error concerns the type itself.
   public var path: String
   public var reason: String
 
@@ -147,13 +147,13 @@ public struct LayoutError: Error, Equatable, CustomStringConvertible {
 }
 
 extension Finite {
-  /// All values, as a person sees them, in the order of their ordinals.
+  /// All values as reports show them, in the order of their ordinals.
   package static func values() throws(LayoutError) -> [Value] {
     let layout = try Layout.of(Self.self)
     return (0..<count).map { layout.value(of: Self(uncheckedOrdinal: $0)) }
   }
 
-  /// The type, as what indexes a part of the state.
+  /// Describes the type as the keys of a map or the elements of a subset.
   static func domain() throws(LayoutError) -> Layout.Domain {
     try checkOrdinals()
     return Layout.Domain(

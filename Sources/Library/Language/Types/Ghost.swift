@@ -5,15 +5,16 @@ import DistCheckKernel
 /// ```swift
 /// @Ghost var acknowledged = Value.Set()
 /// ```
-/// Effects can change it, but neither guards nor effects can read it: that is refused with the line. So it influences no
-/// other field. States that differ in it are different states only in a model that checks a property which reads it.
+/// Effects can change a ghost, but neither guards nor effects can read it. Such a read is an error, which names the
+/// line. A ghost therefore influences no other field. States that differ only in a ghost count as different only in a
+/// model that checks a property which reads the ghost.
 ///
-/// An effect that needs the old value for the new one calls `s.$acknowledged.update { … }`. Takes one byte more than its
-/// value.
+/// To compute the new value from the old one, an effect calls `s.$acknowledged.update { … }`. A ghost takes one byte
+/// more than its value.
 @frozen @propertyWrapper
 public struct Ghost<Value: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var value: Value
-  /// Where a search has erased the value, the number of the ghost from 1; otherwise 0.
+  /// The ghost's number, counted from 1, if the search has erased its value. Otherwise 0.
   @usableFromInline var mark: UInt8 = 0
 
   @inlinable @inline(__always)
@@ -35,7 +36,7 @@ public struct Ghost<Value: BitwiseCopyable>: BitwiseCopyable {
     @inline(__always) _modify { yield &self }
   }
 
-  /// Changes the value by a closure that can read it. The closure is not called in a search that leaves the ghost out.
+  /// Changes the value with a closure that may read it. A search that erases the ghost does not call the closure.
   @inlinable @inline(__always)
   public mutating func update(_ change: (inout Value) -> Void) { if mark == 0 { change(&value) } }
 }

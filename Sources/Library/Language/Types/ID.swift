@@ -1,22 +1,23 @@
 import DistCheckKernel
 
-/// The identity of one of `size` things of a kind: an acceptor, a server, a resource manager.
+/// The identity of one of `size` things of the same kind, such as acceptors, servers or resource managers.
 ///
-/// The kind is a type of its own, so that an acceptor is never taken for a proposer:
+/// Each kind is a separate type, so that an acceptor cannot be mistaken for a proposer:
 /// ```swift
 /// enum Acceptors {}
 /// typealias Acceptor = ID<Acceptors, 3>
 /// ```
-/// The library has the usual kinds, such as `Nodes`, `Servers`, `Clients` and `Values`, so their identities take one line.
+/// The library declares common kinds such as `Nodes`, `Servers`, `Clients` and `Values`, for which the `typealias` is
+/// enough.
 ///
-/// Takes one byte. Identities are 0, 1, … `size - 1`, at most 64 of a kind. Traces call them `a0`, `a1`, …, after the
-/// capital letters in the name of their kind, or as the kind itself says (``NamedKind``). Identities can only be
-/// compared for equality. If a protocol orders its nodes, compare their `index`.
+/// An identity takes one byte. Identities are numbered from 0 to `size - 1`, and a kind can have at most 64. Traces
+/// name them `a0`, `a1`, … after the capital letters in the name of their kind, unless the kind is a ``NamedKind``.
+/// Identities can only be compared for equality. If a protocol orders its nodes, compare their `index`.
 @frozen
 public struct ID<Kind, let size: Int>: Finite, Hashable {
   @usableFromInline let raw: UInt8
 
-  /// The identity with a number; an error of the specification when there is none.
+  /// Creates the identity with the given index. It is an evaluation error if the index is out of range.
   @inlinable @inline(__always)
   public init(_ index: Int) {
     if index < 0 || index >= Self.count {
@@ -43,24 +44,25 @@ public struct ID<Kind, let size: Int>: Finite, Hashable {
   @inlinable @inline(__always)
   public var ordinal: Int { Int(raw) }
 
-  /// Its number, from 0.
+  /// The number of this identity, counted from 0.
   @inlinable @inline(__always)
   public var index: Int { Int(raw) }
 
-  /// The next one around a ring: after the last comes the first.
+  /// The next identity around a ring, wrapping from the last to the first.
   @inlinable @inline(__always)
   public var next: Self { Self(uncheckedOrdinal: index + 1 == size ? 0 : index + 1) }
 
-  /// The one before, around a ring.
+  /// The previous identity around a ring, wrapping from the first to the last.
   @inlinable @inline(__always)
   public var previous: Self { Self(uncheckedOrdinal: index == 0 ? size - 1 : index - 1) }
 
-  /// Whether the way from `start` by ``next`` passes this one before it comes to `end`. False unless all three differ.
+  /// Whether following ``next`` from `start` reaches this identity before `end`. The result is false unless all three
+  /// differ.
   @inlinable public func isBetween(_ start: Self, and end: Self) -> Bool {
     start.raw <= end.raw ? start.raw < raw && raw < end.raw : start.raw < raw || raw < end.raw
   }
 
-  /// A set of identities: eight bytes.
+  /// A set of identities, which takes eight bytes.
   public typealias Set = Subset<Self>
 
   /// A value for each identity.
@@ -68,22 +70,22 @@ public struct ID<Kind, let size: Int>: Finite, Hashable {
 }
 
 extension ID: CustomStringConvertible {
-  /// As in traces: `a2`.
+  /// The name that traces use, such as `a2`.
   public var description: String { "\(Self.name)\(index)" }
 
   /// The prefix of each identity's number.
   static var name: String {
     if let kind = Kind.self as? any NamedKind.Type { return kind.name }
     let word = "\(Kind.self)"
-    // These say nothing; a number says as much.
+    // Such a name carries no information, so the number alone is enough.
     if word == "Kind" || word.count == 1 { return "" }
     let capitals = word.filter(\.isUppercase)
     return capitals.isEmpty ? word : capitals.lowercased()
   }
 }
 
-/// A kind of identities that says how traces call them. Other identities are called after the capital letters in the
-/// name of their kind. If the kind is called `Kind`, or by a single letter, they are bare numbers, unless the
+/// A kind of identity that chooses its own prefix in traces. Other identities are named after the capital letters in
+/// the name of their kind. If that name is `Kind` or a single letter, they are shown as bare numbers, unless the
 /// specification has two such kinds.
 /// ```swift
 /// enum Requests: NamedKind { static var name: String { "request " } }
@@ -112,14 +114,14 @@ extension ID: LayoutDescribing {
     return layout
   }
 
-  /// The kind, as a symmetry knows it.
+  /// Describes the kind for symmetry reduction.
   @usableFromInline package static var kind: Layout.IdentityKind {
     Layout.IdentityKind(name: "\(Kind.self)", count: size, type: Kind.self)
   }
 }
 
 extension ID {
-  // Written out, since proofs see a derived `==` only where the library is optimised.
+  // Written by hand, because proofs can see a synthesised `==` only when the library is optimised.
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.raw == right.raw }
 }

@@ -1,8 +1,8 @@
 // The usual kinds of identities, so that `typealias Client = ID<Clients, 2>` is all that a specification needs. Any other type
 // can be a kind too.
 
-/// A kind of identities that are data, and take no steps. Sequence diagrams give them no lane. Kinds that are called `Values`
-/// or `Keys` are data without saying so.
+/// A kind of identity that represents data and takes no steps. Sequence diagrams give such identities no lane. Kinds
+/// that are named `Values` or `Keys` count as data even without this conformance.
 public protocol DataKind {}
 
 /// A kind of identities: `n0`, `n1`, …

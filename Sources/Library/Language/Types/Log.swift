@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// A bounded sequence of entries, numbered from 1 as in the literature; 0 is the index before the first.
 ///
-/// Takes the memory of `capacity` entries. Appending to a full log is an error of the specification.
+/// A log takes the memory of `capacity` entries. Appending to a full log is an evaluation error.
 @frozen
 public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Entry>()
@@ -24,7 +24,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   public var isFull: Bool { elements.count == capacity }
 
-  /// How many entries there is room for.
+  /// The maximum number of entries.
   @inlinable @inline(__always)
   public var capacity: Int { Self.capacity }
 
@@ -32,7 +32,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   public var last: Entry? { isEmpty ? nil : elements[elements.count &- 1] }
 
-  /// The entry at an index from 1 to `lastIndex`; an error of the specification elsewhere.
+  /// The entry at an index from 1 to `lastIndex`. Any other index is an evaluation error.
   @inlinable @inline(__always)
   public subscript(index: Int) -> Entry {
     @inline(__always) get {
@@ -65,7 +65,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
     elements.append(UnusedBytes.cleared(entry), full: "a log of capacity % is full")
   }
 
-  /// Removes every entry after an index; all of them for 0. Nothing happens when there are none.
+  /// Removes every entry after an index, if there are any. An index of 0 empties the log.
   @inlinable @inline(__always)
   public mutating func truncate(after index: Int) { elements.truncate(to: index < 0 ? 0 : index) }
 }
@@ -75,7 +75,7 @@ extension Log where Entry: Equatable {
   @inlinable @inline(__always)
   public func isPrefix(of other: Self) -> Bool { count <= other.count && agrees(with: other, upTo: count) }
 
-  /// Whether both logs have the same entries at 1 to an index, and reach that far.
+  /// Whether both logs have at least `index` entries, and agree on the entries from 1 to `index`.
   @inlinable @inline(__always)
   public func agrees(with other: Self, upTo index: Int) -> Bool {
     if index > count || index > other.count { return false }

@@ -28,7 +28,7 @@ public struct Map<Key: Finite, let size: Int, Value: BitwiseCopyable>: BitwiseCo
     @inline(__always) set {
       let index = key.ordinal
       precondition(index >= 0 && index < size)
-      // Through a pointer: Swift 6.3 can otherwise take the whole map from before one of its values was stored.
+      // Write through a pointer. Otherwise, Swift 6.3 can read a stale copy of the whole map, from before this store.
       withUnsafeMutablePointer(to: &storage) {
         UnsafeMutableRawPointer($0).assumingMemoryBound(to: Value.self)[index] = newValue
       }

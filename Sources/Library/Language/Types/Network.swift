@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A message of a network: any type of the specification's own, most often an enum with payloads, or ``Packet``.
+/// A message that a network can carry. It is usually your own enum with payloads, or a ``Packet``.
 public protocol NetworkMessage: BitwiseCopyable {
   /// Messages with the same link keep their order on a first-in, first-out network. All are on link 0 unless the
   /// message says otherwise; a ``Packet`` has one link for each pair of nodes.
@@ -12,11 +12,11 @@ extension NetworkMessage {
   public var link: Int { 0 }
 }
 
-/// Messages on their way.
+/// The messages that are in flight.
 ///
-/// The ``Transport`` says whether messages come in order, get lost or are received twice; the actions that send and
-/// receive are the same for all. More messages at once than the capacity are an error of the specification. Takes three
-/// bytes plus the memory of `capacity` messages. Operations are O(capacity).
+/// The ``Transport`` says whether messages arrive in order, get lost or are duplicated. The actions that send and
+/// receive are the same for every transport. Having more than `capacity` messages in flight is an evaluation error. A
+/// network takes three bytes plus the memory of `capacity` messages. Operations are O(capacity).
 @frozen
 public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Message>()
@@ -26,7 +26,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   @inlinable @inline(__always)
   public init(_ transport: Transport) { self.transport = transport }
 
-  /// How many messages are on their way.
+  /// The number of messages in flight.
   @inlinable @inline(__always)
   public var count: Int {
     transport.allowLooking()
@@ -39,11 +39,11 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   @inlinable @inline(__always)
   public var isFull: Bool { count == capacity }
 
-  /// How many messages there is room for.
+  /// The maximum number of messages in flight.
   @inlinable @inline(__always)
   public var capacity: Int { Self.capacity }
 
-  /// Whether this message is on its way, deliverable or not.
+  /// Whether this message is in flight, even if it cannot be delivered yet.
   @inlinable @inline(__always)
   public func contains(_ message: Message) -> Bool {
     transport.allowLooking()
@@ -66,7 +66,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
     return elements.count(where: predicate)
   }
 
-  /// Puts a message on its way.
+  /// Adds a message to the network.
   @inlinable @inline(__always)
   public mutating func send(_ message: Message) {
     let message = UnusedBytes.cleared(message)
@@ -86,9 +86,9 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
     elements.insert(message, at: index, full: full)
   }
 
-  /// Takes a message off the network: one copy of it, the oldest on its link.
+  /// Removes one copy of a message from the network. If there are several, it removes the oldest on the link.
   ///
-  /// An action that is declared with `receiving:` has this done for it.
+  /// An action that is declared with `receiving:` does this automatically.
   @inlinable @inline(__always)
   public mutating func remove(_ message: Message) {
     transport.allowLooking()
@@ -105,8 +105,8 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
     elements.removeAll(where: predicate)
   }
 
-  /// Whether the message at an index can be received next: the oldest on its link where there is an order, and each
-  /// message once where there are several copies.
+  /// Whether the message at an index can be received next. On a FIFO network, only the oldest message of each link can.
+  /// Among identical copies, only the first counts.
   @inlinable @inline(__always)
   func isDeliverable(at index: Int) -> Bool {
     if index == 0 { return true }

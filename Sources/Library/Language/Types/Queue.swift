@@ -2,8 +2,8 @@ import DistCheckKernel
 
 /// A bounded first-in, first-out queue.
 ///
-/// Takes the memory of `capacity` elements. Enqueueing on a full queue and dequeuing from an empty one are errors of
-/// the specification. Dequeuing moves the rest: O(capacity).
+/// A queue takes the memory of `capacity` elements. Enqueueing on a full queue and dequeuing from an empty one are
+/// evaluation errors. Dequeuing moves the remaining elements, and takes O(capacity) time.
 @frozen
 public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Element>()
@@ -20,7 +20,7 @@ public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyabl
   @inlinable @inline(__always)
   public var isFull: Bool { elements.count == capacity }
 
-  /// How many elements there is room for.
+  /// The maximum number of elements.
   @inlinable @inline(__always)
   public var capacity: Int { Self.capacity }
 

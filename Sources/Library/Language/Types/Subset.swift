@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A set of values of a finite type: of identities, of cases, of a small range.
+/// A set of values of a finite type, such as identities, enum cases or a small range of integers.
 ///
 /// Takes eight bytes, one bit for each possible element, so there can be at most 64. Every operation takes a few
 /// instructions. Iteration is in the order of ordinals.
@@ -50,7 +50,7 @@ public struct Subset<Element: Finite>: BitwiseCopyable, Hashable {
     return 1 &<< UInt64(truncatingIfNeeded: ordinal)  // at most 63
   }
 
-  /// Decided when it is compiled: nothing is left of the check where it passes.
+  /// Checks that the elements fit into 64 bits. The compiler evaluates this check, so it costs nothing when it passes.
   @inlinable @inline(__always)
   static func checkSize() {
     if Element.count > 64 { specificationFailure("a Subset has at most 64 possible elements, not %", Element.count) }
@@ -111,17 +111,17 @@ public struct Subset<Element: Finite>: BitwiseCopyable, Hashable {
 
   // MARK: Quorums
 
-  /// Whether it holds more than half of all elements. Two majorities always share one.
+  /// Whether the set contains more than half of all possible elements. Any two majorities intersect.
   @inlinable @inline(__always)
   public var isMajority: Bool { count * 2 > Element.count }
 
-  /// Whether it holds at least `size` elements.
+  /// Whether the set contains at least `size` elements.
   @inlinable @inline(__always)
   public func isQuorum(ofAtLeast size: Int) -> Bool { count >= size }
 }
 
 extension Subset: ExpressibleByArrayLiteral {
-  /// `[]`, `[a, b]`.
+  /// Creates a set from a literal such as `[]` or `[a, b]`.
   @inlinable @inline(__always)
   public init(arrayLiteral elements: Element...) {
     bits = 0
@@ -151,7 +151,7 @@ extension Subset: Sequence {
   public var underestimatedCount: Int { count }
 }
 
-/// Every subset, as a parameter: 2 to the number of elements, of which there can be at most 20.
+/// Lets a parameter range over all 2^n subsets of n elements, where n is at most 20.
 extension Subset: Finite {
   @inlinable @inline(__always)
   public static var count: Int {
@@ -195,7 +195,7 @@ extension Subset: LayoutDescribing {
 }
 
 extension Subset {
-  // Written out, since proofs see a derived `==` only where the library is optimised.
+  // Written by hand, because proofs can see a synthesised `==` only when the library is optimised.
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.bits == right.bits }
 }

@@ -2,12 +2,12 @@ import DistCheckKernel
 
 /// A map whose type need not say how many keys there are: `Ballot.Map<Value?>`, `Color.Map<Bool>`.
 ///
-/// Swift cannot calculate the size of an array from the type of its keys. So a table has room for `room + 1` values, which
-/// may be more than it needs. Only those of its keys are stored in a search. An ``Enumeration`` gets room for 8 cases, and a
-/// ``Bounded`` for the numbers from 0 to its upper end. For more keys, use ``Map``.
+/// Swift cannot calculate the size of an array from the type of its keys. So a table has room for `room + 1` values,
+/// which may be more than it needs. A search stores only the values of actual keys. An ``Enumeration`` gets room for 8
+/// cases, and a ``Bounded`` for the numbers from 0 to its upper bound. For more keys, use ``Map``.
 @frozen
 public struct Table<Key: Finite, let room: Int, Value: BitwiseCopyable>: BitwiseCopyable {
-  /// Its values lie side by side with the last one.
+  /// All values but the last, which follows them directly in memory.
   @usableFromInline var first: InlineArray<room, Value>
   @usableFromInline var last: Value
 
@@ -98,6 +98,6 @@ extension Bounded {
 }
 
 extension Finite {
-  /// A value for each value of this type, of which there can be 8.
+  /// A map with a value for each value of this type. The type can have at most 8 values.
   public typealias Map<Value: BitwiseCopyable> = Table<Self, 7, Value>
 }

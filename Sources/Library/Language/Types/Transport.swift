@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// How a network treats its messages: in which order, and what can become of them.
+/// The guarantees of a network: whether it keeps messages in order, and whether it can lose or duplicate them.
 ///
 /// Make it a constant of the specification, so that the same protocol runs over any network. Takes one byte.
 /// ```swift
@@ -14,7 +14,7 @@ public struct Transport: BitwiseCopyable, Equatable {
   init(raw: UInt8) { self.raw = raw }
 
   /// A set that only grows: every message that was sent can be received any number of times, at any time, in any order,
-  /// or never. It promises least of all networks, and often needs the fewest states.
+  /// or never. This transport gives the weakest guarantees, and often needs the fewest states.
   @inlinable @inline(__always)
   public static var growing: Self { Self(raw: 0) }
 
@@ -26,11 +26,11 @@ public struct Transport: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   public static var fifo: Self { Self(raw: 8) }
 
-  /// The same, but any message that could be received can be lost instead.
+  /// This transport with message loss: any message that could be received can be lost instead.
   @inlinable @inline(__always)
   public var losing: Self { Self(raw: raw | 1) }
 
-  /// The same, but a message that is received can stay, to be received again.
+  /// This transport with duplication: a received message can stay in flight, and be received again.
   @inlinable @inline(__always)
   public var duplicating: Self { Self(raw: raw | 2) }
 
@@ -43,8 +43,8 @@ public struct Transport: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   public var duplicates: Bool { raw & 2 != 0 && !isGrowing }
 
-  /// No state has a sealed transport. `--reduce` translates a specification with one, to find out whether anything looks
-  /// into a network: that fails then.
+  /// Traps if the transport is sealed, which never happens in a real state. `--reduce` translates the specification
+  /// with a sealed transport, to find out whether any code inspects the contents of a network.
   @inlinable @inline(__always)
   func allowLooking() { precondition(raw & 16 == 0) }
 }

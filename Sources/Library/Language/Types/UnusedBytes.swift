@@ -37,7 +37,7 @@ enum UnusedBytes {
     MemoryLayout<T>.size <= 1 || !exist ? value : clearedIfNeeded(value)
   }
 
-  /// Not inlined, as that would keep whole effects from being inlined.
+  /// This is not inlined, because its size would stop whole effects from being inlined.
   @inlinable @inline(never)
   static func clearedIfNeeded<T: BitwiseCopyable>(_ value: T) -> T {
     guard let unusedBytes = unusedBytes(of: T.self) else { return value }
@@ -64,7 +64,7 @@ enum UnusedBytes {
     return withMemory(of: left) { left in withMemory(of: right) { padding.compare(left, $0) } }
   }
 
-  /// Nil for a type without padding.
+  /// The padding of a type, or nil if it has none.
   @inlinable @inline(__always)
   static func padding<T: BitwiseCopyable>(of type: T.Type) -> Blanks? {
     guard MemoryLayout<T>.size > 0, let unusedBytes = unusedBytes(of: type), unusedBytes.isPadded else { return nil }
@@ -84,7 +84,8 @@ enum UnusedBytes {
   static func discover(_ type: any BitwiseCopyable.Type) -> Blanks? {
     let layout: Layout
     do { layout = try Layout.of(type) } catch {
-      // A part of the state of this type is refused before the search; where only effects use it there is nothing to go by.
+      // In a state, this type would have been rejected before the search. Here only an effect uses it, so no field can
+      // be named.
       specificationFailure("a container of elements that are of no finite type")
     }
     let unusedBytes = Blanks(layout)

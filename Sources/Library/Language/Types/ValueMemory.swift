@@ -1,13 +1,13 @@
-// Values without information, such as those of an enum of one case and arrays of them, take no memory that Swift 6.3 knows
-// of: `withUnsafeBytes(of:)` and `withUnsafePointer(to:)` then give an address that is undefined, and so the count of a
-// buffer is, too. So here they are not used for values of a type that someone else chooses.
+// In Swift 6.3, values that carry no information take no memory. Examples are an enum with one case, and arrays of such
+// an enum. For these values, `withUnsafeBytes(of:)` and `withUnsafePointer(to:)` give an undefined address, and so an
+// undefined buffer count. The library therefore avoids those functions for types that the user chooses.
 
-/// Shows a value where it lies in memory.
+/// Calls `body` with the address of a temporary copy of a value.
 @inlinable @inline(__always)
 package func withMemory<T, Result, Failure: Error>(
   of value: T, _ body: (UnsafePointer<T>) throws(Failure) -> Result
 ) throws(Failure) -> Result {
-  // A temporary allocation has at least a stride.
+  // A temporary allocation has room for at least one stride, so its address is valid.
   var result: Swift.Result<Result, Failure>?
   withUnsafeTemporaryAllocation(of: T.self, capacity: 1) { buffer in
     let pointer = buffer.baseAddress!
@@ -26,7 +26,7 @@ func firstWord<T: BitwiseCopyable>(_ value: T) -> UInt64 {
   return word
 }
 
-/// Compares two values by their bytes; negative when the left one comes first. They have some information.
+/// Compares two values by their bytes. The result is negative if the left one comes first. The type must not be empty.
 @inlinable @inline(__always)
 func compareBytes<T: BitwiseCopyable>(_ left: T, _ right: T) -> Int {
   if MemoryLayout<T>.size <= 8 {

@@ -5,7 +5,7 @@ import DistCheckKernel
 ///
 /// Takes the memory of `capacity` elements plus two bytes. Elements are sorted by their bytes, so equal sets have equal
 /// bytes. Two elements are the same if all their fields are equal. Operations are O(capacity). Exceeding the capacity
-/// is an error of the specification.
+/// is an evaluation error.
 @frozen
 public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Element>()
@@ -22,7 +22,7 @@ public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopy
   @inlinable @inline(__always)
   public var isFull: Bool { elements.count == capacity }
 
-  /// How many elements there is room for.
+  /// The maximum number of elements.
   @inlinable @inline(__always)
   public var capacity: Int { Self.capacity }
 

@@ -1,17 +1,17 @@
 import DistCheckKernel
 
-/// How many events of each node lie in the past of one event, or of one node.
+/// For each node, the number of its events that are in the causal past of some event or node.
 ///
-/// Of two events, one can have influenced the other exactly if its clock is less. (Fidge, "Timestamps in Message-Passing
-/// Systems That Preserve the Partial Ordering", 1988; Mattern, "Virtual Time and Global States of Distributed Systems",
-/// 1989.)
+/// One event can have influenced another if and only if its clock is less than the other's. (Fidge, "Timestamps in
+/// Message-Passing Systems That Preserve the Partial Ordering", 1988; Mattern, "Virtual Time and Global States of
+/// Distributed Systems", 1989.)
 /// ```swift
 /// var clock = Node.Map(Node.VectorClock<4>())   // in the state: up to 4 events a node
 /// s.clock[n].tick(n)                            // n sends a message, which carries s.clock[n]
 /// s.clock[m.to].merge(m.clock)                  // it is received
 /// ```
-/// Call `tick` only for events that have to be told apart. For messages, these are the events that send them. Takes two
-/// bytes a node. More events than the bound are an error of the specification.
+/// Call `tick` only for events that have to be distinguished. For messages, these are the send events. A clock takes
+/// two bytes per node. Counting more than `bound` events of a node is an evaluation error.
 @frozen
 public struct VectorClock<Node: Finite, let size: Int, let bound: Int>: BitwiseCopyable, Equatable {
   @usableFromInline var counts = Map<Node, size, Bounded<0, bound>>(0)
@@ -37,8 +37,8 @@ public struct VectorClock<Node: Finite, let size: Int, let bound: Int>: BitwiseC
     for node in Node.allValues where other[node] > self[node] { self[node] = other[node] }
   }
 
-  /// Whether the past of the first clock is part of the second one's past. It can be that neither is part of the other:
-  /// see `isConcurrent`.
+  /// Whether the first clock's past is contained in the second clock's past. This is a partial order; see
+  /// `isConcurrent`.
   @inlinable @inline(__always)
   public static func <= (first: Self, second: Self) -> Bool {
     Node.allValues.allSatisfy { first[$0] <= second[$0] }
@@ -57,8 +57,8 @@ extension Map {
   /// Whether the nodes, each stopped where it had this clock, form a consistent cut: no message was received before the
   /// cut and sent after it. (Mattern 1989, section 6.)
   ///
-  /// So a snapshot, a checkpoint or a backup of several nodes is one that the system can have been in. A node that has
-  /// not been cut yet is cut where it is now: it has its current clock.
+  /// Use this to check that a snapshot, a checkpoint or a backup of several nodes is a state that the system could have
+  /// been in. For a node that has not been cut yet, use its current clock.
   @inlinable
   public func isConsistentCut<let bound: Int>() -> Bool where Value == VectorClock<Key, size, bound> {
     Key.allValues.allSatisfy { node in Key.allValues.allSatisfy { self[$0][node] <= self[node][node] } }
@@ -70,7 +70,7 @@ extension ID {
   public typealias VectorClock<let bound: Int> = DistCheckLanguage.VectorClock<Self, size, bound>
 }
 
-/// Traces show the counts alone.
+/// Traces show only the counts.
 extension VectorClock: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     try Map<Node, size, Bounded<0, bound>>.layout()
