@@ -1,10 +1,11 @@
 import DistCheckKernel
 
-// An eavesdropper, as Dolev and Yao (1983) have him: he hears what is sent, remembers it, and sends it again when it suits him.
-// What he can make of it beyond that depends on the protocol's keys, and is for an action with `fault: .forgery` to say.
+// An eavesdropper in the style of Dolev and Yao (1983) overhears messages, remembers them, and replays them at any
+// time. Anything else that it can derive from them depends on the protocol's keys, and belongs in an action with
+// `fault: .forgery`.
 
 extension Action {
-  /// An eavesdropper remembers a message that is on its way. He remembers no more messages than the set has room for.
+  /// An eavesdropper records a message that is in flight. The action is disabled once the set is full.
   @inlinable @inline(__always)
   public init<let capacity: Int, let room: Int, Message: NetworkMessage>(
     _ name: String, hearing network: WritableKeyPath<State, Network<capacity, Message>>,
@@ -23,7 +24,7 @@ extension Action {
     }
   }
 
-  /// An eavesdropper sends a message again that he has heard.
+  /// An eavesdropper replays a message that it has recorded.
   @inlinable @inline(__always)
   public init<let capacity: Int, let room: Int, Message: NetworkMessage>(
     _ name: String, replaying heard: WritableKeyPath<State, ValueSet<room, Message>>,

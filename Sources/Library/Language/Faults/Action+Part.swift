@@ -1,8 +1,8 @@
 import DistCheckKernel
 
 extension Action {
-  /// An action that reads and changes one stored property of the state alone, for each value of a finite type: what the
-  /// ready-made faults are.
+  /// An action that reads and changes only one stored property of the state, with an instance for each value of a
+  /// finite type. The built-in faults are made with it.
   @inlinable @inline(__always)
   init<A: Finite, Value>(
     _ name: String, for a: A.Type, on part: Part<State, Value>, fairness: Fairness, fault: FaultKind?, file: String,

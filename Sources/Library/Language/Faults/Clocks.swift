@@ -8,7 +8,7 @@ import DistCheckKernel
 /// Action("Tick", ticking: \.clocks, drift: 1)   // no two are further apart than 1
 /// Action("Jump", settingBack: \.clocks)
 /// ```
-/// Time is what the clocks show, and nothing else: see Documentation/Faults.md. Takes two bytes a node.
+/// There is no global time apart from these clocks; see Documentation/Faults.md. The clocks take two bytes per node.
 @frozen
 public struct Clocks<Kind, let size: Int, let end: Int>: BitwiseCopyable, Equatable {
   public typealias Node = ID<Kind, size>
@@ -26,7 +26,7 @@ public struct Clocks<Kind, let size: Int, let end: Int>: BitwiseCopyable, Equata
     @inline(__always) set { times[node] = newValue }
   }
 
-  /// How far the fastest is ahead of the slowest.
+  /// How far the fastest clock is ahead of the slowest.
   @inlinable @inline(__always)
   public var spread: Int { times.max - times.min }
 }
@@ -36,7 +36,7 @@ extension ID {
   public typealias Clocks<let end: Int> = DistCheckLanguage.Clocks<Kind, size, end>
 }
 
-/// Traces show the times alone.
+/// Traces show only the times.
 extension Clocks: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     try Node.Map<Time>.layout()
@@ -44,8 +44,8 @@ extension Clocks: LayoutDescribing {
 }
 
 extension Action {
-  /// A clock ticks, if it is then no further ahead of the slowest one than the drift allows. This is not a fault,
-  /// because real clocks differ.
+  /// A clock ticks, unless that would put it more than `drift` ahead of the slowest clock. This is not a fault, because
+  /// real clocks differ.
   @inlinable @inline(__always)
   public init<Kind, let size: Int, let end: Int>(
     _ name: String, ticking path: WritableKeyPath<State, Clocks<Kind, size, end>>, drift: Int,
@@ -58,7 +58,7 @@ extension Action {
     self = tick()
   }
 
-  /// A clock ticks, however far it is ahead: it drifts more than the protocol assumes.
+  /// A fault in which a clock ticks however far ahead it is, and so drifts more than the protocol assumes.
   @inlinable @inline(__always)
   public init<Kind, let size: Int, let end: Int>(
     _ name: String, drifting path: WritableKeyPath<State, Clocks<Kind, size, end>>, file: String = #fileID,
@@ -69,7 +69,7 @@ extension Action {
       when: { clocks, node in clocks[node] < end }, then: { clocks, node in clocks[node] += 1 })
   }
 
-  /// A clock is set back by one, as by an operator, or by a leap second.
+  /// A fault in which a clock is set back by one, for example by an operator or a leap second.
   @inlinable @inline(__always)
   public init<Kind, let size: Int, let end: Int>(
     _ name: String, settingBack path: WritableKeyPath<State, Clocks<Kind, size, end>>, file: String = #fileID,

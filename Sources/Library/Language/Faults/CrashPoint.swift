@@ -12,7 +12,7 @@ import DistCheckKernel
 ///   s.network.send(.vote(i))
 /// }
 /// ```
-/// Points are numbered from 1. One byte.
+/// Points are numbered from 1. A value takes one byte.
 @frozen
 public struct CrashPoint<let points: Int>: Finite, Equatable {
   @usableFromInline let raw: UInt8
@@ -55,7 +55,7 @@ private protocol PointToCrashAt {}
 extension CrashPoint: PointToCrashAt {}
 
 extension ActionTable {
-  /// The action, whose instances with a crash are faults, if it has such a parameter.
+  /// If the action has a `CrashPoint` parameter, returns a copy in which the instances that crash are marked as faults.
   func markingCrashes(_ parameters: Parameters) -> ActionTable {
     guard fault == nil, let position = parameters.types.firstIndex(where: { $0 is any PointToCrashAt.Type }) else {
       return self

@@ -27,7 +27,7 @@ public struct Disk<Content: BitwiseCopyable>: BitwiseCopyable {
     synced = content
   }
 
-  /// From here on, what was written survives.
+  /// Makes all writes so far survive a power cut.
   @inlinable @inline(__always)
   public mutating func sync() { synced = content }
 
@@ -39,7 +39,7 @@ public struct Disk<Content: BitwiseCopyable>: BitwiseCopyable {
 extension Disk: Equatable where Content: Equatable {}
 
 extension Action {
-  /// The power of a node fails: what it wrote and did not sync is gone.
+  /// A node loses power, and with it all writes that were not synced.
   @inlinable @inline(__always)
   public init<Kind, let size: Int, Content: BitwiseCopyable & Equatable>(
     _ name: String, losingWrites path: WritableKeyPath<State, Map<ID<Kind, size>, size, Disk<Content>>>,
@@ -51,8 +51,8 @@ extension Action {
       then: { disks, node in disks[node].loseWrites() })
   }
 
-  /// The power of a node fails while it writes to a log. The entries that were synced survive, and of the others all
-  /// but the last one. If the action happens several times, fewer of them survive.
+  /// A node loses power while it writes to a log, and loses the last entry that was not synced. Synced entries survive.
+  /// If the action happens several times, more of the unsynced entries are lost.
   @inlinable @inline(__always)
   public init<Kind, let size: Int, let capacity: Int, Entry: BitwiseCopyable>(
     _ name: String, tearing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Disk<Log<capacity, Entry>>>>,

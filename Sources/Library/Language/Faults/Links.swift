@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Which nodes can reach which others: for partitions that begin and end.
+/// Tracks which nodes can reach each other, to model partitions that begin and end.
 ///
 /// ```swift
 /// var links = Node.Links()
@@ -9,12 +9,12 @@ import DistCheckKernel
 /// Action("Heal", healing: \.links, fairness: .weak)
 /// Action("Receive", receiving: \.network) { s, m in s.links.connects(m.from, m.to) } then: { s, m in … }
 /// ```
-/// Takes 8 bytes a node. Jepsen's nemeses cut networks in the same ways (Kingsbury 2013).
+/// The links take 8 bytes per node. Jepsen's nemeses cut networks in the same ways (Kingsbury 2013).
 @frozen
 public struct Links<Kind, let size: Int>: BitwiseCopyable, Equatable {
   public typealias Node = ID<Kind, size>
 
-  /// For each node, those that do not hear it.
+  /// For each node, the nodes that its messages cannot reach.
   @usableFromInline var cut = Node.Map<Node.Set>(Node.Set())
 
   @inlinable @inline(__always)
@@ -32,7 +32,7 @@ public struct Links<Kind, let size: Int>: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   public mutating func cut(_ sender: Node, _ receiver: Node) { cut[sender].insert(receiver) }
 
-  /// Some nodes and the others do not hear each other any more.
+  /// Cuts the links between the nodes in `side` and all other nodes, in both directions.
   @inlinable @inline(__always)
   public mutating func split(_ side: Node.Set) {
     for node in Node.all { cut[node].formUnion(side.contains(node) ? side.complement : side) }
@@ -48,19 +48,20 @@ extension ID {
 }
 
 extension Action {
-  /// A partition: some nodes and all others do not hear each other any more. Enabled while the network is whole.
+  /// A partition, which splits the nodes into two groups that cannot reach each other. It is enabled only while no link
+  /// is cut.
   @inlinable @inline(__always)
   public init<Kind, let size: Int>(
     _ name: String, splitting path: WritableKeyPath<State, Links<Kind, size>>, file: String = #fileID, line: Int = #line
   ) {
-    // Of two halves of one partition the smaller one names it.
+    // The parameter is the smaller side of the partition.
     self.init(
       name, for: ID<Kind, size>.Set.self, on: Part(path), fairness: .none, fault: .partition, file: file, line: line,
       when: { links, side in links.areWhole && !side.isEmpty && side.count * 2 <= size },
       then: { links, side in links.split(side) })
   }
 
-  /// A link that fails in one direction: the second node does not hear the first any more.
+  /// A link fails in one direction, so that messages from the first node no longer reach the second.
   @inlinable @inline(__always)
   public init<Kind, let size: Int>(
     _ name: String, cutting path: WritableKeyPath<State, Links<Kind, size>>, file: String = #fileID, line: Int = #line
@@ -81,7 +82,7 @@ extension Action {
     }
   }
 
-  /// The end of a partition, and of all links that failed. It is no fault.
+  /// Ends a partition, and restores all failed links. This action is not a fault.
   @inlinable @inline(__always)
   public init<Kind, let size: Int>(
     _ name: String, healing path: WritableKeyPath<State, Links<Kind, size>>, fairness: Fairness = .none,

@@ -1,7 +1,8 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// The clocks of two kinds of participants tick, and none is further ahead of the slowest of all than the drift allows.
+/// Actions that advance the clocks of two kinds of participants. No clock gets more than `drift` ahead of the slowest
+/// of all.
 ///
 /// ```swift
 /// var clientClocks = Client.Clocks<8>()
@@ -9,7 +10,7 @@ import DistCheckSystem
 /// …
 /// Ticks(\.clientClocks, \.serverClock, drift: 1)
 /// ```
-/// The actions are called after their fields: `Tick clientClocks`.
+/// The actions are named after their fields, as in `Tick clientClocks`.
 @inlinable @inline(__always)
 public func Ticks<State: BitwiseCopyable, A, let a: Int, B, let b: Int, let end: Int>(
   _ first: WritableKeyPath<State, Clocks<A, a, end>>, _ second: WritableKeyPath<State, Clocks<B, b, end>>, drift: Int,
@@ -19,7 +20,8 @@ public func Ticks<State: BitwiseCopyable, A, let a: Int, B, let b: Int, let end:
   return [all.tick(Part(first), fairness, file, line), all.tick(Part(second), fairness, file, line)]
 }
 
-/// The same for three kinds of participants.
+/// Actions that advance the clocks of three kinds of participants. No clock gets more than `drift` ahead of the slowest
+/// of all.
 @inlinable @inline(__always)
 public func Ticks<State: BitwiseCopyable, A, let a: Int, B, let b: Int, C, let c: Int, let end: Int>(
   _ first: WritableKeyPath<State, Clocks<A, a, end>>, _ second: WritableKeyPath<State, Clocks<B, b, end>>,
@@ -33,10 +35,10 @@ public func Ticks<State: BitwiseCopyable, A, let a: Int, B, let b: Int, C, let c
   ]
 }
 
-/// Clocks in several fields of a state that keep together.
+/// Clocks in several fields of a state that share one drift limit.
 @frozen @usableFromInline
 struct ClockGroup {
-  /// Where each clock lies. The memory is never released.
+  /// The offset of each clock in the state. This memory is never released.
   @usableFromInline let offsets: UnsafeBufferPointer<Int>
   @usableFromInline let drift: Int
 

@@ -1,8 +1,8 @@
 import DistCheckKernel
 
-/// The part of a node's state that is lost in a crash. It then begins anew with `init()`.
+/// The part of a node's state that is lost in a crash, which resets it to `init()`.
 ///
-/// Declare what survives a crash beside it. Then each line of the protocol shows whether it relies on memory or on the
+/// Declare the durable state next to it. Each line of the protocol then shows whether it relies on memory or on the
 /// disk:
 /// ```swift
 /// struct Memory: Volatile { var role = Role.follower }
@@ -18,8 +18,8 @@ public protocol Volatile: BitwiseCopyable {
 }
 
 extension Action {
-  /// A node crashes, loses what was in its memory, and restarts at once. That a node is down for some time needs no
-  /// action of its own: it is the same as if its steps, and the messages to it, come late.
+  /// A node crashes, loses its volatile state, and restarts at once. Downtime needs no separate action, because it is
+  /// equivalent to delaying the node's steps and the messages to it.
   @inlinable @inline(__always)
   public init<Kind, let size: Int, Memory: Volatile>(
     _ name: String, crashing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Memory>>, file: String = #fileID,
