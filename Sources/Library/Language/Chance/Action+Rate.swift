@@ -1,23 +1,23 @@
 import DistCheckKernel
 
-// Rates make a specification a Markov chain in continuous time.
+// Rates make a specification a continuous-time Markov chain.
 extension Action {
-  /// The action, of which each enabled instance happens so many times in a unit of time, on average. The time until it happens
-  /// has an exponential distribution. An instance with the rate 0 is not enabled.
+  /// Sets the average number of times that each enabled instance happens per unit of time. The time until it happens is
+  /// exponentially distributed. An instance with rate 0 is not enabled.
   ///
   /// ```swift
   /// Action("Arrive") { s in s.jobs < room } then: { s in s.jobs += 1 }.rate(arrival)
   /// ```
-  /// Beside actions with rates, an action without one takes no time. No state may enable both kinds.
+  /// If some actions have rates, an action without a rate takes no time. No state may enable both kinds of action.
   public func rate(_ rate: Fraction) -> Action { rated { _, _ in rate } }
 
-  /// The action, with a rate that depends on the state.
+  /// Gives the action a rate that depends on the state.
   @inlinable @inline(__always)
   public func rate(_ rate: @escaping (borrowing State) -> Fraction) -> Action {
     rated { state, _ in rate(state.assumingMemoryBound(to: State.self).pointee) }
   }
 
-  /// The action, with a rate that depends on the state and on its first parameter.
+  /// Gives the action a rate that depends on the state and on the action's first parameter.
   public func rate<First: BitwiseCopyable>(
     for first: First.Type, _ rate: @escaping (borrowing State, First) -> Fraction
   ) -> Action {

@@ -13,7 +13,7 @@ public struct Chance: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   public init() {}
 
-  /// True with this probability.
+  /// Returns true with the given probability.
   @inlinable @inline(__always)
   public mutating func flip(_ probability: Fraction = Fraction(1, 2)) -> Bool {
     let (draws, top, bottom) = (Draws(), probability.numerator, probability.denominator)
@@ -24,13 +24,13 @@ public struct Chance: BitwiseCopyable, Equatable {
     return Self.drawn(isTrue, isTrue ? top : bottom &- top, bottom)
   }
 
-  /// A value of a finite type. All are equally likely.
+  /// Picks a value of a finite type uniformly at random.
   @inlinable @inline(__always)
   public mutating func pick<Value: Finite>(_ type: Value.Type) -> Value {
     Self.drawn(Value(uncheckedOrdinal: Self.uniform(Value.count)), 1, Value.count)
   }
 
-  /// An element of a set, a range or a container. All are equally likely.
+  /// Picks an element of a set, a range or a container uniformly at random.
   @inlinable @inline(__always)
   public mutating func pick<Values: Sequence>(from values: Values) -> Values.Element {
     let count = values.count { _ in true }
@@ -42,13 +42,13 @@ public struct Chance: BitwiseCopyable, Equatable {
     specificationFailure("what is drawn from can be gone through only once")
   }
 
-  /// An element of a range or an array. All are equally likely.
+  /// Picks an element of a range or an array uniformly at random.
   @inlinable @inline(__always)
   public mutating func pick<Values: RandomAccessCollection>(from values: Values) -> Values.Element {
     Self.drawn(values[values.index(values.startIndex, offsetBy: Self.uniform(values.count))], 1, values.count)
   }
 
-  /// One of some values, each with its probability: `s.chance.draw([1: 7/10, 2: 2/10, 5: 1/10])`. The probabilities have to
+  /// Draws a value with the given probabilities: `s.chance.draw([1: 7/10, 2: 2/10, 5: 1/10])`. The probabilities must
   /// sum to 1.
   @inlinable @inline(__always)
   public mutating func draw<Value>(_ weights: KeyValuePairs<Value, Fraction>) -> Value {
@@ -56,7 +56,8 @@ public struct Chance: BitwiseCopyable, Equatable {
     return Self.drawn(weights[index].key, weight.numerator, weight.denominator)
   }
 
-  /// An element of a set, a range or a container, each with its probability. The probabilities have to sum to 1.
+  /// Draws an element of a set, a range or a container, with the probability that `weight` gives it. The probabilities
+  /// must sum to 1.
   @inlinable @inline(__always)
   public mutating func draw<Values: Sequence>(from values: Values, weight: (Values.Element) -> Fraction)
     -> Values.Element
@@ -79,6 +80,7 @@ public struct Chance: BitwiseCopyable, Equatable {
   {
     let draws = Draws()
     draws.begin()
+
     var (sum, count) = (Fraction(0), 0)
     for value in values {
       let weight = weightOf(value)
@@ -88,6 +90,7 @@ public struct Chance: BitwiseCopyable, Equatable {
       if weight.numerator > 0 { (sum, count) = (sum + weight, count &+ 1) }
     }
     if sum != 1 { specificationFailure("the weights sum to %/%, not to 1", sum.numerator, sum.denominator) }
+
     var (index, rest) = draws.isSampled ? (count &- 1, draws.sample()) : (draws.option(among: count), 2)
     for value in values {
       let weight = weightOf(value)

@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// An exact fraction: a probability, a rate or a reward. Where one is expected, `1/3` and `0.2` are fractions.
+/// An exact fraction, used for probabilities, rates and rewards. Wherever a fraction is expected, you can write `1/3`
+/// or `0.2`.
 public typealias Fraction = DistCheckKernel.Fraction
 
 extension Fraction: LayoutDescribing {

@@ -1,30 +1,30 @@
 import DistCheckKernel
 
-// The expected values of quantities. An expectation is about every scheduler, and a quantity that does not meet it is
-// violated. `-D`, `--faults` and `--from` drop these expectations, as they drop expected counts.
+// These methods set the expected values of quantities. An expectation applies to every scheduler, and a quantity that
+// does not meet it is violated. `-D`, `--faults` and `--from` drop these expectations, as they drop expected counts.
 extension Model {
   /// Expects that a quantity has exactly this value: `.expects("steps", is: 48/7)`.
   public func expects(_ quantity: String, is value: Fraction) -> Model { expects(quantity, is: "\(value)") }
 
-  /// The same with a fraction of any length, or `"∞"`, as text.
+  /// Expects that a quantity has exactly this value, which is given as text: a fraction of any length, or `"∞"`.
   public func expects(_ quantity: String, is value: String) -> Model { claiming(quantity, value, value) }
 
-  /// Expects that a quantity lies in an interval: `.expects("late", in: 0.497...0.498)`.
+  /// Expects that a quantity is within an interval: `.expects("late", in: 0.497...0.498)`.
   public func expects(_ quantity: String, in range: ClosedRange<Fraction>) -> Model {
     claiming(quantity, "\(range.lowerBound)", "\(range.upperBound)")
   }
 
-  /// Expects that a quantity is at most so much.
+  /// Expects that a quantity is at most `limit`.
   public func expects(_ quantity: String, atMost limit: Fraction) -> Model { claiming(quantity, nil, "\(limit)") }
 
-  /// Expects that a quantity is at least so much.
+  /// Expects that a quantity is at least `limit`.
   public func expects(_ quantity: String, atLeast limit: Fraction) -> Model { claiming(quantity, "\(limit)", nil) }
 
   private func claiming(_ quantity: String, _ lower: String?, _ upper: String?) -> Model {
     with { $0.claims.append((quantity, Question.Claim(lower: lower, upper: upper))) }
   }
 
-  /// The model without what it expects of quantities.
+  /// A copy of the model without its expectations about quantities.
   package func withoutClaims() -> Model { with { $0.claims = [] } }
 
   private static func isNumber(_ text: String) -> Bool {
@@ -34,7 +34,8 @@ extension Model {
     return digits == "∞" || parts.allSatisfy { !$0.isEmpty && $0.allSatisfy { $0.isASCII && $0.isNumber } }
   }
 
-  /// Adds what the model expects to the quantities that it checks.
+  /// Attaches the model's expectations to the system's quantities, and removes the quantities that the model does not
+  /// check.
   func addClaims(to system: inout TransitionSystem) throws(SpecificationError) {
     for (name, claim) in claims {
       guard let index = system.quantities.firstIndex(where: { $0.question.name == name }) else {
@@ -45,8 +46,10 @@ extension Model {
       }
       system.quantities[index].question.claims.append(claim)
     }
+
     let wanted = checked + claims.map(\.0)
     if !checked.isEmpty { system.quantities.removeAll { !wanted.contains($0.question.name) } }
+
     for quantity in system.quantities where quantity.question.kind == .distribution && !quantity.question.claims.isEmpty
     {
       throw .formula(
@@ -57,9 +60,10 @@ extension Model {
 }
 
 extension QuantityTable {
-  /// Refuses what cannot be asked of a system.
+  /// Throws an error if the quantity makes no sense for this system.
   func validate(in system: TransitionSystem) throws(SpecificationError) {
     func refusal(_ reason: String) -> SpecificationError { .formula(question.name, location, reason: reason) }
+
     for name in (reward?.actions ?? []) + (per?.actions ?? [])
     where !system.actions.contains(where: { $0.names.contains(name) }) {
       throw refusal("there is no action \"\(name)\"")
@@ -68,11 +72,13 @@ extension QuantityTable {
       throw refusal(
         "a reward cannot compare two states where counters are renumbered after each step; count steps by name")
     }
+
     let bound = question.bound.flatMap { Fraction(text: $0) }
     if [.probability, .quantile, .distribution].contains(question.kind), reward != nil {
       if system.isInContinuousTime { throw refusal("steps cannot be counted as time where actions have rates") }
       if bound == nil { throw refusal("counting: needs within:") }
     }
+
     guard let bound else { return }
     if question.kind == .quantile {
       if bound <= 0 || bound > 1 { throw refusal("the probability \(bound) is not above 0 and at most 1") }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-// Quantities stand among the properties. Where the choice among actions, parameters or initial states makes a difference, each
-// has a least and a greatest value.
+// Quantities are declared among the properties. If the choice of actions, parameters or initial states affects a
+// quantity, the quantity has a least and a greatest value.
 
 /// The probability of ever reaching a goal.
 ///
@@ -10,11 +10,11 @@ import DistCheckKernel
 /// Probability("done in three rounds", within: 3, counting: "Round") { s in s.knows == .all }
 /// ```
 /// - Parameters:
-///   - name: What reports call it.
+///   - name: The name in reports.
 ///   - time: If given, the goal has to be reached within this time. Without rates, that is a number of steps.
 ///   - action: If given, only the steps of this action count as time.
-///   - file: Where it is declared.
-///   - line: The line there.
+///   - file: The file of the declaration.
+///   - line: The line of the declaration.
 ///   - goal: Whether a state is a goal.
 @inlinable @inline(__always)
 public func Probability<State: BitwiseCopyable>(
@@ -38,7 +38,7 @@ public func Probability<State: BitwiseCopyable>(
   Property(name, file, line, .probability, goal: erased(goal), condition: erased(condition))
 }
 
-/// The claim that a goal is reached with probability 1, under every scheduler that keeps to the fairness of the actions.
+/// Claims that a goal is reached with probability 1, under every scheduler that respects the fairness of the actions.
 @inlinable @inline(__always)
 public func AlmostSurely<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, goal: @escaping (borrowing State) -> Bool
@@ -72,14 +72,14 @@ public func Expected<State: BitwiseCopyable>(
   Property(name, file, line, .sum, goal: erased(goal), condition: erased(condition), reward: reward)
 }
 
-/// The expected sum of a reward within a time. Without a time, it is the sum until no action is enabled.
+/// The expected sum of a reward up to a time limit. Without a limit, it is the sum until no action is enabled.
 public func Expected<State: BitwiseCopyable>(
   _ name: String, of reward: Reward<State>, within time: Fraction? = nil, file: String = #fileID, line: Int = #line
 ) -> Property<State> {
   Property(name, file, line, .sum, bound: time, reward: reward)
 }
 
-/// The expected value of the state at a time.
+/// The expected value of a function of the state at a given time.
 @inlinable @inline(__always)
 public func Expected<State: BitwiseCopyable>(
   _ name: String, at time: Fraction, file: String = #fileID, line: Int = #line,
@@ -88,7 +88,8 @@ public func Expected<State: BitwiseCopyable>(
   Property(name, file, line, .value, bound: time, value: erased(value))
 }
 
-/// The expected value of the first state in which a goal is true. Every scheduler has to reach the goal with probability 1.
+/// The expected value of a function in the first state in which a goal is true. Every scheduler has to reach the goal
+/// with probability 1.
 ///
 /// ```swift
 /// Expected("greatest load") { s in Fraction(s.load.max) } when: { s in s.balls == 0 }
@@ -101,7 +102,7 @@ public func Expected<State: BitwiseCopyable>(
   Property(name, file, line, .value, goal: erased(goal), value: erased(value))
 }
 
-/// The expected value of the first state in which a goal is true, among the runs that reach a condition.
+/// The expected value of a function in the first state in which a goal is true, among the runs that reach a condition.
 @inlinable @inline(__always)
 public func Expected<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, value: @escaping (borrowing State) -> Fraction,
@@ -122,7 +123,7 @@ public func LongRun<State: BitwiseCopyable>(
   Property(name, file, line, .longRun, reward: reward, per: per)
 }
 
-/// The share of the time in which a condition is true, in the long run: its probability in the steady state.
+/// The long-run fraction of time in which a condition is true, which is its steady-state probability.
 @inlinable @inline(__always)
 public func LongRun<State: BitwiseCopyable>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
@@ -130,7 +131,8 @@ public func LongRun<State: BitwiseCopyable>(
   Property(name, file, line, .longRun, reward: .time(while: holds), per: .time, isShare: true)
 }
 
-/// The shortest time within which a goal is reached with a probability: `Quantile("p99", 0.99) { s in s.isAnswered }`.
+/// The shortest time within which a goal is reached with the given probability:
+/// `Quantile("p99", 0.99) { s in s.isAnswered }`.
 @inlinable @inline(__always)
 public func Quantile<State: BitwiseCopyable>(
   _ name: String, _ probability: Fraction, counting action: String? = nil, file: String = #fileID, line: Int = #line,
@@ -139,8 +141,8 @@ public func Quantile<State: BitwiseCopyable>(
   Property(name, file, line, .quantile, bound: probability, counting: action, goal: erased(goal))
 }
 
-/// For each time up to a limit, the probability of reaching a goal within that time. With rates, the times are the twentieths
-/// of the limit.
+/// For each time up to a limit, the probability of reaching a goal within that time. With rates, the times are spaced
+/// at one twentieth of the limit.
 @inlinable @inline(__always)
 public func Distribution<State: BitwiseCopyable>(
   _ name: String, upTo limit: Fraction, counting action: String? = nil, file: String = #fileID, line: Int = #line,
@@ -155,20 +157,20 @@ func erased<State, Result>(_ function: @escaping (borrowing State) -> Result) ->
 }
 
 extension Property {
-  /// The quantity, with the claim that it is at most so much under every scheduler.
+  /// Claims that the quantity is at most `limit` under every scheduler.
   public func atMost(_ limit: Fraction) -> Property {
     changing { $0.claims.append(.init(lower: nil, upper: "\(limit)")) }
   }
 
-  /// The quantity, with the claim that it is at least so much under every scheduler.
+  /// Claims that the quantity is at least `limit` under every scheduler.
   public func atLeast(_ limit: Fraction) -> Property {
     changing { $0.claims.append(.init(lower: "\(limit)", upper: nil)) }
   }
 
-  /// The quantity under the scheduler that makes it least. Claims are then about that scheduler alone.
+  /// Evaluates the quantity under the scheduler that minimises it. Claims then apply only to that scheduler.
   public func least() -> Property { changing { $0.schedulers = [.least] } }
 
-  /// The quantity under the scheduler that makes it greatest. Claims are then about that scheduler alone.
+  /// Evaluates the quantity under the scheduler that maximises it. Claims then apply only to that scheduler.
   public func greatest() -> Property { changing { $0.schedulers = [.greatest] } }
 
   @usableFromInline
@@ -191,12 +193,14 @@ extension Property {
       case .quantile: .quantile
       case .distribution: .distribution
       }
+
     var table = QuantityTable(
       Question(name, line: line, asked, bound: bound), at: SourceLocation(file: file, line: line))
     (table.goal, table.condition, table.value) = (goal, condition, value)
     (table.reward, table.per) = ((action.map { Reward<State>.steps($0) } ?? reward)?.table, per?.table)
     table.question.isShare = isShare
     table.question.mayBeNegative = value != nil || reward?.table.mayBeNegative == true
+
     if asked == .almostSurely {
       (table.question.schedulers, table.question.claims) = ([.least], [.init(lower: "1", upper: "1")])
     }

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// An amount that a run earns or costs: in its states, or by its steps.
+/// An amount that a run accumulates, such as a gain or a cost. It can come from time spent in states, or from steps.
 ///
 /// Without rates, each step takes one unit of time.
 public struct Reward<State: BitwiseCopyable> {
@@ -13,7 +13,7 @@ public struct Reward<State: BitwiseCopyable> {
     return reward
   }
 
-  /// So much for each unit of time in a state: `.states { s in Fraction(s.jobs) }`.
+  /// An amount per unit of time, which depends on the state: `.states { s in Fraction(s.jobs) }`.
   @inlinable @inline(__always)
   public static func states(_ amount: @escaping (borrowing State) -> Fraction) -> Reward {
     Reward(state: { amount($0.assumingMemoryBound(to: State.self).pointee) }, mayBeNegative: true)
@@ -32,7 +32,7 @@ public struct Reward<State: BitwiseCopyable> {
     return reward
   }
 
-  /// So much for each step, by the states before it and after it.
+  /// An amount per step, which depends on the states before and after the step.
   @inlinable @inline(__always)
   public static func steps(_ amount: @escaping (_ before: borrowing State, _ after: borrowing State) -> Fraction)
     -> Reward
