@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The part of ``Store`` and ``WatchedStore`` that answers requests. The method `api` is the first field of both.
+/// The request handling that ``Store`` and ``WatchedStore`` share. In both, the method `api` has to be the first field.
 @usableFromInline
 protocol KeyValueStore: BitwiseCopyable {
   associatedtype Key: Finite
@@ -48,7 +48,8 @@ extension KeyValueStore {
 }
 
 extension Layout.Field {
-  /// Generic code copies the empty slots of a new store case by case, and leaves the rest of their bytes undefined.
+  /// A copy of the field whose lists are marked as needing clearing. Generic code copies the empty slots of a new store
+  /// case by case, and leaves the rest of their bytes undefined.
   var clearingSlots: Self {
     var field = self
     switch layout.kind {

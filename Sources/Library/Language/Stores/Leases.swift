@@ -3,14 +3,15 @@ import DistCheckKernel
 /// When a store can delete a key that is `leased`.
 @frozen
 public enum LeaseExpiry: Sendable {
-  /// Its holder can stall for longer than the lease lasts.
+  /// At any time, because the holder can stall for longer than the lease lasts.
   case anyTime
   /// Only after the process that wrote it has crashed.
   case whenHolderIsDown
 }
 
-// The holders lie in the bag that a method has for its handlers, since a further field would change the tokens of all stores.
-// The body of an entry is the ordinal of a key. Entries count as late, so that no call waits for them.
+// Lease holders are stored in the method's `handled` bag, because an extra field would change the replay tokens of all
+// stores. The body of each entry is the ordinal of a key. The entries are marked as late, so that no call waits for
+// them.
 extension StoreServer {
   @inlinable
   func isHeld(_ key: Int, in state: UnsafeRawPointer) -> Bool {
@@ -24,8 +25,10 @@ extension StoreServer {
     case .get: return
     case .put(let written, _, _, _), .delete(let written, _): key = written
     }
+
     api.calls(state).pointee.handled.elements.removeAll { Int($0.body) == key.ordinal }
     guard case .put(_, _, _, leased: true) = request.body, !request.isOrphan else { return }
+
     if api.calls(state).pointee.handled.isFull {
       specificationFailure("the leases of a Store of capacity % are more than that", capacity)
     }
@@ -41,6 +44,7 @@ extension StoreServer {
       api.calls(state).pointee.handled.elements.removeAll {
         api.caller($0.caller) == own.process && $0.port == own.port
       }
+
       let service = api.of(state)
       for index in 0..<service.pointee.requests.count {
         let request = service.pointee.requests.elements[index]
@@ -49,6 +53,7 @@ extension StoreServer {
         else { continue }
         service.pointee.requests.elements[index].isOrphan = true
       }
+
       let transport = service.pointee.requests.transport
       if !transport.isFIFO { service.pointee.requests.elements.sort(droppingCopies: transport.isGrowing) }
     }

@@ -10,7 +10,7 @@ public func Serve<State: BitwiseCopyable, Key, let keys: Int, Value, let capacit
     name, history: nil, fairness, expiry, file, line)
 }
 
-/// The same for a ``WatchedStore``.
+/// The actions of a ``WatchedStore``: it answers requests, lets leases expire, and can give stale reads.
 @inlinable @inline(__always)
 public func Serve<State: BitwiseCopyable, Key, let keys: Int, Value, let capacity: Int, let history: Int>(
   _ name: String, _ path: WritableKeyPath<State, WatchedStore<Key, keys, Value, capacity, history>>,
@@ -20,7 +20,7 @@ public func Serve<State: BitwiseCopyable, Key, let keys: Int, Value, let capacit
     .actions(name, history: history, fairness, expiry, file, line)
 }
 
-/// A store in the state, as its actions see it.
+/// Builds the actions of a store in the state.
 @frozen @usableFromInline
 struct StoreServer<State: BitwiseCopyable, Content: KeyValueStore, let capacity: Int> {
   @usableFromInline typealias Request = StoreRequest<Content.Key, Content.Value>
@@ -49,6 +49,7 @@ struct StoreServer<State: BitwiseCopyable, Content: KeyValueStore, let capacity:
         return reply
       }
     }
+
     var staleReads: Actions<State> = []
     for age in 0..<(history ?? 1) {
       let read = api.serve("", .none, .staleRead, file, line) { s, _, request in
@@ -60,6 +61,7 @@ struct StoreServer<State: BitwiseCopyable, Content: KeyValueStore, let capacity:
       }
       staleReads.append(read)
     }
+
     var expire = ActionTable("", file, line, .none, nil, .process(Content.Key.self)) { source, buffer, first, limit in
       InstanceLoop<State>.explore(
         source, buffer, first, limit, count: Content.Key.count,
@@ -68,6 +70,7 @@ struct StoreServer<State: BitwiseCopyable, Content: KeyValueStore, let capacity:
         },
         effect: { s, _, k in store.of(s).pointee.delete(Content.Key(uncheckedOrdinal: k)) })
     }
+
     let declaration = StoreDeclaration(name, key: Content.Key.self, history: history, hasHolders ? endOfLeases : nil) {
       store.of($0).pointee.staleReads
     }
@@ -83,12 +86,12 @@ final class StoreDeclaration {
 
   let name: String
   let key: any Finite.Type
-  /// Nil for a store that keeps no changes.
+  /// The number of changes that the store keeps, or nil for a store without a history.
   let history: Int?
-  /// Nil if leases have no holders.
+  /// The cleanup that releases the leases of a crashed process, or nil if leases have no holders.
   let endOfLeases: Cleanup?
   let hasStaleReads: (UnsafeRawPointer) -> Bool
-  /// Whether some call can end without waiting, so that a living holder's renewal is late from the start.
+  /// Whether some call can end without waiting for its reply. A live holder's renewal can then be late from the start.
   @usableFromInline var hasOneWayCalls: Bool = false
 
   @usableFromInline
@@ -109,6 +112,7 @@ final class StoreDeclaration {
     guard case .server(var service)? = answer.declaration else { preconditionFailure("a store answers as a server") }
     service.store = self
     let fairness = answer.table.fairness
+
     var others = staleReads.enumerated().map { index, read in
       read.with { $0.name = "\(name): stale read\(index == 0 ? "" : " \(index + 1)")" }
     }
@@ -117,6 +121,7 @@ final class StoreDeclaration {
         $0.name = name + Self.expiry
         $0.setFairnessOfExpiry(fairness.strength == nil ? .none : fairness.whole.each)
       })
+
     let own: Action<State> = Action(table: answer.table, declaration: .server(service))
     return ([own] + others.map { $0.with { $0.isOptional = true } }).map { $0.by(name) }
   }

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A linearizable store of keys with versions, compare-and-set and leases, such as etcd or ZooKeeper.
+/// A linearizable key-value store with versions, compare-and-set and leases, such as etcd or ZooKeeper.
 ///
 /// ```swift
 /// var etcd = Store<Key, 2, Node, 4>()
@@ -9,7 +9,7 @@ import DistCheckKernel
 /// …
 /// Serve("etcd", \.etcd)
 /// ```
-/// `keys` is the number of keys, and `capacity` that of the ``Method``.
+/// `keys` is the number of keys, and `capacity` is the capacity of the store's ``Method``.
 @frozen
 public struct Store<Key: Finite, let keys: Int, Value: BitwiseCopyable & Equatable, let capacity: Int>: BitwiseCopyable
 {
@@ -29,7 +29,7 @@ public struct Store<Key: Finite, let keys: Int, Value: BitwiseCopyable & Equatab
   @inlinable
   public subscript(key: Key) -> Value? { @inline(__always) get { entries[key].value } }
 
-  /// `Counter()` for a key without a value.
+  /// The version of a key, or `Counter()` if the key has no value.
   @inlinable @inline(__always)
   public func version(of key: Key) -> Counter { entries[key].version }
 
@@ -89,7 +89,7 @@ struct StoreEntry<Value: BitwiseCopyable>: BitwiseCopyable {
   init() {}
 }
 
-/// A request of a ``Store``. A key that is `leased` can expire; see ``LeaseExpiry``.
+/// A request to a ``Store``. A key that is `leased` can expire; see ``LeaseExpiry``.
 @frozen
 public enum StoreRequest<Key: Finite, Value: BitwiseCopyable>: BitwiseCopyable {
   case get(Key)
@@ -97,7 +97,7 @@ public enum StoreRequest<Key: Finite, Value: BitwiseCopyable>: BitwiseCopyable {
   case delete(Key, if: StoreCondition<Key, Value> = .always)
 }
 
-/// The condition of a write to a ``Store``. `versionOf` is about another key, such as a lock.
+/// The condition of a write to a ``Store``. `versionOf` tests the version of another key, such as a lock.
 @frozen
 public enum StoreCondition<Key: Finite, Value: BitwiseCopyable>: BitwiseCopyable {
   case always

@@ -1,18 +1,18 @@
 import DistCheckKernel
 
-/// The entries of a ``WatchedStore`` as far as a ``Watch`` has heard of them.
+/// A local copy of a ``WatchedStore``, which reflects the lists and events that a ``Watch`` has received so far.
 @frozen
 public struct StoreCache<Key: Finite, let keys: Int, Value: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline typealias Entries = Map<Key, keys, CacheEntry<Value>>
 
   @usableFromInline var entries: Entries = Map(CacheEntry(nil, Counter()))
-  /// The list that is on its way.
+  /// The list of entries that is in flight from the store.
   @usableFromInline var incoming: Entries = Map(CacheEntry(nil, Counter()))
   @usableFromInline var incomingRevision: Counter = Counter()
   @usableFromInline var phase: WatchPhase = .needsList
-  /// The revision of the store that it shows. The watch goes on after it.
+  /// The revision of the store that the cache reflects. The watch continues after this revision.
   public var revision: Counter = Counter()
-  /// Whether its first list has arrived.
+  /// Whether the first list has arrived from the store.
   public var isSynced: Bool = false
 
   @inlinable @inline(__always)
@@ -21,11 +21,11 @@ public struct StoreCache<Key: Finite, let keys: Int, Value: BitwiseCopyable>: Bi
   @inlinable
   public subscript(key: Key) -> Value? { @inline(__always) get { entries[key].value } }
 
-  /// `Counter()` for a key without a value.
+  /// The cached version of a key, or `Counter()` if the key has no value.
   @inlinable @inline(__always)
   public func version(of key: Key) -> Counter { entries[key].version }
 
-  /// How many keys have a value.
+  /// The number of keys that have a value.
   @inlinable @inline(__always)
   public var count: Int { entries.count { $0.value != nil } }
 
@@ -57,7 +57,8 @@ public struct StoreCache<Key: Finite, let keys: Int, Value: BitwiseCopyable>: Bi
 enum WatchPhase: BitwiseCopyable {
   case needsList, awaitsList, watches
 
-  /// The operator that Swift would make is a call into the library, which neither tables nor proofs can follow.
+  /// Written by hand, because the synthesised operator calls into the library, where neither the transition cache nor
+  /// proofs can follow it.
   @inlinable @inline(__always)
   static func == (left: Self, right: Self) -> Bool {
     unsafeBitCast(left, to: UInt8.self) == unsafeBitCast(right, to: UInt8.self)

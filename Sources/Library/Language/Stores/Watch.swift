@@ -1,12 +1,14 @@
 import DistCheckKernel
 
-/// Keeps a local cache of a ``WatchedStore`` up to date, as an informer of Kubernetes does. It stands directly in its role.
+/// Keeps a local cache of a ``WatchedStore`` up to date, like a Kubernetes informer. Declare it at the top level of a
+/// role.
 ///
 /// ```swift
 /// Watch("informer", \.cluster, into: \.pods) { s, me, event in me.queue.insert(event.key) }
 /// ```
-/// It lists the store, and then gets its changes, in order and arbitrarily late. If its revision is compacted, it lists again
-/// and misses the events in between. `listed` runs after each list, with the cache from before it.
+/// The watch first lists the store, and then receives its changes in order, with arbitrary delays. If its revision is
+/// compacted, the watch lists the store again and misses the events in between. `listed` runs after each list, and
+/// receives the previous cache.
 @inlinable @inline(__always)
 public func Watch<State, Identity, Locals, Key, let keys: Int, Value, let capacity: Int, let history: Int>(
   _ name: String, _ path: KeyPath<State, WatchedStore<Key, keys, Value, capacity, history>>,
@@ -19,6 +21,7 @@ public func Watch<State, Identity, Locals, Key, let keys: Int, Value, let capaci
   typealias Cache = StoreCache<Key, keys, Value>
   let store = Part(path)
   let local = Local<Cache>(cache)
+
   @inline(__always) func update(_ me: inout Process, _ change: (inout Cache) -> Void) {
     var cache = local.read(in: me)
     change(&cache)
@@ -35,16 +38,19 @@ public func Watch<State, Identity, Locals, Key, let keys: Int, Value, let capaci
       }
     }
   }
+
   let event: Step = Line(name, file: file, line: line, when: { s, me in nextEvent(s, me) != nil }) { s, me in
     let event = nextEvent(s, me)!
     update(&me) { $0.apply(event) }
     changed(&s, &me, event)
   }
+
   let list: Step = Line(name + ": list", file: file, line: line) { _, me in
     local.read(in: me).phase == .needsList
   } then: { s, me in
     sendList(&s, &me, age: 0)
   }
+
   let staleList: Step = Line(
     name + ": stale list", for: Bounded<1, history>.self, fault: .staleRead, file: file, line: line
   ) { s, me, age in
@@ -55,6 +61,7 @@ public func Watch<State, Identity, Locals, Key, let keys: Int, Value, let capaci
   } then: { s, me, age in
     sendList(&s, &me, age: age.ordinal &+ 1)
   }
+
   let arrival: Step = Line(name + ": listed", file: file, line: line) { _, me in
     local.read(in: me).phase == .awaitsList
   } then: { s, me in
@@ -62,17 +69,20 @@ public func Watch<State, Identity, Locals, Key, let keys: Int, Value, let capaci
     update(&me) { $0.takeList() }
     listed(&s, &me, old)
   }
+
   let compaction: Step = Line(name + ": compacted", fault: .compaction, file: file, line: line) { s, me in
     nextEvent(s, me) != nil
   } then: { _, me in
     update(&me) { $0.phase = .needsList }
   }
+
   let overrun: Step = Line(name + ": too far behind", file: file, line: line) { s, me in
     local.read(in: me).phase == .watches
       && withUnsafePointer(to: s) { local.read(in: me).revision < store.of($0).pointee.compacted }
   } then: { _, me in
     update(&me) { $0.phase = .needsList }
   }
+
   return Statement(
     .watch(
       [event.node, list.node, staleList.node, arrival.node, compaction.node, overrun.node], cache: local.offset,
@@ -86,7 +96,7 @@ extension FaultKind {
 }
 
 extension ProgramNode {
-  /// The steps of a watch run as handlers of one step do. The first takes an event.
+  /// Makes each step of a watch a one-step handler. The first step is the one that receives an event.
   @usableFromInline
   static func watch(_ nodes: [ProgramNode], cache: Int, history: Int, flaw: String?) -> ProgramNode {
     var handlers: [ProgramNode] = []

@@ -25,7 +25,7 @@ public struct WatchedStore<
   @inlinable
   public subscript(key: Key) -> Value? { @inline(__always) get { entries[key].value } }
 
-  /// `Counter()` for a key without a value.
+  /// The version of a key, or `Counter()` if the key has no value.
   @inlinable @inline(__always)
   public func version(of key: Key) -> Counter { entries[key].version }
 
@@ -64,7 +64,7 @@ public struct WatchedStore<
     age < changes.count ? changes[changes.count &- 1 &- age].revision : compacted
   }
 
-  /// The entries from before the last changes.
+  /// The entries as they were before the last `age` changes.
   @inlinable
   func list(changesAgo age: Int) -> Map<Key, keys, CacheEntry<Value>> {
     var list = Map<Key, keys, CacheEntry<Value>> { CacheEntry(entries[$0].value, entries[$0].version) }
@@ -75,7 +75,7 @@ public struct WatchedStore<
     return list
   }
 
-  /// Nil if there is none, or if it was compacted.
+  /// The first change after a revision. Nil if there is none, or if it was compacted.
   @inlinable
   func change(after seen: Counter) -> StoreEvent<Key, Value>? {
     guard seen >= compacted else { return nil }
@@ -127,12 +127,13 @@ extension WatchedStore: LayoutDescribing {
 /// A change of one key of a ``WatchedStore``.
 @frozen
 public struct StoreEvent<Key: Finite, Value: BitwiseCopyable>: BitwiseCopyable {
-  /// Nil for a deletion.
+  /// The new value, or nil if the key was deleted.
   public let value: Value?
-  /// Nil for a key that is new.
+  /// The previous value, or nil if the key is new.
   public let oldValue: Value?
   public let key: Key
-  /// Greater than that of all earlier changes. After a `put` it is the key's version.
+  /// The revision of this change, which is greater than that of all earlier changes. After a `put`, it is the key's
+  /// version.
   public let revision: Counter
   @usableFromInline let oldVersion: Counter
 
