@@ -1,16 +1,16 @@
 extension Accesses {
-  /// Whether some operations can have been executed one at a time, in an order that contains `before`: each read returns the last
-  /// write of its key.
+  /// Whether the operations can be executed one at a time, in an order that respects `before`, so that each read
+  /// returns the last write of its key.
   ///
-  /// Reads change nothing, so each is taken as soon as it can be, and only orders of writes are tried: as many as there are, at
-  /// worst.
+  /// Reads change nothing, so each read is executed as early as possible. Only the orders of the writes are searched,
+  /// in the worst case all of them.
   ///
-  /// - Parameter versions: A read can return any of so many last values, the initial one among them.
+  /// - Parameter versions: How many of the most recent values a read may return. The initial value counts as one.
   func isSerial(_ operations: Operations, _ before: Order, versions: Int = 1) -> Bool {
     execute(operations, before, versions, after: [], overwritten: Operation.Map(0))
   }
 
-  /// - Parameter overwritten: For each write that was executed, how many of the same key have followed.
+  /// - Parameter overwritten: For each executed write, the number of later writes to the same key.
   private func execute(
     _ operations: Operations, _ before: Order, _ versions: Int, after done: Operations,
     overwritten: Operation.Map<UInt8>
@@ -20,9 +20,11 @@ extension Accesses {
       sources[read].intersection(done).contains { overwritten[$0] < versions }
         || readsOfInitial.contains(read) && sameKey[read].intersection(done).intersection(writes).count < versions
     }
+
     var rest = operations
     while let read = rest.subtracting(writes).first(where: { isReady($0) && isRight($0) }) { rest.remove(read) }
     if rest.isEmpty { return true }
+
     return rest.intersection(writes).contains { write in
       if !isReady(write) { return false }
       var overwritten = overwritten
@@ -32,7 +34,8 @@ extension Accesses {
     }
   }
 
-  /// Whether the condition is true of some way to say which write each read has its value from: none if it is the initial one.
+  /// Whether the condition holds for some reads-from relation. Such a relation gives each read the write that it got
+  /// its value from, or no write if it returned the initial value.
   func anySources(_ isRight: (Order) -> Bool) -> Bool {
     func choose(_ rest: Operations, _ chosen: Order) -> Bool {
       guard let read = rest.first(where: { _ in true }) else { return isRight(chosen) }
@@ -47,7 +50,8 @@ extension Accesses {
     return choose(reads, Order([]))
   }
 
-  /// Whether the condition is true of some causal order: what a client has done or read comes before what it does next.
+  /// Whether the condition holds for some causal order. In a causal order, a client's earlier operations and the writes
+  /// that it has read precede its next operation.
   func anyCausalOrder(_ isRight: (Order) -> Bool) -> Bool {
     anySources { source in
       let causes = Order { program[$0].union(source[$0]) }.closed
@@ -55,7 +59,8 @@ extension Accesses {
     }
   }
 
-  /// Whether the condition is true of some order of the writes of each key that contains an order without cycles.
+  /// Whether the condition holds for some extension of the acyclic `order` in which the writes of each key are totally
+  /// ordered.
   func anyWriteOrder(of writes: Operations, _ order: Order, _ isRight: (Order) -> Bool) -> Bool {
     for first in writes {
       let open = sameKey[first].intersection(writes).subtracting(order[first])
@@ -68,7 +73,7 @@ extension Accesses {
 }
 
 extension Accesses.Order {
-  /// The smallest transitive order that contains this one.
+  /// The transitive closure of this order.
   var closed: Self {
     var order = self
     for middle in Accesses.Operation.all {
@@ -77,10 +82,10 @@ extension Accesses.Order {
     return order
   }
 
-  /// Whether something comes before itself. The order has to be transitive.
+  /// Whether some operation precedes itself. The order must be transitive.
   var isCyclic: Bool { Accesses.Operation.all.contains { self[$0].contains($0) } }
 
-  /// A transitive order with one more pair, and what follows from it.
+  /// Adds a pair to a transitive order, and keeps the order transitive.
   func with(_ first: Accesses.Operation, before second: Accesses.Operation) -> Self {
     let past = self[first].union([first])
     return Self { $0 == second || self[$0].contains(second) ? self[$0].union(past) : self[$0] }

@@ -2,17 +2,17 @@ import DistCheckKernel
 
 /// The clients' accesses to shared registers, as sets of operations. Consistency models are defined on it.
 ///
-/// There are up to 16 operations, and sets of them are bit masks, so that nothing is allocated. Nothing here depends on the types
-/// of a specification: it is compiled once, with the library.
+/// There can be up to 16 operations. Sets of operations are bit masks, so nothing is allocated. This type does not
+/// depend on the types of a specification, so it is compiled only once, with the library.
 @usableFromInline
 struct Accesses {
   enum Access {}
   typealias Operation = ID<Access, 16>
   typealias Operations = Operation.Set
-  /// For each operation all that come before it.
+  /// For each operation, the operations that precede it.
   typealias Order = Operation.Map<Operations>
 
-  /// One operation, in numbers.
+  /// One operation, with its client, key and value given as ordinals.
   @usableFromInline
   struct Entry: BitwiseCopyable {
     var client: Int
@@ -21,7 +21,7 @@ struct Accesses {
     var isWrite: Bool
     /// Whether the operation has returned.
     var hasEnded: Bool
-    /// Whether it is a read at the end, when replicas had the time to agree.
+    /// Whether this is a final read, made after the replicas have had time to converge.
     var isFinal: Bool
     var span: Span
 
@@ -37,15 +37,15 @@ struct Accesses {
   private(set) var writes = Operations()
   private(set) var finalReads = Operations()
   private(set) var unfinished = Operations()
-  /// The reads that can have returned the value from before all writes.
+  /// The reads that may have returned the initial value.
   private(set) var readsOfInitial = Operations()
-  /// All operations of its key, the operation itself among them.
+  /// For each operation, all operations on the same key, including itself.
   private(set) var sameKey = Order([])
-  /// The writes from which a read can have its value.
+  /// For each read, the writes that it may have read from.
   private(set) var sources = Order([])
-  /// The earlier operations of the same client.
+  /// For each operation, the earlier operations of the same client.
   private(set) var program = Order([])
-  /// The operations that had returned before this one began.
+  /// For each operation, the operations that had returned before it began.
   private(set) var realTime = Order([])
 
   var reads: Operations { all.subtracting(writes) }
@@ -61,16 +61,18 @@ struct Accesses {
       Entry(client: 0, key: 0, value: 0, isWrite: false, hasEnded: false, isFinal: false, span: Span()))
   }
 
-  /// Adds an operation. Those of one client come in their order.
+  /// Adds an operation. The operations of each client must be added in program order.
   @usableFromInline
   mutating func append(_ new: Entry, initial: Int) {
     if all == .all { specificationFailure("consistency models are checked for at most 16 operations") }
+
     let operation = Operation(all.count)
     entries[operation] = new
     all.insert(operation)
     if new.isWrite { writes.insert(operation) } else if new.value == initial { readsOfInitial.insert(operation) }
     if new.isFinal { finalReads.insert(operation) }
     if !new.hasEnded { unfinished.insert(operation) }
+
     for other in all {
       let old = entries[other]
       if old.key == new.key {
@@ -88,16 +90,16 @@ struct Accesses {
 }
 
 extension Accesses {
-  /// When an operation began and ended. Only which operations overlap is kept: the clock goes on when one begins after another
-  /// has ended.
+  /// The logical times at which an operation began and ended. They record only which operations overlap: the clock
+  /// advances when an operation begins after another has ended.
   @frozen @usableFromInline
   struct Span: BitwiseCopyable {
-    /// From 1 on; 0 where time is not kept.
+    /// The start time, counted from 1. It is 0 if time is not tracked.
     @usableFromInline var begin: UInt8 = 0
-    /// 0 until the operation has returned.
+    /// The end time, which is 0 until the operation has returned.
     @usableFromInline var end: UInt8 = 0
 
-    /// Of an operation that has not returned.
+    /// Creates the span of an operation that has not returned yet.
     @usableFromInline
     init(from begin: UInt8 = 0) { self.begin = begin }
 

@@ -1,6 +1,6 @@
-/// A store's promise about the values that a read can return while others write: the models of single objects.
+/// A consistency model for single objects, which says what a read may return while other clients write.
 ///
-/// Definitions, and the names that they have as text, are those of `distcheck history` (`Documentation/Histories.md`).
+/// The definitions and the textual names are the same as for `distcheck history` (`Documentation/Histories.md`).
 public enum ConsistencyModel: String, Enumeration {
   case linearizable, sequential
   case causalMemory = "causal-memory"
@@ -16,13 +16,13 @@ public enum ConsistencyModel: String, Enumeration {
 /// A guarantee for a client that goes from one server to another. (Terry et al., "Session Guarantees for Weakly
 /// Consistent Replicated Data", 1994.)
 ///
-/// Alone, each says little about registers, because a read shows one value only. If a client writes 1, writes 2 and then reads
-/// 1, either it did not read its last write, or the store changed the order of its writes. All four together are causal
-/// consistency.
+/// Each guarantee alone says little about registers, because a read shows only one value. If a client writes 1, writes
+/// 2 and then reads 1, either it did not read its last write, or the store reordered its writes. All four together
+/// amount to causal consistency.
 public enum SessionGuarantee: Enumeration {
-  /// A client sees what it has written.
+  /// A client sees its own writes.
   case readYourWrites
-  /// A client does not lose sight of what it has read.
+  /// Once a client has read a write, its later reads see that write too.
   case monotonicReads
   /// A client that sees a write also sees every write that the writer had read.
   case writesFollowReads
@@ -31,7 +31,8 @@ public enum SessionGuarantee: Enumeration {
 }
 
 extension Accesses {
-  /// Whether they satisfy a model, by its definition. Operations that have not returned can have taken effect or not.
+  /// Whether the operations satisfy a model, checked directly from its definition. An operation that has not returned
+  /// may or may not have taken effect.
   @usableFromInline
   func satisfy(_ model: ConsistencyModel) -> Bool {
     switch model {
@@ -56,20 +57,21 @@ extension Accesses {
     }
   }
 
-  /// Whether each client can have seen its own operations and all writes in an order of its own, which contains `before`.
+  /// Whether each client can have seen its own operations and all writes in some order that respects `before`. Clients
+  /// may see different orders.
   private func eachClientSees(_ before: Order) -> Bool {
     all.allSatisfy { last in
       all.contains { program[$0].contains(last) } || isSerial(writes.union(program[last]).union([last]), before)
     }
   }
 
-  /// Whether each read returns what some order of the writes among its causes gives.
+  /// Whether each read can be explained by some order of the writes that causally precede it.
   private func eachReadSees(_ causes: Order, in before: Order) -> Bool {
     reads.allSatisfy { read in isSerial(causes[read].intersection(writes).union([read]), before) }
   }
 
-  /// Whether there is an order of the writes of each key in which these reads return the last that was over when they began, or a
-  /// later one that they overlap.
+  /// Whether the writes of each key can be ordered so that each of these reads returns either the last write that ended
+  /// before the read began, or a later write that overlaps the read.
   private func isRegular(_ reads: Operations) -> Bool {
     let times = Order { realTime[$0].intersection(writes) }
     return keys.allSatisfy { key in
@@ -98,8 +100,8 @@ extension Accesses {
 
   /// Whether these guarantees can have held together.
   ///
-  /// Each read is done by some server, which has some writes in some order, and returns the last of its key. The guarantees say
-  /// which writes it has to have, and which come before which.
+  /// Each read is served by a server that has applied some writes in some order, and returns the last write of its key.
+  /// The guarantees say which writes the server must have, and how they must be ordered.
   @usableFromInline
   func satisfy(_ guarantees: Subset<SessionGuarantee>) -> Bool {
     anySources { source in
@@ -112,6 +114,7 @@ extension Accesses {
       }
       order = order.closed
       if order.isCyclic { return false }
+
       return reads.allSatisfy { read in
         var seen = source[read]
         if guarantees.contains(.readYourWrites) { seen.formUnion(program[read].intersection(writes)) }
@@ -123,8 +126,8 @@ extension Accesses {
     }
   }
 
-  /// Whether there is an order, within the times of the operations, in which each read returns one of the last values. (Aiyer,
-  /// Alvisi and Bazzi, "On the Availability of Non-strict Quorum Systems", 2005.)
+  /// Whether some order that respects real time lets each read return one of the last `versions` values. (Aiyer, Alvisi
+  /// and Bazzi, "On the Availability of Non-strict Quorum Systems", 2005.)
   @usableFromInline
   func areStale(byAtMost versions: Int) -> Bool { isSerial(all, realTime, versions: versions) }
 }

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Follows what clients ask of an object that they share and what they are told, and says whether it is linearizable.
+/// Tracks the invocations and responses of clients that share an object, and decides whether they are linearizable.
 ///
 /// A history is linearizable if every operation can have taken effect at one moment between its invocation and its
 /// response. An operation that has not returned may or may not have taken effect. (Herlihy and Wing, "Linearizability:
@@ -11,12 +11,12 @@ import DistCheckKernel
 /// s.history.respond(.ok, to: c)                       // where it returns
 /// Always("linearizable") { s in s.history.isLinearizable }
 /// ```
-/// It does not keep the operations, only their possible outcomes: what the object contains once they have taken effect,
-/// in one order or another. So a history can go on for ever, and states do not differ by a past that no longer matters.
-/// It is there for properties only; no guard should read it.
+/// A history does not store completed operations. It stores only their possible outcomes, which are the states that the
+/// object can have after the operations take effect in some order. So a history can go on forever, and a past that no
+/// longer matters does not create extra states. Use a history only in properties; no guard should read it.
 ///
-/// The time for a response grows fast with the number of pending operations, so use two to four clients. More outcomes
-/// at once than the capacity are an error of the specification.
+/// The cost of a response grows quickly with the number of pending operations, so use two to four clients. Having more
+/// than `capacity` outcomes at once is an evaluation error.
 @frozen
 public struct History<Client: Finite, let clients: Int, let capacity: Int, Object: SequentialObject>: BitwiseCopyable {
   /// One way in which operations can have taken effect: all that have returned, and perhaps some that have not.
@@ -29,21 +29,21 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     @inlinable
     init(_ object: Object) { self.object = object }
 
-    // Written out, since proofs see a derived `==` only where the library is optimised.
+    // Written by hand, because proofs can see a synthesised `==` only when the library is optimised.
     @inlinable
     static func == (left: Self, right: Self) -> Bool {
       left.object == right.object && left.responses == right.responses
     }
   }
 
-  /// A set of clients. Each recursion below takes one client out of such a set. So it ends whatever the state is, and its
-  /// formula for a proof stays small.
+  /// A set of clients. Each recursive call below removes one client from such a set. The recursion therefore ends in
+  /// every state, and its formula in a proof stays small.
   @usableFromInline typealias Clients = Map<Client, clients, Bool>
 
   /// The operations that have not returned. Those that have taken effect in every outcome are no longer needed.
   @usableFromInline var pending = Map<Client, clients, Object.Operation?>(nil)
-  /// The outcomes in which no operation has taken effect before it had to; all others follow from these (Lowe, "Testing
-  /// for Linearizability", 2017). There is none once the history is not linearizable.
+  /// The outcomes in which no operation has taken effect earlier than necessary. All other outcomes follow from these
+  /// (Lowe, "Testing for Linearizability", 2017). The set is empty once the history is not linearizable.
   @usableFromInline var outcomes = ValueSet<capacity, Outcome>()
 
   /// The history in which nothing has happened yet.
@@ -53,7 +53,8 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
   @inlinable
   public var isLinearizable: Bool { !outcomes.isEmpty }
 
-  /// A client begins an operation; an error of the specification while its last one has not returned.
+  /// Records that a client begins an operation. It is an evaluation error if the client's previous operation has not
+  /// returned.
   @inlinable
   public mutating func invoke(_ operation: Object.Operation, by client: Client) {
     if !isLinearizable { return }
@@ -61,11 +62,12 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     pending[client] = operation
   }
 
-  /// The operation of a client returns; an error of the specification when it has none.
+  /// Records that a client's operation returns. It is an evaluation error if the client has no pending operation.
   @inlinable
   public mutating func respond(_ response: Object.Response, to client: Client) {
     if !isLinearizable { return }
     if !isWaiting(client) { specificationFailure("client % has no operation that could return", client.ordinal) }
+
     let before = outcomes
     outcomes = ValueSet()
     var others = Clients(true)
@@ -77,6 +79,7 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
         keep(outcome, if: client, returns: response, others)
       }
     }
+
     pending[client] = nil
     for other in Client.allValues where outcomes.allSatisfy({ $0.responses[other] != nil }) { pending[other] = nil }
   }
@@ -86,7 +89,7 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     pending[client] != nil || outcomes.contains { $0.responses[client] != nil }
   }
 
-  /// Lets operations take effect in every order until that of the client has.
+  /// Applies pending operations in every order, until the operation of `client` has taken effect.
   @inlinable
   mutating func complete(
     _ client: Client, with response: Object.Response, after outcome: Outcome, untried: Clients, _ others: Clients
@@ -116,7 +119,8 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     }
   }
 
-  /// Keeps an outcome in which the operation of a client returns what it did return, unless it follows from another.
+  /// Keeps an outcome if it agrees with the response that the client received, and does not follow from another
+  /// outcome.
   @inlinable
   mutating func keep(_ outcome: Outcome, if client: Client, returns response: Object.Response, _ others: Clients) {
     if outcome.responses[client] != response { return }
@@ -129,7 +133,8 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     outcomes.insert(outcome)
   }
 
-  /// The outcome once the operation of a client has taken effect as well; nil when it has none, or has had its effect.
+  /// The outcome after the client's pending operation also takes effect. Nil if there is no such operation, or if it
+  /// has already taken effect.
   @inlinable
   func effect(of client: Client, after outcome: Outcome) -> Outcome? {
     guard outcome.responses[client] == nil, let operation = pending[client] else { return nil }
@@ -138,7 +143,8 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     return outcome
   }
 
-  /// Whether one outcome becomes the other when more operations take effect, each in its usual way.
+  /// Whether `outcome` turns into `other` when more operations take effect. It considers only `apply`, not
+  /// `otherOutcomes`.
   @inlinable
   func leads(_ outcome: Outcome, to other: Outcome, untried: Clients) -> Bool {
     if outcome == other { return true }
@@ -152,7 +158,7 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
   }
 }
 
-/// Traces show only the outcomes. What is pending can be seen in the rest of the state.
+/// Traces show only the outcomes. The rest of the state shows which operations are pending.
 extension History: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     let pending = try Layout.Field("pending", \Self.pending)

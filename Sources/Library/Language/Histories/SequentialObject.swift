@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// An object as it behaves while nobody shares it: one operation after the other.
+/// The sequential specification of an object: how it behaves when operations run one at a time.
 ///
 /// ```swift
 /// struct Counter: SequentialObject {
@@ -28,15 +28,15 @@ extension SequentialObject {
   public func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)] { [] }
 }
 
-/// A register: a read returns what was written last.
+/// A register, whose reads return the value that was written last.
 @frozen
 public struct Register<Value: BitwiseCopyable & Equatable>: SequentialObject {
   public enum Operation: BitwiseCopyable, Equatable { case read, write(Value) }
-  /// To a write `ok`, to a read the value.
+  /// A write returns `ok`, and a read returns the value.
   public enum Response: BitwiseCopyable, Equatable {
     case ok, value(Value)
 
-    /// Spelled out to be compiled with the specification: what the compiler derives is not.
+    /// Written by hand so that it is compiled with the specification, which a synthesised operator is not.
     @inlinable
     public static func == (left: Self, right: Self) -> Bool {
       switch (left, right) {
@@ -63,14 +63,14 @@ public struct Register<Value: BitwiseCopyable & Equatable>: SequentialObject {
   }
 }
 
-/// Traces show its value alone.
+/// Traces show only the register's value.
 extension Register: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     try Layout.of(Value.self)
   }
 }
 
-// Written out, since proofs see a derived `==` only where the library is optimised.
+// These operators are written by hand, because proofs can see a synthesised `==` only when the library is optimised.
 
 extension Register {
   @inlinable

@@ -1,13 +1,13 @@
-// Consistency models as invariants of a specification that follows its clients. A property has the name of its model, unless it is
-// given another one: a state can hold several histories.
+// Consistency models as invariants, for specifications that record their clients' operations. Each property is named
+// after its model by default. The name can be changed, because a state can hold several histories.
 
-/// A record of the requests and responses of a specification's clients: ``Sessions``.
+/// A record of the requests and responses of a specification's clients, such as ``Sessions``.
 public protocol SessionRecord {
-  /// Whether what happened so far satisfies a model.
+  /// Whether the operations so far satisfy a consistency model.
   func satisfies(_ model: ConsistencyModel) -> Bool
   /// Whether these guarantees can have held together.
   func satisfies(_ guarantees: Subset<SessionGuarantee>) -> Bool
-  /// Whether each read can have returned one of the last values of its key.
+  /// Whether each read can have returned one of the last `versions` values of its key.
   func isStale(byAtMost versions: Int) -> Bool
 }
 
@@ -23,8 +23,8 @@ public func Linearizable<State: BitwiseCopyable, Client, let clients: Int, let c
   Always(name, file: file, line: line) { history($0).isLinearizable }
 }
 
-/// The same of sessions, which have to keep the time. A ``History`` takes fewer states, and knows other objects than
-/// registers.
+/// Linearizability of ``Sessions``, which need `keepsTime: true`. A ``History`` needs fewer states, and also supports
+/// objects other than registers.
 @inlinable @inline(__always)
 public func Linearizable<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "linearizable",
@@ -33,7 +33,7 @@ public func Linearizable<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.linearizable) }
 }
 
-/// All operations have one order, in which those of each client stand as it issued them. (Lamport, "How to Make a
+/// All operations appear to run in one total order that respects each client's program order. (Lamport, "How to Make a
 /// Multiprocessor Computer That Correctly Executes Multiprocess Programs", 1979.)
 @inlinable @inline(__always)
 public func SequentiallyConsistent<State: BitwiseCopyable>(
@@ -53,8 +53,8 @@ public func CausalMemory<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.causalMemory) }
 }
 
-/// All writes have one order, and a read returns the last of those that are among its causes. (Bouajjani, Enea, Guerraoui
-/// and Hamza, "On Verifying Causal Consistency", 2017.)
+/// All writes have one total order, and a read returns the last of the writes that causally precede it. (Bouajjani,
+/// Enea, Guerraoui and Hamza, "On Verifying Causal Consistency", 2017.)
 @inlinable @inline(__always)
 public func CausalConvergence<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "causal convergence",
@@ -63,7 +63,8 @@ public func CausalConvergence<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.causalConvergence) }
 }
 
-/// Each read returns what some order of its causes gives: causal consistency in its weakest form. (Bouajjani et al., 2017.)
+/// Each read can be explained by some order of the writes that causally precede it. This is the weakest form of causal
+/// consistency. (Bouajjani et al., 2017.)
 @inlinable @inline(__always)
 public func Causal<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "causal",
@@ -101,9 +102,9 @@ public func CacheConsistent<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.cache) }
 }
 
-/// A read returns the last write that was over when it began, or one that overlaps it. The sessions have to keep the time.
-/// (Lamport, "On Interprocess Communication", 1986; with several writers as in Viotti and Vukolić, "Consistency in
-/// Non-Transactional Distributed Storage Systems", 2016.)
+/// A read returns the last write that ended before the read began, or a write that overlaps the read. The sessions need
+/// `keepsTime: true`. (Lamport, "On Interprocess Communication", 1986; with several writers as in Viotti and Vukolić,
+/// "Consistency in Non-Transactional Distributed Storage Systems", 2016.)
 @inlinable @inline(__always)
 public func Regular<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "regular",
@@ -112,8 +113,8 @@ public func Regular<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.regular) }
 }
 
-/// A read that overlaps no write returns the last one; another read may return anything. The sessions have to keep the
-/// time. (Lamport, 1986.)
+/// A read that overlaps no write returns the last write. Any other read may return anything. The sessions need
+/// `keepsTime: true`. (Lamport, 1986.)
 @inlinable @inline(__always)
 public func Safe<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "safe",
@@ -122,7 +123,7 @@ public func Safe<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.safe) }
 }
 
-/// The final reads of a key agree on one last write. It is for the specification to say which reads are final. (Viotti and
+/// The final reads of each key agree on one last write. The specification says which reads are final. (Viotti and
 /// Vukolić, 2016.)
 @inlinable @inline(__always)
 public func EventuallyConsistent<State: BitwiseCopyable>(
@@ -132,8 +133,9 @@ public func EventuallyConsistent<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.eventual) }
 }
 
-/// Each read returns one of the last values of its key: 1 is linearizability. The initial value counts as well. The sessions have to
-/// keep the time. (Aiyer, Alvisi and Bazzi, "On the Availability of Non-strict Quorum Systems", 2005.)
+/// Each read returns one of the last `versions` values of its key, counting the initial value. With 1, this is
+/// linearizability. The sessions need `keepsTime: true`. (Aiyer, Alvisi and Bazzi, "On the Availability of Non-strict
+/// Quorum Systems", 2005.)
 @inlinable @inline(__always)
 public func BoundedStaleness<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, versions: Int,
@@ -143,10 +145,10 @@ public func BoundedStaleness<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).isStale(byAtMost: versions) }
 }
 
-/// These guarantees held together, for clients that go from one server to another. (Terry et al., "Session Guarantees for Weakly
-/// Consistent Replicated Data", 1994.)
+/// All the given session guarantees hold together, for clients that move between servers. (Terry et al., "Session
+/// Guarantees for Weakly Consistent Replicated Data", 1994.)
 ///
-/// Alone, each says little of registers, because a read shows one value only: see ``SessionGuarantee``.
+/// Each guarantee alone says little about registers, because a read shows only one value; see ``SessionGuarantee``.
 /// ```swift
 /// Guarantees(\.history, [.readYourWrites, .monotonicWrites])
 /// ```
@@ -158,7 +160,7 @@ public func Guarantees<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(guarantees) }
 }
 
-/// A client sees what it has written.
+/// A client sees its own writes.
 @inlinable @inline(__always)
 public func ReadYourWrites<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "read your writes",
@@ -167,7 +169,7 @@ public func ReadYourWrites<State: BitwiseCopyable>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.readYourWrites) }
 }
 
-/// A client does not lose sight of what it has read.
+/// Once a client has read a write, its later reads see that write too.
 @inlinable @inline(__always)
 public func MonotonicReads<State: BitwiseCopyable>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "monotonic reads",

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A record of what clients asked of shared registers, and of the answers that they got. Properties check it against
+/// A record of the clients' operations on shared registers, and of the responses. Properties check it against
 /// consistency models.
 ///
 /// ```swift
@@ -9,15 +9,15 @@ import DistCheckKernel
 /// s.history.respond(.ok, to: c)                           // where it returns
 /// SequentiallyConsistent(\.history)                       // among the properties
 /// ```
-/// The calls are those of a ``History``, which follows other objects, too, and for ever, but only checks
-/// linearizability. Sessions keep the operations, so the specification has to bound their number: more than 16 in all
-/// are an error. They are there for properties only; no guard should read them.
+/// You use sessions like a ``History``. A history supports other objects too and can go on forever, but checks only
+/// linearizability. Sessions store the operations, so the specification has to bound their number: more than 16 in
+/// total is an evaluation error. Use sessions only in properties; no guard should read them.
 ///
-/// They forget what no model can depend on:
-/// - Which operations of different clients overlap, unless they are to keep the time. ``Linearizable(_:named:)``,
-///   ``Regular(_:named:)``, ``Safe(_:named:)`` and ``BoundedStaleness(_:versions:named:)`` need that.
-/// - Without times, a read that repeats the one before, and reads of the initial value before anything else. So clients can go on
-///   reading while nothing changes.
+/// Sessions forget details that the consistency models do not depend on:
+/// - Unless `keepsTime` is true, they forget which operations of different clients overlap. ``Linearizable(_:named:)``,
+///   ``Regular(_:named:)``, ``Safe(_:named:)`` and ``BoundedStaleness(_:versions:named:)`` need that information.
+/// - Without `keepsTime`, they also forget a read that repeats the previous read, and reads of the initial value before
+///   a client's other operations. So clients can keep reading while nothing changes.
 @frozen
 public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: Finite, Value: Finite>: BitwiseCopyable {
   /// An operation as traces show it. `reading` and `writing` have not returned yet.
@@ -32,7 +32,7 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
   /// The part of the sessions that traces do not show.
   @frozen @usableFromInline
   struct Context: BitwiseCopyable {
-    /// When each operation began and ended; nothing if time is not kept.
+    /// When each operation began and ended. The logs stay empty if time is not tracked.
     @usableFromInline var spans = Map<Client, clients, Log<length, Accesses.Span>>(Log())
     @usableFromInline var initial: Value
     @usableFromInline var keepsTime: Bool
@@ -44,12 +44,13 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
   /// Sessions in which nothing has happened yet.
   ///
   /// - Parameters:
-  ///   - initial: What the registers hold before they are written.
-  ///   - keepsTime: Whether they remember which operations were over when another began.
+  ///   - initial: The value of every register before its first write.
+  ///   - keepsTime: Whether to record which operations had ended when another began.
   @inlinable
   public init(_ initial: Value, keepsTime: Bool = false) { context = Context(initial, keepsTime) }
 
-  /// A client begins an operation; an error of the specification while its last one has not returned.
+  /// Records that a client begins an operation. It is an evaluation error if the client's previous operation has not
+  /// returned.
   @inlinable
   public mutating func invoke(_ operation: Register<Value>.Operation, on key: Key, by client: Client) {
     if isWaiting(client) { specificationFailure("client % has an operation that has not returned", client.ordinal) }
@@ -60,10 +61,10 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
     if context.keepsTime { context.spans[client].append(Accesses.Span(from: nextBegin)) }
   }
 
-  /// The operation of a client returns; an error of the specification when it has none.
+  /// Records that a client's operation returns. It is an evaluation error if the client has no matching operation.
   ///
-  /// - Parameter isFinal: Whether this is a read at the end: nobody will write any more, and what was written has had the time to
-  ///   arrive everywhere. Only ``EventuallyConsistent(_:named:)`` looks at that.
+  /// - Parameter isFinal: Whether this is a final read: there will be no more writes, and all earlier writes have had
+  ///   time to arrive everywhere. Only ``EventuallyConsistent(_:named:)`` uses this flag.
   @inlinable
   public mutating func respond(_ response: Register<Value>.Response, to client: Client, isFinal: Bool = false) {
     let last = accesses[client].lastIndex
@@ -88,7 +89,7 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
     }
   }
 
-  /// Whether the read that a client has begun tells no more than what it did before.
+  /// Whether the client's pending read adds no information to its previous operation, or to the initial value.
   @inlinable
   func isRepeated(_ key: Key, _ value: Value, by client: Client) -> Bool {
     let session = accesses[client]
@@ -108,7 +109,7 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
     return latest
   }
 
-  /// The clock goes on only if an operation has ended since it last did.
+  /// The start time of the next operation. The clock advances only if an operation has ended since it last advanced.
   @inlinable
   var nextBegin: UInt8 {
     let latest = latestBegin
@@ -117,7 +118,7 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
 }
 
 extension Sessions {
-  /// Whether what happened so far satisfies a model.
+  /// Whether the operations so far satisfy a consistency model.
   @inlinable
   public func satisfies(_ model: ConsistencyModel) -> Bool {
     switch model {
@@ -127,11 +128,11 @@ extension Sessions {
     return operations.satisfy(model)
   }
 
-  /// Whether these guarantees can have held together. That says more than each on its own.
+  /// Whether these guarantees can have held together, which is stronger than each of them holding separately.
   @inlinable
   public func satisfies(_ guarantees: Subset<SessionGuarantee>) -> Bool { operations.satisfy(guarantees) }
 
-  /// Whether each read can have returned one of the last values of its key. 1 is linearizability.
+  /// Whether each read can have returned one of the last `versions` values of its key. With 1, this is linearizability.
   @inlinable
   public func isStale(byAtMost versions: Int) -> Bool {
     checkTime()
