@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A branch on the locals. It takes no step: it is decided at the end of the line before it.
+/// A branch on the locals. It is not a step, because the condition is evaluated at the end of the previous line.
 ///
 /// ```swift
 /// If({ me in me.isRefused }) { Line("clean up") { s, me in … } } else: { … }
@@ -14,7 +14,8 @@ public func If<State, Identity, Locals>(
   Statement(.branch(ProgramTest(file, line, condition), then: first().node, else: second().node))
 }
 
-/// A branch on the shared state. To read that is a step, so it has a name, and the state can change before the branch begins.
+/// A branch on the shared state. Reading that state is a step, so the condition has a name, and the state can change
+/// before the chosen branch begins.
 ///
 /// ```swift
 /// If("is it free", { s, me in s.owner == nil }) { Line("take") { s, me in s.owner = me.id } }
@@ -28,7 +29,7 @@ public func If<State, Identity, Locals>(
   Statement(.branch(ProgramTest(name, file, line, condition), then: first().node, else: second().node))
 }
 
-/// A loop with a condition on the locals, which takes no step.
+/// A loop with a condition on the locals. Testing the condition is not a step.
 @inlinable @inline(__always)
 public func While<State, Identity, Locals>(
   _ condition: @escaping (Me<Identity, Locals>) -> Bool, file: String = #fileID, line: Int = #line,
@@ -37,7 +38,7 @@ public func While<State, Identity, Locals>(
   Statement(.loop(ProgramTest(file, line, condition), body().node, SourceLocation(file: file, line: line)))
 }
 
-/// A loop with a condition on the shared state, which is a step with a name.
+/// A loop with a condition on the shared state. Testing the condition is a step, so it has a name.
 @inlinable @inline(__always)
 public func While<State, Identity, Locals>(
   _ name: String, _ condition: @escaping (borrowing State, Me<Identity, Locals>) -> Bool, file: String = #fileID,
@@ -107,7 +108,7 @@ public func Branch<State, Identity, Locals>(
   Statement(.alternative(body().node, SourceLocation(file: file, line: line)))
 }
 
-/// Goes on at the line of this name, in the same thread. It takes no step.
+/// Jumps to the line with this name in the same thread. The jump is not a step.
 public func Goto<State, Identity, Locals>(
   _ name: String, file: String = #fileID, line: Int = #line
 ) -> Statement<State, Identity, Locals> {
@@ -121,7 +122,7 @@ public func Break<State, Identity, Locals>(file: String = #fileID, line: Int = #
   Statement(.leave(.loop, SourceLocation(file: file, line: line)))
 }
 
-/// Begins the next round of the innermost loop.
+/// Begins the next iteration of the innermost loop.
 public func Continue<State, Identity, Locals>(file: String = #fileID, line: Int = #line) -> Statement<
   State, Identity, Locals
 > {
@@ -135,14 +136,15 @@ public func Return<State, Identity, Locals>(file: String = #fileID, line: Int = 
   Statement(.leave(.procedure, SourceLocation(file: file, line: line)))
 }
 
-/// Lines that belong together, and that ``Return`` leaves. Return it from a function to use it in several places.
+/// A named group of lines, which ``Return`` leaves. To use a procedure in several places, return it from a function.
 ///
 /// ```swift
 /// func acquire() -> Statement<State, Client, Locals> {
 ///   Procedure("acquire") { Line("lock") { s, me in !s.isLocked } then: { s, me in s.isLocked = true } }
 /// }
 /// ```
-/// Each use has lines of its own, so a procedure cannot call itself. Traces call them `acquire.lock`.
+/// Each use gets its own copy of the lines, so a procedure cannot call itself. Traces give the lines names like
+/// `acquire.lock`.
 @inlinable @inline(__always)
 public func Procedure<State, Identity, Locals>(
   _ name: String, @ProgramBuilder<State, Identity, Locals> body: () -> Statement<State, Identity, Locals>
@@ -152,7 +154,7 @@ public func Procedure<State, Identity, Locals>(
 
 /// One of up to four threads of a process. They share its locals, and crash together.
 ///
-/// - Parameter daemon: Whether the system may stop while the thread has not come to its end.
+/// - Parameter daemon: Whether the system may stop before this thread has finished.
 @inlinable @inline(__always)
 public func Routine<State, Identity, Locals>(
   _ name: String, daemon: Bool = false, file: String = #fileID, line: Int = #line,
@@ -161,8 +163,8 @@ public func Routine<State, Identity, Locals>(
   Statement(.routine(name, body().node, isDaemon: daemon, SourceLocation(file: file, line: line)))
 }
 
-/// An additional effect of the step in which a process crashes, before it loses its locals: a lock is released, an open
-/// transaction is gone. It can stand anywhere in the role.
+/// An extra effect of the step in which a process crashes, such as releasing a lock or aborting a transaction. It runs
+/// before the process loses its locals. You can declare it anywhere in the role.
 @inlinable @inline(__always)
 public func OnCrash<State, Identity, Locals>(
   _ effect: @escaping (inout State, inout Me<Identity, Locals>) -> Void
@@ -183,7 +185,7 @@ public func MayCrashWhenDone<State, Identity, Locals>(
   Statement(.option(.crashesWhenDone, SourceLocation(file: file, line: line)))
 }
 
-/// Lets a crash give the locals of the role their values from `Processes { id in … }`, instead of their defaults.
+/// Makes a crash reset the role's locals to their values from `Processes { id in … }`, instead of their defaults.
 public func KeepsInitialLocals<State, Identity, Locals>(
   file: String = #fileID, line: Int = #line
 ) -> Statement<State, Identity, Locals> {
@@ -195,7 +197,8 @@ extension Statement {
   public static var nothing: Statement { Statement(.sequence([])) }
 }
 
-// Inside the closure of a line, the compiler would only say that it cannot infer a type.
+// These unavailable overloads give a helpful error inside a line's closure, where the compiler would otherwise only say
+// that it cannot infer a type.
 
 @available(*, unavailable, message: "it is a statement between lines; within a line write me.break()")
 public func Break() {}

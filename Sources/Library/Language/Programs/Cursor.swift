@@ -12,7 +12,7 @@ public struct Cursor<Elements: Traversable>: BitwiseCopyable {
   @inlinable @inline(__always)
   init(_ elements: Elements) { rest = elements }
 
-  /// The current element. It is an error of the specification to read it before the first round.
+  /// The current element. Reading it before the first iteration is an evaluation error.
   @inlinable @inline(__always)
   public var value: Elements.Choice {
     guard let current else { specificationFailure("the Cursor has no value, since its ForEach has not chosen one") }
@@ -28,7 +28,7 @@ public struct Cursor<Elements: Traversable>: BitwiseCopyable {
   }
 }
 
-/// A collection that ``ForEach`` can go through: a subset, a set of values, a bag, a queue or a log.
+/// A collection that ``ForEach`` can iterate over: a subset, a set of values, a bag, a queue or a log.
 public protocol Traversable: Choosable, BitwiseCopyable where Choice: BitwiseCopyable {
   /// The greatest `choiceCount`.
   static var mostChoices: Int { get }

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A line that chooses an element of a set, bag, queue or log in the state: any for which the guard is true.
+/// A line that chooses any element for which the guard is true, from a set, bag, queue or log in the state.
 ///
 /// ```swift
 /// Line("pop", each: \.jobs) { s, me, job in s.jobs.remove(job) }
@@ -15,6 +15,7 @@ public func Line<State, Identity, Locals, Elements: Choosable & BitwiseCopyable>
   typealias Process = Me<Identity, Locals>
   let step = StepTable.allocate()
   let part = Part(path)
+
   let action = ActionTable(
     file, line, fault, of: Identity.self, choice: { part.of($0).pointee.choice(at: $1 / Identity.count) },
     instanceCount: { part.of($0).pointee.choiceCount &* Identity.count },
@@ -33,6 +34,7 @@ public func Line<State, Identity, Locals, Elements: Choosable & BitwiseCopyable>
           me.go(step.pointee.next, in: s, from: old, step)
         })
     })
+
   return Statement(.step(ProgramStep(name, file, line, step, [action])))
 }
 
@@ -48,7 +50,7 @@ public enum IterationOrder: Sendable {
 /// ```swift
 /// ForEach("notify", \.peers, as: \.peer) { Call("tell", to: \.tell, at: { s, me in me.peer.value }) }
 /// ```
-/// `as:` names a local of type ``Cursor``. To read the collection is a step, and so is each choice of an element.
+/// `as:` names a local of type ``Cursor``. Reading the collection is a step, and so is each choice of an element.
 @inlinable @inline(__always)
 public func ForEach<State, Identity, Locals, Elements>(
   _ name: String, _ path: KeyPath<State, Elements>, as cursor: WritableKeyPath<Locals, Cursor<Elements>>,
@@ -61,7 +63,8 @@ public func ForEach<State, Identity, Locals, Elements>(
     line: line, do: body)
 }
 
-/// The same for a collection that is calculated: `ForEach("retry", { s, me in me.missing }, as: \.peer) { … }`.
+/// Runs its body once for each element of a computed collection:
+/// `ForEach("retry", { s, me in me.missing }, as: \.peer) { … }`.
 @inlinable @inline(__always)
 public func ForEach<State, Identity, Locals, Elements>(
   _ name: String, _ elements: @escaping (borrowing State, Me<Identity, Locals>) -> Elements,
@@ -75,10 +78,12 @@ public func ForEach<State, Identity, Locals, Elements>(
   let begin: Statement<State, Identity, Locals> = Line(name, file: file, line: line) { s, me in
     local.write(Cursor(elements(s, me)), in: &me)
   }
+
   @inline(__always) func choice(_ state: UnsafeRawPointer, _ k: Int) -> Elements.Choice? {
     guard Process.isAt(step, k % Identity.count, in: state) else { return nil }
     return local.read(in: Process(k % Identity.count, in: state, step)).next(at: k / Identity.count, order)
   }
+
   let action = ActionTable(
     file, line, nil, of: Identity.self, choice: choice, instanceCount: { _ in Elements.mostChoices &* Identity.count },
     expand: { source, buffer, first, limit in
@@ -94,6 +99,7 @@ public func ForEach<State, Identity, Locals, Elements>(
           me.go(step.pointee.next, in: s, from: old, step)
         })
     })
+
   let next = ProgramStep(name + ": next", file, line, step, [action], flaw: local.flaw)
   next.iteration = (name, local.offset)
   let test = ProgramTest(file, line) { (me: Process) in !local.read(in: me).rest.isEmpty }
@@ -102,7 +108,7 @@ public func ForEach<State, Identity, Locals, Elements>(
 }
 
 extension ActionTable {
-  /// An action whose parameters are a process, unless that is `Single`, and an element that it chooses.
+  /// An action whose parameters are a process and an element that the process chooses. A `Single` process is left out.
   @usableFromInline @inline(never)
   init<Choice: BitwiseCopyable>(
     _ file: String, _ line: Int, _ fault: FaultKind?, of identity: any Finite.Type,

@@ -2,7 +2,7 @@ import DistCheckKernel
 
 // Like the initialisers of `Action`, each of these spells out the closure that expands a state.
 
-/// One atomic step of a program. Other processes can take steps before it and after it, but not in its midst.
+/// One atomic step of a program. Other processes can take steps before or after it, but not during it.
 ///
 /// ```swift
 /// Line("read") { s, me in me.base = s.pointer }
@@ -17,6 +17,7 @@ public func Line<State, Identity, Locals>(
 ) -> Statement<State, Identity, Locals> {
   typealias Process = Me<Identity, Locals>
   let step = StepTable.allocate()
+
   let action = ActionTable("", file, line, .none, fault, .process(Identity.self)) { source, buffer, first, limit in
     InstanceLoop<State>.explore(
       source, buffer, first, limit, count: Identity.count,
@@ -27,13 +28,14 @@ public func Line<State, Identity, Locals>(
         me.go(step.pointee.next, in: s, from: old, step)
       })
   }
+
   let canGoOn = StateTest { state, k, _ in
     isEnabled(state.assumingMemoryBound(to: State.self).pointee, Process(k, in: state, step))
   }
   return Statement(.step(ProgramStep(name, file, line, step, [action], canGoOn: canGoOn)))
 }
 
-/// A line that chooses a value of a finite type: any for which the guard is true.
+/// A line that chooses any value of a finite type for which the guard is true.
 ///
 /// ```swift
 /// Line("pick", for: Key.self) { s, me, key in me.key = key }
@@ -46,6 +48,7 @@ public func Line<State, Identity, Locals, Choice: Finite>(
 ) -> Statement<State, Identity, Locals> {
   typealias Process = Me<Identity, Locals>
   let step = StepTable.allocate()
+
   let action = ActionTable("", file, line, .none, fault, .process(Identity.self, Choice.self)) {
     source, buffer, first, limit in
     InstanceLoop<State>.explore(
@@ -61,6 +64,7 @@ public func Line<State, Identity, Locals, Choice: Finite>(
         me.go(step.pointee.next, in: s, from: old, step)
       })
   }
+
   return Statement(.step(ProgramStep(name, file, line, step, [action])))
 }
 
@@ -73,7 +77,8 @@ public func Await<State, Identity, Locals>(
   Line(name, file: file, line: line, when: condition, then: { _, _ in })
 }
 
-/// A line that changes nothing, and an invariant of the same name: the condition is true of each process that is at the line.
+/// A line that changes nothing, and adds an invariant with the same name: the condition must hold for every process at
+/// this line.
 @inlinable @inline(__always)
 public func Assert<State, Identity, Locals>(
   _ name: String, file: String = #fileID, line: Int = #line,
@@ -92,12 +97,13 @@ public func Assert<State, Identity, Locals>(
   return statement
 }
 
-/// A line that waits for a message for which the guard is true, and takes it off the network as the ``Transport`` says.
+/// A line that waits for a message for which the guard is true, and removes it from the network according to the
+/// ``Transport``.
 ///
 /// ```swift
 /// Receive("hear", from: \.network) { s, me, m in m.to == me.id } then: { s, me, m in me.vote = m.body }
 /// ```
-/// A process is offered only those packets that go to it.
+/// A process can receive only the packets that are addressed to it.
 @inlinable @inline(__always)
 public func Receive<State, Identity, Locals, let capacity: Int, Message>(
   _ name: String, from path: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID,
@@ -109,6 +115,7 @@ public func Receive<State, Identity, Locals, let capacity: Int, Message>(
   let (step, network) = (StepTable.allocate(), Part(path))
   let receipts = Receipts(of: Network<capacity, Message>.self, at: network.offset, takenBy: Identity.self)
   let receiver = receipts.offsetOfReceiver
+
   let action = ActionTable(
     "", file, line, .none, nil, receipts.with(Message.self, at: 0),
     instanceCount: { network.of($0).pointee.receiptCount &* Identity.count },
@@ -132,6 +139,7 @@ public func Receive<State, Identity, Locals, let capacity: Int, Message>(
           me.go(step.pointee.next, in: s, from: old, step)
         })
     })
+
   return Statement(.step(ProgramStep(name, file, line, step, [action])))
 }
 

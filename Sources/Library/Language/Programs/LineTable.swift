@@ -2,7 +2,7 @@ import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Some places in a program: for each thread, a bit for each value of its program counter.
+/// A set of program locations. For each thread, it has a bit for each value of the program counter.
 @frozen @usableFromInline
 struct LineSet: Equatable {
   @usableFromInline var first: UInt64 = 0
@@ -28,13 +28,13 @@ struct LineSet: Equatable {
 
 /// Maps the names in a program to its lines.
 ///
-/// A property has nothing but the state, so it finds the table by the type of the processes, among the types that the
-/// engine knows. The memory of a table is never released.
+/// A property has access only to the state, so it looks this table up in the engine's type registry, by the type of the
+/// processes. The memory of a table is never released.
 @frozen @usableFromInline
 struct LineTable {
   @frozen @usableFromInline
   struct Entry {
-    /// Of the name; 0 in a free slot.
+    /// The hash of the name, or 0 in a free slot.
     @usableFromInline var hash: UInt64 = 0
     @usableFromInline var lines = LineSet()
   }
@@ -44,7 +44,8 @@ struct LineTable {
   @usableFromInline let mask: UInt64
   @usableFromInline let unfinished: LineSet
   @usableFromInline let crashed: LineSet
-  /// Whether a local has the name of this built-in property.
+  /// Whether a local has the same name as the built-in property `isDone`. The next field does the same for
+  /// `hasCrashed`.
   @usableFromInline let hidesIsDone: Bool
   @usableFromInline let hidesHasCrashed: Bool
   private let names: [String: LineSet]
@@ -58,13 +59,13 @@ struct LineTable {
     return table.assumingMemoryBound(to: LineTable.self)
   }
 
-  /// An odd address, so that it is no type's own.
+  /// The key in the type registry. It is an odd address, so it cannot collide with the address of a real type.
   @inlinable @inline(__always)
   static func key(_ type: Any.Type, _ program: UInt8) -> UnsafeRawPointer {
     unsafeBitCast(type, to: UnsafeRawPointer.self) + (1 | Int(program) &<< 48)
   }
 
-  /// The compiler calculates it where the name is a literal.
+  /// Hashes a name. If the name is a literal, the compiler computes the hash.
   @inlinable @inline(__always)
   static func hash(_ name: UnsafePointer<UInt8>, count: Int) -> UInt64 {
     var (hash, index): (UInt64, Int) = (0xCBF2_9CE4_8422_2325, 0)
@@ -92,6 +93,7 @@ struct LineTable {
     hidesIsDone = locals.contains("isDone")
     hidesHasCrashed = locals.contains("hasCrashed")
     (self.names, self.unfinished, self.crashed, era) = (names, unfinished, crashed, ProgramNumbers.era)
+
     let count = 2 << (Int.bitWidth - names.count.leadingZeroBitCount)
     mask = UInt64(count - 1)
     entries = UnsafeMutablePointer.copying([Entry](repeating: Entry(), count: count))
@@ -103,9 +105,9 @@ struct LineTable {
     }
   }
 
-  /// Makes a program known for a type of processes, unless an equal one is.
+  /// Registers a program for a type of processes, unless an equal program is already registered.
   ///
-  /// - Returns: What `ProcessHeader.program` has to be; nil where too many programs are known.
+  /// - Returns: The value for `ProcessHeader.program` and the table, or nil if too many programs are registered.
   static func register(
     _ names: [String: LineSet], unfinished: LineSet, crashed: LineSet, locals: [String], for type: Any.Type
   ) -> (program: UInt8, table: UnsafePointer<LineTable>)? {
@@ -116,14 +118,17 @@ struct LineTable {
         ])
         ce_add_type(key(type, program), table, 0)
       }
-      // Another thread may have been faster.
+
+      // Look the table up again, because another thread may have registered one first.
       guard let table = ce_find_type(key(type, program))?.pointee.blanks?.assumingMemoryBound(to: LineTable.self) else {
         return nil
       }
+
       if table.pointee.era != ProgramNumbers.era {
         UnsafeMutablePointer(mutating: table).pointee = LineTable(
           names, unfinished: unfinished, crashed: crashed, locals: locals)
       }
+
       if (table.pointee.names, table.pointee.unfinished, table.pointee.crashed) == (names, unfinished, crashed) {
         return (program, table)
       }
@@ -132,10 +137,11 @@ struct LineTable {
   }
 }
 
-/// A program's number is part of packed states, and so of replay tokens. It must not depend on the models before.
+/// A program's number is part of packed states, and so of replay tokens. It therefore must not depend on which models
+/// ran earlier.
 package enum ProgramNumbers {
   nonisolated(unsafe) fileprivate static var era = 0
 
-  /// For a process that goes on to another model. No earlier system may be used afterwards.
+  /// Restarts the numbering when this process moves on to another model. Earlier systems must not be used afterwards.
   package static func beginAnew() { era += 1 }
 }

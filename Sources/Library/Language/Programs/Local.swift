@@ -1,16 +1,16 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// A local that a statement names, by its offset: a key path is too slow where states are explored.
+/// A local that a statement refers to, accessed by its offset because a key path is too slow for the search.
 @frozen @usableFromInline
 struct Local<Value: BitwiseCopyable> {
-  /// -1 where none is named.
+  /// The offset in the locals, or -1 if the statement names no local.
   @usableFromInline private(set) var offset = -1
   @usableFromInline private(set) var bit: UInt64 = 0
   /// Whether the local is an optional of `Value`.
   @usableFromInline private(set) var isOptional = false
   @usableFromInline private(set) var fits = true
-  /// The distance between the values of a local that is `PerRequest`; 0 for another.
+  /// The stride between the per-thread values of a `PerRequest` local, or 0 for any other local.
   @usableFromInline private(set) var slotStride: Int = 0
 
   @usableFromInline
@@ -19,19 +19,23 @@ struct Local<Value: BitwiseCopyable> {
     let type = Swift.type(of: path).valueType
     let isEmpty = TypeSize(of: type).size == 0
     offset = MemoryLayout<Locals>.offset(of: path) ?? -1
+
     isOptional = type == Value?.self
     fits =
       (isOptional || type == Value.self)
       && StoredProperty.all(of: Locals.self).contains { $0.type == type && (isEmpty || $0.offset == offset) }
+
     if offset < 0, isOptional || type == Value.self, let wrapper = Self.wrapper(of: path, isOptional: isOptional) {
       offset = wrapper
       slotStride = TypeSize(of: type).stride
       fits = true
     }
+
     if fits && !isEmpty { bit = 1 << UInt64(offset) }
   }
 
-  /// The key path of a wrapped property has no offset. But it can be read only while its own wrapper is selected.
+  /// Finds the offset of the `PerRequest` wrapper behind a key path. The key path of a wrapped property has no offset,
+  /// but the property can be read only while its own wrapper is selected, so this tries each wrapper in turn.
   private static func wrapper<Locals: Variables>(of path: PartialKeyPath<Locals>, isOptional: Bool) -> Int? {
     let type: Any.Type = isOptional ? PerRequest<Value?>.self : PerRequest<Value>.self
     func canBeRead(_ locals: Locals) -> Bool { unlessFailing { Optional.some(locals[keyPath: path]) } != nil }
@@ -54,7 +58,7 @@ struct Local<Value: BitwiseCopyable> {
   @inlinable @inline(__always)
   var exists: Bool { offset >= 0 }
 
-  /// Of a local that is no optional.
+  /// Reads the local, whose type must be `Value` itself and not an optional of it.
   @inlinable @inline(__always)
   func read<Identity, Locals>(in me: Me<Identity, Locals>) -> Value {
     if slotStride == 0 { me.noteRead(at: offset) }
@@ -69,7 +73,7 @@ struct Local<Value: BitwiseCopyable> {
     if isOptional { store(Value?.some(value), in: &me) } else if exists { store(value, in: &me) }
   }
 
-  /// Makes an optional nil, and gives another local its default.
+  /// Sets an optional local to nil, and any other local to its default.
   @inlinable @inline(__always)
   func clear<Identity, Locals>(in me: inout Me<Identity, Locals>) {
     if isOptional { return store(Value?.none, in: &me) }
@@ -81,8 +85,9 @@ struct Local<Value: BitwiseCopyable> {
   @inlinable @inline(__always)
   func store<T, Identity, Locals>(_ value: T, in me: inout Me<Identity, Locals>) {
     guard MemoryLayout<T>.size > 0 && MemoryLayout<T>.size <= MemoryLayout<Locals>.size else { return }
-    // The values of the other requests stay.
+    // Only this request's value is overwritten, so the local must be live to keep the values of the other requests.
     if slotStride > 0 { me.check(bit) }
+
     let offset = place(in: me)
     me.unset &= ~bit
     me.noteWrite(bit)

@@ -6,14 +6,15 @@ import DistCheckKernel
 /// The locals that an unnamed condition is known to read.
 @frozen @usableFromInline
 struct ConditionReads {
-  /// In place of an offset: a read-only computed property or `me.locals`, which can read any local.
+  /// A pseudo-offset for a read-only computed property or `me.locals`, which can read any local.
   @inlinable static var computed: Int { -2 }
-  /// In place of an offset: a property with a setter, such as a ``PerRequest`` local.
+  /// A pseudo-offset for a property with a setter, such as a ``PerRequest`` local.
   @inlinable static var wrapped: Int { -1 }
 
   /// Identifies the condition in an evaluation error.
   @usableFromInline var number: Int = 0
-  /// By offset in the locals, starting at `computed`: 1 if the read is known. Nil if no thread can race with the condition.
+  /// For each offset in the locals, starting at `computed`, 1 if the read is known. Nil if no thread can race with the
+  /// condition.
   @usableFromInline var isKnown: UnsafeMutablePointer<UInt8>?
 }
 
@@ -31,7 +32,7 @@ struct TestedLocal {
   @usableFromInline let branch: UnsafePointer<TestedBranch>?
 }
 
-/// The decisions by which a thread can have come to its line.
+/// The decisions that may have led a thread to its current line.
 @frozen @usableFromInline
 struct TestedBranch {
   @usableFromInline let jump: Jump
@@ -67,7 +68,8 @@ extension Me {
     }
   }
 
-  /// Whether the step has assigned a local. Where the step's writes are not all known, it compares the values.
+  /// Whether the step has assigned a local. If some of the step's writes are unknown, this compares the old and new
+  /// values.
   @inlinable @inline(__always)
   func hasWritten(_ local: TestedLocal, since old: UnsafePointer<UInt8>) -> Bool {
     var isWritten = local.offset < 63 && writtenLocals &>> UInt64(local.offset) & 1 != 0
@@ -83,7 +85,8 @@ extension Me {
     return isWritten
   }
 
-  /// Whether a branch led to a line with the locals before the step, and one of its conditions has another result now.
+  /// Whether a branch led to `line` with the locals before the step, and one of its conditions now has a different
+  /// result.
   @inlinable @inline(never)
   func changesDecision(of branch: UnsafePointer<TestedBranch>, leadingTo line: UInt8, from source: UnsafeRawPointer)
     -> Bool

@@ -1,22 +1,24 @@
 import DistCheckKernel
 
-/// The process that takes a line: its identity `id`, and its locals by their names.
+/// The process that executes a line. It provides the identity `id`, and the locals by name.
 ///
-/// A local that no later line reads before writing it is dead. The search resets it to its default, so that it makes no
-/// states.
+/// A local is dead if no later line reads it before writing it. The search resets dead locals to their defaults, so
+/// that they do not create extra states.
 @frozen @dynamicMemberLookup
 public struct Me<Identity: Finite, Locals: Variables> {
   public let id: Identity
   @usableFromInline var storage: Locals
   /// The locals that were reset as dead, and have not been written since.
   @usableFromInline var unset: UInt64
-  /// The role, thread and line, for the failure that reading one of them is; `nowhere` if the search resets no locals.
+  /// Encodes the role, thread and line, to report a read of a local that was reset. It is `nowhere` if the search
+  /// resets no locals.
   @usableFromInline let place: Int
-  /// The locals that the step has written. The highest bit stands for those that have no bit, or are not known.
+  /// The locals that the step has written. The highest bit represents locals that have no bit of their own, or are
+  /// unknown.
   @usableFromInline var writtenLocals: UInt64 = 0
   /// 1 plus an index into `StepTable.exits`, or 0.
   @usableFromInline var chosenExit: UInt8 = 0
-  /// Nil in a step of the whole process.
+  /// The table of the current step, or nil in a step of the whole process, such as a crash.
   @usableFromInline var step: UnsafeMutablePointer<StepTable>?
   /// In an unnamed condition, the locals that the condition is known to read.
   @usableFromInline var conditionReads: UnsafePointer<ConditionReads>?
@@ -58,7 +60,7 @@ public struct Me<Identity: Finite, Locals: Variables> {
     }
   }
 
-  /// All locals at once, for example to call a method of theirs. To read them keeps all of them alive.
+  /// All locals at once, for example to call one of their methods. Reading this property keeps all of them live.
   @inlinable
   public var locals: Locals {
     @inline(__always) get {
@@ -86,7 +88,8 @@ public struct Me<Identity: Finite, Locals: Variables> {
     return copy
   }
 
-  /// A computed property can be ``PerRequest``, or use one that is.
+  /// Prepares a write. A computed property may be ``PerRequest`` or use such a local, so this thread's values are
+  /// selected for it.
   @inlinable @inline(__always)
   mutating func beginWrite(_ locals: UInt64) {
     check(locals)
@@ -106,9 +109,10 @@ public struct Me<Identity: Finite, Locals: Variables> {
   }
 }
 
-// Every identity is hashable. But members of a constrained extension do not hide locals of the same name.
+// The constraint is always true. It is here because members of a constrained extension do not hide locals with the same
+// name.
 extension Me where Identity: Hashable {
-  /// After this step, the thread leaves the innermost procedure or handler. Outside these it ends.
+  /// After this step, the thread leaves the innermost procedure or handler. If there is none, the thread ends.
   @inlinable @inline(__always)
   public mutating func exit() { chosenExit = 1 }
 
@@ -116,7 +120,7 @@ extension Me where Identity: Hashable {
   @inlinable @inline(__always)
   public mutating func `break`() { chosenExit = 2 }
 
-  /// After this step, the thread begins the next round of the innermost loop.
+  /// After this step, the thread begins the next iteration of the innermost loop.
   @inlinable @inline(__always)
   public mutating func `continue`() { chosenExit = 3 }
 }
@@ -146,7 +150,8 @@ extension Me {
       .lines
   }
 
-  /// - Parameter entries: The offset of the processes in the state, and `header` that of their header.
+  /// Loads a process from a state. `entries` is the offset of the processes in the state, and `header` is the offset of
+  /// their header.
   @inlinable @inline(__always)
   init(
     _ process: Int, in state: UnsafeRawPointer, entries: Int, header: Int, _ role: UnsafePointer<RoleTable>,
@@ -163,7 +168,7 @@ extension Me {
     }
   }
 
-  /// For a step of the whole process, which counts as one of its first thread.
+  /// Loads a process for a step of the whole process, which counts as a step of its first thread.
   @inlinable @inline(__always)
   init(_ process: Int, in state: UnsafeRawPointer, _ role: UnsafePointer<RoleTable>) {
     self.init(
@@ -214,7 +219,7 @@ extension Me {
     _ step: UnsafeMutablePointer<StepTable>
   ) {
     let next: UInt8
-    // Each jump has a call of its own, so that proofs know its decisions.
+    // Each jump has its own call, so that proofs know which decisions it involves.
     switch chosenExit {
     case 0: next = line(after: jump)
     case 1: next = line(leavingBy: step.pointee.exits.0)
@@ -276,7 +281,7 @@ extension Me {
     if dead & ~unset != 0 { RoleTable.reset(dead & ~unset, at: entry, role) }
   }
 
-  /// Sends all threads somewhere at once.
+  /// Moves all threads at once, each along its own jump.
   @inlinable @inline(__always)
   func go(
     all jumps: UnsafePointer<Jump>, in successor: UnsafeMutableRawPointer, from source: UnsafeRawPointer,
@@ -292,7 +297,7 @@ extension Me {
     store(at: entry, in: successor, from: source, role)
   }
 
-  /// Crashes a process as it is in the successor.
+  /// Crashes a process, starting from its state in the successor.
   @inlinable
   static func crash(
     _ process: Int, in successor: UnsafeMutableRawPointer, from source: UnsafeRawPointer,

@@ -1,8 +1,9 @@
 import DistCheckKernel
 
-/// A local of which each request in a ``Handle`` of several steps has a value of its own: `@PerRequest var amount = 0`.
+/// A local that has a separate value for each request in a multi-step ``Handle``: `@PerRequest var amount = 0`.
 ///
-/// It has its default again when the handler's body ends. It takes the memory of four values and one byte.
+/// The value is reset to its default when the handler's body ends. The local takes the memory of four values and one
+/// byte.
 @frozen @propertyWrapper
 public struct PerRequest<Value: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var slots: Map<Bounded<0, 3>, 4, Value>
@@ -28,22 +29,22 @@ public struct PerRequest<Value: BitwiseCopyable>: BitwiseCopyable {
 }
 
 extension PerRequest: LayoutDescribing {
-  /// Lowering keeps the slots that the role has threads for.
+  /// The layout has all four slots. Lowering keeps only those for which the role has threads.
   public static func layout() throws(LayoutError) -> Layout {
     Layout(Self.self, .map(keys: (0..<4).map { .integer($0) }, value: try Layout.of(Value.self)), feature: .perRequest)
   }
 }
 
-/// Where a ``PerRequest`` lies among the locals.
+/// The position of a ``PerRequest`` local among the locals.
 @frozen @usableFromInline
 struct RequestLocal {
   @usableFromInline let start: Int
-  /// Of the value of one thread. The size is 0 in a thread that handles no requests.
+  /// The offset and size of one thread's value. The size is 0 in a thread that handles no requests.
   @usableFromInline let offset: Int
   @usableFromInline let size: Int
   @usableFromInline let selection: Int
 
-  /// Nil for another local.
+  /// Returns nil if the field is not a `PerRequest` local.
   init?(_ field: Layout.Field, slot: Int) {
     guard field.layout.feature == .perRequest, case .map(_, let value) = field.layout.kind else { return nil }
     start = field.offset
@@ -63,7 +64,7 @@ extension StepTable {
     }
   }
 
-  /// Takes back what an assignment of all locals has done to the values of other requests.
+  /// Restores the values of the other requests after an assignment to `me.locals` has overwritten them.
   @inlinable @inline(__always)
   func keepOtherRequests<Locals: Variables>(of old: Locals, in locals: inout Locals) {
     guard MemoryLayout<Locals>.size > 4 else { return }

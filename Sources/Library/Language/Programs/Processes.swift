@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// A struct whose fields all have defaults. As the `State` of a specification it needs no `initial`. It is also what the
-/// locals of a process are.
+/// A struct whose fields all have defaults. A specification whose `State` conforms needs no `initial`. The locals of a
+/// process conform to this protocol too.
 public protocol Variables: BitwiseCopyable {
   init()
 }
@@ -16,17 +16,19 @@ public struct NoLocals: Variables {
 /// The kind of ``Single``.
 public enum Singles {}
 
-/// The identity of a role that has one instance: `var flusher = Single.Processes<Locals>()`. Traces call it by its field.
+/// The identity of a role that has one instance: `var flusher = Single.Processes<Locals>()`. Traces name the process
+/// after its field.
 public typealias Single = ID<Singles, 1>
 
-/// The processes of a ``Role``: for each identity, its locals and where it is in its program.
+/// The processes of a ``Role``. For each identity, this holds the locals and the position in the program.
 ///
 /// ```swift
 /// var writer = Writer.Processes<Locals>()
 /// …
 /// Always("one at a time") { s in s.writer.count(at: "write") <= 1 }
 /// ```
-/// Only the program changes them. Everything else can read them. Each takes the memory of its locals and four bytes.
+/// Only the role's program can change the processes, but any code can read them. Each process takes the memory of its
+/// locals plus four bytes.
 @frozen
 public struct Processes<Kind, let size: Int, Locals: Variables>: BitwiseCopyable {
   public typealias Identity = ID<Kind, size>
@@ -34,11 +36,11 @@ public struct Processes<Kind, let size: Int, Locals: Variables>: BitwiseCopyable
   @usableFromInline var entries: Identity.Map<ProcessEntry<Locals>>
   @usableFromInline var header = ProcessHeader()
 
-  /// All begin with the defaults of their locals.
+  /// Creates processes whose locals have their default values.
   @inlinable @inline(__always)
   public init() { entries = Identity.Map(ProcessEntry(Locals())) }
 
-  /// Each begins with locals of its own.
+  /// Creates processes with the given initial locals for each identity.
   @inlinable @inline(__always)
   public init(_ locals: (Identity) -> Locals) { entries = Identity.Map { ProcessEntry(locals($0)) } }
 
@@ -58,7 +60,7 @@ public struct Processes<Kind, let size: Int, Locals: Variables>: BitwiseCopyable
   @inlinable @inline(__always)
   public func count(at name: StaticString) -> Int { at(name).count }
 
-  /// The processes that have come to the end of their program.
+  /// The processes that have finished their program.
   @inlinable @inline(__always)
   public var done: Identity.Set {
     Subset { !LineTable.of(Self.self, header).pointee.unfinished.contains(any: entries[$0].lines) }
@@ -72,7 +74,7 @@ public struct Processes<Kind, let size: Int, Locals: Variables>: BitwiseCopyable
 }
 
 extension Processes where Kind == Singles {
-  /// The one process of a role that has no others.
+  /// The only process of a role with a single instance.
   @inlinable @inline(__always)
   public var process: ProcessState<Locals> { self[Identity(uncheckedOrdinal: 0)] }
 }
@@ -82,7 +84,8 @@ extension ID {
   public typealias Processes<Locals: Variables> = DistCheckLanguage.Processes<Kind, size, Locals>
 }
 
-/// One process as properties and other processes see it: its locals by their names, and where it is.
+/// One process as properties and other processes see it. It provides the locals by name, and the position in the
+/// program.
 @frozen @dynamicMemberLookup
 public struct ProcessState<Locals: Variables> {
   @usableFromInline let entry: ProcessEntry<Locals>
@@ -94,7 +97,7 @@ public struct ProcessState<Locals: Variables> {
     (self.entry, self.header, self.type) = (entry, header, type)
   }
 
-  /// A local. One that is read here is never reset as dead.
+  /// Reads a local. A local that is read this way is never reset as dead.
   @inlinable
   public subscript<Value>(dynamicMember path: KeyPath<Locals, Value>) -> Value {
     @_transparent get {
@@ -104,14 +107,14 @@ public struct ProcessState<Locals: Variables> {
     }
   }
 
-  /// Whether the line of this name is the next one that a thread of the process takes, or whether a thread is inside the call
-  /// or the procedure of this name. A name that the program does not have is an error of the specification.
+  /// Whether a thread of the process is about to execute the line with this name, or is inside the call or procedure
+  /// with this name. A name that the program does not have is an evaluation error.
   @inlinable @inline(__always)
   public func isAt(_ name: StaticString) -> Bool {
     LineTable.of(type, header).pointee.lines(named: name).contains(any: entry.lines)
   }
 
-  /// Whether all its threads have come to their ends, apart from handlers.
+  /// Whether all threads of the process have finished, not counting handlers.
   @inlinable @inline(__always)
   public var isDone: Bool {
     let table = LineTable.of(type, header)
@@ -119,7 +122,7 @@ public struct ProcessState<Locals: Variables> {
     return !table.pointee.unfinished.contains(any: entry.lines)
   }
 
-  /// Whether it has crashed, and does not restart.
+  /// Whether the process has crashed, and does not restart.
   @inlinable @inline(__always)
   public var hasCrashed: Bool {
     let table = LineTable.of(type, header)
@@ -130,7 +133,8 @@ public struct ProcessState<Locals: Variables> {
   }
 }
 
-/// The bit that stands for a local: that of its offset. A computed property can read all of them.
+/// The bit mask of a local, with one bit set at the local's offset. A computed property gets all bits, because it can
+/// read any local.
 @_transparent @inlinable
 func bits<Locals, Value>(of path: KeyPath<Locals, Value>) -> UInt64 {
   guard let offset = MemoryLayout<Locals>.offset(of: path) else { return .max }
@@ -140,7 +144,7 @@ func bits<Locals, Value>(of path: KeyPath<Locals, Value>) -> UInt64 {
 @frozen @usableFromInline
 struct ProcessEntry<Locals: Variables>: BitwiseCopyable {
   @usableFromInline var locals: Locals
-  /// The program counter of each thread. They lie directly behind the locals.
+  /// The program counter of each thread. The counters directly follow the locals in memory.
   @usableFromInline var lines: ProgramCounters = (0, 0, 0, 0)
 
   @inlinable @inline(__always)
@@ -149,16 +153,16 @@ struct ProcessEntry<Locals: Variables>: BitwiseCopyable {
 
 @usableFromInline typealias ProgramCounters = (UInt8, UInt8, UInt8, UInt8)
 
-/// Settings of the search that the processes of a role read from the state. All of it is zero, and is not stored, in a
-/// system that erases nothing.
+/// Search settings that the processes of a role read from the state. In a system that erases nothing, the header is all
+/// zero and is not stored.
 @frozen @usableFromInline
 struct ProcessHeader: BitwiseCopyable {
   /// The locals that something outside the program reads.
   @usableFromInline var watched: UInt64 = 0
   /// Whether dead locals are reset.
   @usableFromInline var isErased = false
-  /// Tells apart the programs that processes of one type have in different models. The command runs one model at a time,
-  /// so there it is 0.
+  /// Distinguishes the programs that processes of one type have in different models. It is 0 when the command runs a
+  /// model, because the command runs one at a time.
   @usableFromInline var program: UInt8 = 0
 
   @inlinable @inline(__always)
@@ -166,7 +170,7 @@ struct ProcessHeader: BitwiseCopyable {
 }
 
 extension Processes: LayoutDescribing {
-  /// Without the program counters, which the role adds.
+  /// The layout without the program counters, which lowering the role adds later.
   public static func layout() throws(LayoutError) -> Layout {
     guard case .record(let fields) = try Layout.of(Locals.self).kind else {
       throw LayoutError("the locals of a process are a struct, and \(Locals.self) is none")

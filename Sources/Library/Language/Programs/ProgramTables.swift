@@ -1,33 +1,34 @@
 import DistCheckRuntime
 
 // The tables that the compiled lines of a program read. A line is compiled where it is written, before its role has
-// seen the whole program. So it reads its place from memory that the role fills in. That memory is never released.
+// seen the whole program. So the line reads its position from memory that the role fills in later. That memory is never
+// released.
 
 /// The data that all lines of a role share.
 @frozen @usableFromInline
 struct RoleTable {
-  /// The most threads of a role, and the most values of a program counter.
+  /// The maximum number of threads in a role, and of values of a program counter.
   @inlinable static var mostThreads: Int { 4 }
   @inlinable static var mostLines: Int { 64 }
 
-  /// Offsets in the state.
+  /// The offsets of the processes and of their header in the state.
   @usableFromInline var entries = 0
   @usableFromInline var header = 0
-  /// Its index among the roles of the system.
+  /// The role's index among the roles of the system.
   @usableFromInline var number = 0
   @usableFromInline var threads = 1
-  /// By thread and program counter, the locals that the search resets as far as that thread is concerned. Each is the bit of its offset.
+  /// For each thread and program counter, the locals that are dead for that thread. A local's bit is at its offset.
   @usableFromInline let deadLocals = Self.zeros(UInt64.self, count: mostThreads * mostLines)
-  /// By offset of a local, its size.
+  /// The size of each local, indexed by its offset.
   @usableFromInline let sizes = Self.zeros(Int.self, count: 64)
   /// The bytes of the locals with their defaults, and for each byte whether a crash leaves it alone.
   @usableFromInline let defaults: UnsafeMutablePointer<UInt8>
   @usableFromInline let isDurable: UnsafeMutablePointer<UInt8>
-  /// The locals of each process after a crash, one behind the other.
+  /// The locals that each process has after a crash, stored consecutively.
   @usableFromInline let restarted: UnsafeMutablePointer<UInt8>
   /// The durable locals, as bits.
   @usableFromInline var durable: UInt64 = 0
-  /// By thread, where it begins and where a crash leads.
+  /// For each thread, the jump to its first line, and the jump that it takes in a crash.
   @usableFromInline let starts = UnsafeMutablePointer<Jump>.allocate(capacity: mostThreads)
   @usableFromInline let crashes = UnsafeMutablePointer<Jump>.allocate(capacity: mostThreads)
   /// The lines at which a process can crash, and those at which the system may not stop.
@@ -58,7 +59,7 @@ struct RoleTable {
     (state + header).assumingMemoryBound(to: ProcessHeader.self)
   }
 
-  /// The place, as `Me` has it, of a thread's line 0.
+  /// The value of `Me.place` at line 0 of a thread.
   @inlinable @inline(__always)
   func firstPlace(of thread: Int) -> Int { (number &* Self.mostThreads &+ thread) &* Self.mostLines }
 
@@ -71,7 +72,7 @@ struct RoleTable {
     return first & others & deadLocals[3 &* count &+ Int(lines[3])]
   }
 
-  /// Gives some locals their defaults.
+  /// Resets the given locals to their defaults.
   @_alwaysEmitIntoClient @inline(never)
   static func reset(_ locals: UInt64, at address: UnsafeMutableRawPointer, _ role: UnsafePointer<RoleTable>) {
     var rest = locals
@@ -83,36 +84,37 @@ struct RoleTable {
   }
 }
 
-/// Where one step of a program stands, and where it leads.
+/// The position of one step in a program, and the lines that it leads to.
 @frozen @usableFromInline
 struct StepTable {
   @usableFromInline var role: UnsafeMutablePointer<RoleTable>! = nil
   /// The offset in the state of this thread's program counter in the first process.
   @usableFromInline var counter = 0
-  /// Those of the role, so that a step that resets no local reads one table only.
+  /// Copies of the role's offsets, so that a step that resets no local reads only one table.
   @usableFromInline var entries = 0
   @usableFromInline var header = 0
-  /// The place, as `Me` has it, of this thread's line 0.
+  /// The value of `Me.place` at line 0 of this thread.
   @usableFromInline var firstPlace = 0
   @usableFromInline var line: UInt8 = 0
   @usableFromInline var next = Jump(to: 0)
-  /// Of a condition, where it leads if it is false. Of a call, its first line of waiting.
+  /// For a condition, the jump to take if it is false. For a call, the first line at which it waits.
   @usableFromInline var other = Jump(to: 0)
-  /// Of a call, the number of this thread among those that call the service.
+  /// For a call, the number of this thread among the threads that call the service.
   @usableFromInline var port: UInt8 = 0
   @usableFromInline var thread: UInt8 = 0
-  /// Whether it has `testedLocals` or an `endOfHandler`.
+  /// Whether the step has `testedLocals` or an `endOfHandler`.
   @usableFromInline var needsEpilogue = false
-  /// Of a call or an answer, the servers of its service.
+  /// For a call or an answer, the servers of its service.
   @usableFromInline var servers = ServerTable()
   /// Where `me.exit()`, `me.break()` and `me.continue()` lead.
   @usableFromInline var exits = (Jump(to: 0), Jump(to: 0), Jump(to: 0))
-  /// Those of the other threads.
+  /// The locals that unnamed conditions of other threads read.
   @usableFromInline var testedLocals: UnsafeBufferPointer<TestedLocal> = .init(start: nil, count: 0)
-  /// In a handler of several steps, the effect of coming back to its first line.
+  /// In a multi-step handler, the effect that runs when the thread returns to its first line.
   @usableFromInline var endOfHandler: Unmanaged<Cleanup>?
   @usableFromInline var firstLine: UInt8 = 0
-  /// The locals that are `PerRequest`, and which of their values are this thread's; -1 outside such a handler.
+  /// The `PerRequest` locals. `slot` says which of their values belongs to this thread, and is -1 outside a multi-step
+  /// handler.
   @usableFromInline var requestLocals: UnsafeBufferPointer<RequestLocal> = .init(start: nil, count: 0)
   @usableFromInline var slot: Int = 0
   /// How many threads directly before this one have to be busy before it takes a request; see `ThreadPool`.
@@ -122,18 +124,18 @@ struct StepTable {
   static func allocate() -> UnsafeMutablePointer<StepTable> { UnsafeMutablePointer.copying([StepTable()]) }
 }
 
-/// The way from the end of a step to the next line, through conditions on the locals.
+/// The path from the end of a step to the next line, which may pass through conditions on the locals.
 @frozen @usableFromInline
 struct Jump {
   /// A line, or the number of a decision, which is `RoleTable.mostLines` or more.
   @usableFromInline var target: Int
-  /// Those that can be on the way, each before all that it leads to. Proofs can follow such a list, unlike links.
+  /// The decisions that can be on the path, in topological order. Proofs can follow such a list, but not linked nodes.
   @usableFromInline var decisions: UnsafeBufferPointer<Decision> = .init(start: nil, count: 0)
 
   @inlinable @inline(__always)
   init(to target: Int) { self.target = target }
 
-  /// Targets of exits that lead nowhere.
+  /// Special targets for exits that have nowhere to go.
   @inlinable static var noLoop: Int { -1 }
   @inlinable static var noEnd: Int { -2 }
 }
@@ -147,7 +149,7 @@ struct Decision {
   @usableFromInline let ifFalse: Int
 }
 
-/// A condition on a process, by the address of its `Me`.
+/// A condition on a process. It takes the address of the process's `Me`.
 @usableFromInline
 final class Condition {
   @usableFromInline let holds: (UnsafeRawPointer) -> Bool
@@ -161,7 +163,8 @@ final class Condition {
   }
 }
 
-/// A part of a crash, by the addresses of the state and of the process's `Me`.
+/// An effect that is part of a crash, or of the end of a handler. It takes the addresses of the state and of the
+/// process's `Me`.
 @usableFromInline
 final class Cleanup {
   @usableFromInline let run: (_ state: UnsafeMutableRawPointer, _ me: UnsafeMutableRawPointer) -> Void
@@ -171,6 +174,6 @@ final class Cleanup {
 }
 
 extension UnsafeBufferPointer {
-  /// A copy of some elements that is never released.
+  /// Creates a copy of the elements that is never released.
   init(lasting elements: [Element]) { self.init(start: UnsafeMutablePointer.copying(elements), count: elements.count) }
 }

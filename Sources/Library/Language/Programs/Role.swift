@@ -4,13 +4,13 @@ import DistCheckSystem
 /// Whether the processes of a role can crash. A crash is a fault of the kind `.crash`.
 public enum Crashes: Sendable {
   case never
-  /// Between any two lines. The process stays down.
+  /// A process can crash between any two lines, and then stays down.
   case anywhere
-  /// Between any two lines. The process begins its program again, with only its durable locals.
+  /// A process can crash between any two lines. It then restarts its program, and keeps only its durable locals.
   case restarting
 }
 
-/// A sequential program that each of some processes runs. It stands among the actions, and becomes an action for each line.
+/// A sequential program that each process of a group runs. Declare it among the actions; each line becomes an action.
 ///
 /// ```swift
 /// Role(\.writer, crashes: .anywhere) {
@@ -18,14 +18,15 @@ public enum Crashes: Sendable {
 ///   Line("write") { s, me in s.files.insert(me.id) }
 /// }
 /// ```
-/// A state in which all processes of all roles are done, or have crashed, is no deadlock.
+/// A state in which all processes of all roles have finished or crashed is not a deadlock.
 ///
 /// - Parameters:
 ///   - path: The processes, a stored property of the state.
 ///   - durable: The locals that survive a crash. The others get their defaults. The shared state survives, unless
 ///     ``OnCrash`` changes it.
-///   - fairness: `.weak` or `.strong`, for each thread of each process by itself.
-///   - daemon: Whether the system may stop while these processes have not come to their end, as servers never do.
+///   - fairness: `.weak` or `.strong`. It applies separately to each thread of each process.
+///   - daemon: Whether the system may stop before these processes have finished. Use this for servers, which never
+///     finish.
 @inlinable @inline(__always)
 public func Role<State: BitwiseCopyable, Kind, let size: Int, Locals>(
   _ path: WritableKeyPath<State, Processes<Kind, size, Locals>>, crashes: Crashes = .never,
@@ -36,18 +37,21 @@ public func Role<State: BitwiseCopyable, Kind, let size: Int, Locals>(
   typealias Process = Me<ID<Kind, size>, Locals>
   let role = RoleTable.allocate(localBytes: MemoryLayout<Locals>.size, count: size)
   let parameters = Parameters.process(ID<Kind, size>.self)
+
   let start = ActionTable("start", file, line, .none, nil, parameters) { source, buffer, first, limit in
     InstanceLoop<State>.explore(
       source, buffer, first, limit, count: size, isEnabled: { s, k in Process.lines(of: k, in: s, role).0 == 0 },
       effect: { s, old, k in Process(k, in: old, role).go(all: role.pointee.starts, in: s, from: old, role) }
     )
   }
+
   let crash = ActionTable("crash", file, line, .none, .crash, parameters) { source, buffer, first, limit in
     InstanceLoop<State>.explore(
       source, buffer, first, limit, count: size,
       isEnabled: { s, k in role.pointee.running.contains(any: Process.lines(of: k, in: s, role)) },
       effect: { s, old, k in Process.crash(k, in: s, from: old, role) })
   }
+
   let declaration = RoleDeclaration(
     Processes<Kind, size, Locals>.self, at: Part(path).offset, role, program().node, crashes: crashes, durable: durable,
     fairness: fairness, isDaemon: daemon, start: start, crash: crash,
@@ -65,19 +69,20 @@ public func Role<State: BitwiseCopyable, Kind, let size: Int, Locals>(
 /// A role with its types erased.
 @usableFromInline
 final class RoleDeclaration {
-  /// Makes `mayStop` of the specification's own, and of what the other roles have made of that.
+  /// Builds the system's `mayStop` from the specification's own predicate and the one that the other roles have built
+  /// so far.
   @usableFromInline
   typealias Stopping = (_ own: @escaping (UnsafeRawPointer) -> Bool, _ others: ((UnsafeRawPointer) -> Bool)?) -> (
     UnsafeRawPointer
   ) -> Bool
 
-  /// Of the `Processes`.
+  /// The type of the role's `Processes`.
   let type: Any.Type
   let offset: Int
   let table: UnsafeMutablePointer<RoleTable>
   let program: ProgramNode
   let crashes: Crashes
-  /// Nil for what is no stored property.
+  /// The durable locals. An entry is nil if its key path does not name a stored property.
   let durable: [(offset: Int, size: Int)?]
   let fairness: Fairness
   let isDaemon: Bool
@@ -111,12 +116,14 @@ final class RoleDeclaration {
     (localBytes, entryStride) = (MemoryLayout<Locals>.size, MemoryLayout<ProcessEntry<Locals>>.stride)
     identity = ID<Kind, size>.self
     fields = (try? Layout.of(Locals.self))?.storedFields ?? []
+
     evaluate = { condition, step, process, locals in
       let me = Me(
         id: ID<Kind, size>(process), storage: locals.loadUnaligned(as: Locals.self), unset: 0, place: 0, step: step,
         conditionReads: condition.reads)
       return withUnsafePointer(to: me) { condition.holds($0) }
     }
+
     table.pointee.entries = offset
     table.pointee.header = offset + MemoryLayout<Processes<Kind, size, Locals>>.offset(of: \.header)!
     UnusedBytes.write(Locals(), to: table.pointee.defaults)

@@ -33,12 +33,13 @@ public struct Steps: ProgramPart {
   }
 }
 
-/// The way by which ``Steps`` enter a program. Without this protocol, the compiler takes many seconds to report a slip.
+/// Lets a program include ``Steps``. Without this protocol, the compiler would take many seconds to report a mistake.
 public protocol ProgramPart {
   var steps: Steps { get }
 }
 
-/// Swift's own `if` and `for` choose lines by the constants of a model. ``If`` and ``While`` decide while the program runs.
+/// Builds a program. Swift's own `if` and `for` select lines based on a model's constants, whereas ``If`` and ``While``
+/// decide while the program runs.
 @resultBuilder
 public enum ProgramBuilder<State: BitwiseCopyable, Identity: Finite, Locals: Variables> {
   public typealias Part = Statement<State, Identity, Locals>
@@ -60,11 +61,11 @@ public enum ProgramBuilder<State: BitwiseCopyable, Identity: Finite, Locals: Var
 @usableFromInline
 indirect enum ProgramNode {
   case sequence([ProgramNode])
-  /// Those of a `for` of Swift.
+  /// The iterations of a Swift `for` loop.
   case rounds([ProgramNode])
   case step(ProgramStep)
   case branch(ProgramTest, then: ProgramNode, else: ProgramNode)
-  /// Without a test it is endless.
+  /// A loop. Without a test, it is endless.
   case loop(ProgramTest?, ProgramNode, SourceLocation)
   case choice([ProgramNode], SourceLocation)
   case procedure(String, ProgramNode)
@@ -77,8 +78,8 @@ indirect enum ProgramNode {
   case alternative(ProgramNode, SourceLocation)
   /// A handler of one step.
   case handler(ProgramNode, SourceLocation)
-  /// The step that takes a request, the body, the effect that forgets a request without a reply, and which of the
-  /// handler's threads it is.
+  /// A multi-step handler. The values are the step that takes a request, the body, the effect that discards an
+  /// unanswered request, and the number of this thread within the handler.
   case longHandler(ProgramStep, ProgramNode, end: Cleanup, number: Int)
   case flaw(String, SourceLocation)
 
@@ -88,7 +89,7 @@ indirect enum ProgramNode {
     case keepsInitialLocals = "KeepsInitialLocals()"
   }
 
-  /// Empty for a `concurrency:` that is out of range.
+  /// The numbers of a handler's threads. The range is empty if `concurrency:` is out of range.
   @usableFromInline
   static func threadNumbers(_ concurrency: Int) -> Range<Int> {
     0..<((1...RoleTable.mostThreads).contains(concurrency) ? concurrency : 0)
@@ -106,7 +107,8 @@ indirect enum ProgramNode {
     if case .step(let step) = self { step.assertion = assertion }
   }
 
-  /// Its statements, with sequences opened, and with those loops of Swift whose rounds are no steps in a row.
+  /// The node's statements, with sequences flattened. A Swift loop is flattened too, unless its iterations are
+  /// consecutive steps.
   var statements: [ProgramNode] {
     switch self {
     case .sequence(let parts): return parts.flatMap(\.statements)
@@ -117,7 +119,7 @@ indirect enum ProgramNode {
     }
   }
 
-  /// Whether it applies to the whole role, wherever it stands.
+  /// Whether the node applies to the whole role, wherever it is written.
   var isDeclaration: Bool {
     switch self {
     case .cleanup, .option: true
@@ -125,7 +127,7 @@ indirect enum ProgramNode {
     }
   }
 
-  /// Whether it does not follow the statement before it.
+  /// Whether the node runs independently, instead of after the previous statement.
   var standsAlone: Bool {
     switch self {
     case .routine, .handler, .longHandler, .alternative: true
@@ -143,7 +145,7 @@ indirect enum ProgramNode {
 
 @usableFromInline
 enum ProgramTest {
-  /// On the locals, so that it needs no step.
+  /// A test of the locals, which needs no step.
   case local(Condition, SourceLocation)
   case step(ProgramStep)
 }
@@ -170,7 +172,8 @@ final class ProgramStep {
     }
   }
 
-  /// Makes an invariant of an `Assert`, and of what the others of its name have made.
+  /// Builds the invariant of an `Assert`, and combines it with the invariant of the other assertions with the same
+  /// name.
   @usableFromInline
   typealias Assertion = (UnsafeMutablePointer<StepTable>, _ others: ((UnsafeRawPointer) -> Bool)?) -> (UnsafeRawPointer)
     -> Bool
@@ -178,39 +181,40 @@ final class ProgramStep {
   let name: String
   let location: SourceLocation
   @usableFromInline let table: UnsafeMutablePointer<StepTable>
-  /// Their names are what follows the name of the step. Their first parameter is the process, unless that is `Single`.
+  /// The step's actions. Each name is a suffix for the step's name. The first parameter is the process, unless that is
+  /// `Single`.
   let actions: [ActionTable]
   let call: Call?
-  /// The service that it answers.
+  /// The service that this step answers.
   let answered: ServiceDeclaration?
-  /// The part of a crash that concerns its service.
+  /// The effect that a crash of the process has on the step's service.
   let onCrash: Cleanup?
   /// Whether the guard of a line is true, or the reply to a call can come.
   let canGoOn: StateTest?
-  /// Of a `Reply`, the offset of its method.
+  /// For a `Reply`, the offset of its method.
   @usableFromInline var repliedMethod: Int?
   var assertion: Assertion?
-  /// Of a handler of several steps, the offset of the local that gets the request.
+  /// For a multi-step handler, the offset of the local that receives the request.
   @usableFromInline var argument: Int?
-  /// Of the step in which a `ForEach` chooses, the name of the loop and the offset of its cursor.
+  /// For the step in which a `ForEach` chooses an element, the name of the loop and the offset of its cursor.
   @usableFromInline var iteration: (name: String, cursor: Int)?
   /// The crashes of a one-step handler: when it takes a request, and when a duplicate of the request stays in flight.
   @usableFromInline var crashBeforeReply: ActionTable?
   @usableFromInline var crashBeforeReplyToCopy: ActionTable?
   /// The crash of a `Reply` after its effect.
   @usableFromInline var crashBeforeSending: ActionTable?
-  /// Of a `CallAll`: whether it waits at all, and whether it stores replies without the order of their arrival.
+  /// For a `CallAll`, whether it waits at all, and whether it stores replies regardless of their order of arrival.
   @usableFromInline var awaitsReplies: Bool = true
   @usableFromInline var sortsReplies: Bool = false
-  /// Whether it may well never be enabled.
+  /// Whether it is normal for this step never to be enabled.
   var isOptional: Bool = false
-  /// Of a step of a `Watch`, the offset of its cache.
+  /// For a step of a `Watch`, the offset of its cache.
   var cache: Int?
-  /// Of its step that takes an event, how many changes the store keeps.
+  /// For the step of a `Watch` that receives an event, the number of changes that the store keeps.
   var history: Int?
-  /// Says which of its arguments have no effect.
+  /// A remark about arguments of the step that have no effect.
   @usableFromInline var remark: String?
-  /// Why it cannot be used.
+  /// The reason why the step is invalid, or nil if it is valid.
   @usableFromInline var flaw: String?
   /// Whether a role has filled in its table.
   var isPlaced = false
@@ -236,7 +240,8 @@ final class ProgramStep {
 }
 
 extension Parameters {
-  /// A process and what it chooses. A role with one instance has no parameter for the process.
+  /// The parameters of a step: the process, followed by its choices. A role with one instance has no parameter for the
+  /// process.
   @usableFromInline @inline(never)
   static func process<Identity: Finite, each Choice: Finite>(
     _ process: Identity.Type, _ choices: repeat (each Choice).Type
