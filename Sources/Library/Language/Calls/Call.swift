@@ -1,13 +1,14 @@
 import DistCheckKernel
 
-/// Which replies a ``Call`` takes for its own.
+/// Which replies a ``Call`` accepts.
 @frozen
 public enum Replies: Sendable {
-  /// Those to its latest attempt: each request has a number of its own.
+  /// Only replies to the latest attempt, as if each request had its own number.
   case toLastAttempt
-  /// Those to any of its attempts: a retry has the number of the first request.
+  /// Replies to any attempt of this call, as if a retry had the number of the first request.
   case toAnyAttempt
-  /// Whatever comes on the connection, also a late or doubled reply to an earlier call: requests have no numbers.
+  /// Any reply on the connection, including a late or duplicated reply to an earlier call, as if requests had no
+  /// numbers.
   case toAnyCall
 }
 
@@ -16,14 +17,14 @@ public enum Replies: Sendable {
 /// ```swift
 /// Call("swap", to: \.catalog, attempts: 2) { s, me in me.base } reply: { s, me, isDone in me.isRefused = !isDone }
 /// ```
-/// A time-out can come at any moment. While a reply can still come, it is a fault of the kind `.delay`.
-/// The server may then still do what was requested.
+/// A timeout can happen at any moment. If a reply could still arrive, the timeout is a fault of the kind `.delay`. The
+/// server may still carry out the request after a timeout.
 ///
 /// - Parameters:
-///   - attempts: How often the request is sent before the call gives up; `.max` for no end. Without it the call has no
-///     time-out, and waits for ever for a reply that is lost.
-///   - request: What to send. It is evaluated again for each attempt.
-///   - timeout: What happens when the last attempt times out. The program then goes on, as it does after a reply.
+///   - attempts: How many times the request is sent before the call gives up, or `.max` to retry forever. Without this
+///     argument, the call has no timeout, and waits forever if the reply is lost.
+///   - request: Returns the request to send. It is evaluated again for each attempt.
+///   - timeout: Runs when the last attempt times out. The program then continues, as it does after a reply.
 @inlinable @inline(__always)
 public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Service<Identity, capacity, Request, Reply>>, attempts: Int? = nil,
@@ -61,8 +62,8 @@ public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
 /// Call("read", to: \.get, at: 0, into: \.value) { s, me in me.key }
 /// ```
 /// A `Single` target needs no `at:`, and a `Void` request no closure. `into:` names the local that gets the reply.
-/// Without `attempts:` the call waits for ever, or has one attempt if there is a `timeout:`. With `reconnects:`, each
-/// time-out closes the connection.
+/// Without `attempts:`, the call waits forever, or makes one attempt if it has a `timeout:`. With `reconnects:`, each
+/// timeout closes the connection.
 @inlinable @inline(__always)
 public func Call<State, Identity, Locals, Target, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Method<Target, capacity, Request, Reply>>, at target: Target? = nil,

@@ -1,12 +1,13 @@
 import DistCheckKernel
 
-/// Sends a request to every target of a method in one step, and takes replies, one a step, until there are enough.
+/// Sends a request to every target of a method in one step. It then receives one reply per step, until it has enough.
 ///
 /// ```swift
 /// CallAll("prepare", to: \.prepare, until: .majority, into: \.promises) { s, me in me.ballot }
 /// ```
-/// The other requests can arrive at any later time. A further attempt goes to the targets that have not replied. With
-/// `deduplicates: false`, a second reply of one target counts too. The other arguments are those of ``Call``.
+/// The remaining requests can still arrive at any later time. A retry goes only to the targets that have not replied.
+/// With `deduplicates: false`, a second reply from the same target counts too. The other arguments are the same as for
+/// ``Call``.
 @inlinable @inline(__always)
 public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Method<ID<Kind, size>, capacity, Request, Reply>>,
@@ -25,7 +26,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
     into: local, file: file, line: line, request: request, reply: reply, timeout: timeout)
 }
 
-/// The same for some of the targets: `among: { s, me in me.members }`.
+/// Sends a request to some targets of a method, and waits for enough replies: `among: { s, me in me.members }`.
 @inlinable @inline(__always) @_disfavoredOverload
 public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Method<ID<Kind, size>, capacity, Request, Reply>>,
@@ -44,6 +45,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
   let answers = Local<Answers<Kind, size, Reply>>(local)
   let policy = CallPolicy(
     attempts, replies, reconnects: reconnects, hasTimeout: timeout != nil, deduplicates: deduplicates)
+
   let send = ActionTable("", file, line, .none, nil, .process(Identity.self)) { source, buffer, first, limit in
     InstanceLoop<State>.explore(
       source, buffer, first, limit, count: Identity.count, isEnabled: { s, k in Process.isAt(step, k, in: s) },
@@ -53,16 +55,19 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
         let asked = targets(old.pointee, me)
         method.send(request(old.pointee, me), to: asked.bits, from: k, step, in: s)
         answers.write(Answers(), in: &me)
+
         if quorum.isReached(by: 0, of: asked.bits, me) {
           method.end(k, step, in: s)
           return me.go(step.pointee.next, in: s, from: old, step)
         }
+
         for target in 0..<size where asked.contains(ID(uncheckedOrdinal: target)) {
           method.note(Envelope(false, caller: method.address(k, target), port: port), in: s)
         }
         me.go(Jump(to: step.pointee.other.target), in: s, from: old, step)
       })
   }
+
   let hear = ActionTable(
     ": reply", file, line, .none, nil, Receipts(repliesOf: method, to: Identity.self),
     instanceCount: { method.of($0).pointee.replies.receiptCount },
@@ -74,17 +79,20 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
           let message = method.of(s).pointee.replies.receive(k)
           let process = method.caller(message.caller)
           var me = Process(process, in: old, step)
+
           if deduplicates { method.abandon(process, step, target: message.caller.target.ordinal, in: s) }
           let awaited = Envelope(false, caller: message.caller, port: message.port)
           if deduplicates || method.calls(s).pointee.asked.contains(awaited) {
             method.calls(s).pointee.asked.remove(awaited)
           }
           method.note(Envelope(true, caller: message.caller, port: message.port), in: s)
+
           if answers.exists {
             var all = answers.read(in: me)
             all.replies[message.caller.target] = message.body
             answers.write(all, in: &me)
           }
+
           let round = method.round(of: process, message.port, in: s)
           reply?(&s.pointee, &me, message.caller.target, message.body)
           if me.chosenExit != 0 || quorum.isReached(by: round.replies, of: round.asked, me) {
@@ -94,6 +102,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
           me.stay(at: Process.line(of: process, in: old, step), in: s, from: old, step)
         })
     })
+
   var timeOut = ActionTable(": timeout", file, line, .none, .delay, .process(Identity.self)) {
     source, buffer, first, limit in
     InstanceLoop<State>.explore(
@@ -104,11 +113,13 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
         let port = step.pointee.port
         let retry = policy.retry(after: Process.line(of: k, in: old, step), step)
         if policy.reconnects { method.close(k, port, in: s) }
+
         if retry < 0 {
           method.end(k, step, in: s)
           timeout?(&s.pointee, &me)
           return me.go(step.pointee.next, in: s, from: old, step)
         }
+
         if policy.replies == .toLastAttempt { method.abandon(k, step, in: s) }
         let round = method.round(of: k, port, in: old)
         method.send(request(old.pointee, me), to: round.asked & ~round.replied, from: k, step, in: s)
@@ -116,6 +127,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
       })
   }
   timeOut.isFaulty = { method.pendingTargets(of: $1, step, in: $0, depth: ServerTable.mostDepth) != 0 }
+
   var actions = policy.timesOut ? [send, hear, timeOut] : [send, hear]
   if let condition = quorum.condition {
     // Another thread can make the condition true.
@@ -132,6 +144,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
           })
       })
   }
+
   let call = ProgramStep(
     name, file, line, step, actions,
     call: ProgramStep.Call(service: method.offset, policy, isToAll: true, result: answers.offset),
@@ -139,16 +152,18 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
     canGoOn: StateTest { method.pendingTargets(of: $1, step, in: $0, depth: $2) != 0 })
   call.awaitsReplies = quorum.size != .count || quorum.number != 0
   call.sortsReplies = answers.exists && size > 1 && MemoryLayout<Reply>.size > 0
+
   if !deduplicates && answers.exists {
     call.remark = "into: keeps one reply of each target; only until: and reply: count a second one"
   }
   if !call.awaitsReplies && (reply != nil || answers.exists || policy.timesOut) {
     call.remark = "with .count(0) it takes no reply, and has no time-out"
   }
+
   return Statement(.step(call))
 }
 
-// Sets of targets are bits.
+// A set of targets is represented as a bit mask.
 extension Endpoint {
   @inlinable
   func send(
@@ -168,7 +183,7 @@ extension Endpoint {
     calls(state).pointee.asked.insert(target)
   }
 
-  /// The targets of a thread's running call.
+  /// The targets that a thread's running call has asked, those that have replied, and the number of replies.
   @inlinable
   func round(of process: Int, _ port: UInt8, in state: UnsafeRawPointer) -> (
     asked: UInt64, replied: UInt64, replies: Int

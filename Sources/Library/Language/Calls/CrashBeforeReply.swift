@@ -6,7 +6,8 @@ import DistCheckKernel
 extension Endpoint where State: BitwiseCopyable {
   /// The step of a one-step handler without its reply, followed by the crash of its process.
   ///
-  /// - Parameter leavesCopy: Whether it stands for the instances in which a duplicate of the request stays in flight.
+  /// - Parameter leavesCopy: Whether the action covers the instances in which a duplicate of the request stays in
+  ///   flight.
   @inlinable
   func crashBeforeReply<Identity, Locals>(
     of process: Me<Identity, Locals>.Type, _ step: UnsafeMutablePointer<StepTable>,
@@ -72,7 +73,7 @@ extension RoleTable {
     return largest &- (firstFreshCounter &- 1)
   }
 
-  /// Adds a distance to every counter that has at least some value.
+  /// Adds `distance` to every counter whose value is at least `least`.
   @_alwaysEmitIntoClient @inline(never)
   func shiftCounters(from least: Int, by distance: Int, in state: UnsafeMutableRawPointer) {
     for site in counters {

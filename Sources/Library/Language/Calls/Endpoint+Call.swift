@@ -3,7 +3,7 @@ import DistCheckKernel
 /// The special values of `attempts:`. The argument was released as `Int?`, so it cannot become an enum.
 @usableFromInline
 enum Attempts {
-  /// One attempt if the call has a closure `timeout:`, and no time-out otherwise.
+  /// One attempt if the call has a `timeout:` closure, and no timeout otherwise.
   @inlinable @inline(__always) static var notGiven: Int? { .min }
   @inlinable @inline(__always) static var withoutTimeout: Int? { nil }
   @inlinable @inline(__always) static var endless: Int? { .max }
@@ -12,7 +12,7 @@ enum Attempts {
 /// How a call retries, and which replies it takes.
 @frozen @usableFromInline
 struct CallPolicy {
-  /// The lines at which it waits: one for each attempt that is counted.
+  /// The number of lines at which the call waits. Each counted attempt has one.
   @usableFromInline let waits: Int
   @usableFromInline let timesOut: Bool
   @usableFromInline let isEndless: Bool
@@ -20,10 +20,10 @@ struct CallPolicy {
   @usableFromInline let reconnects: Bool
   @usableFromInline let hasTimeout: Bool
   @usableFromInline let statesAttempts: Bool
-  /// Whether a reply leaves the other replies of its target on their way.
+  /// Whether receiving a reply leaves the other replies from the same target in flight.
   @usableFromInline let takesCopies: Bool
 
-  /// - Parameter hasTimeout: Whether the call is known to have a closure `timeout:`.
+  /// - Parameter hasTimeout: Whether the call is known to have a `timeout:` closure.
   @inlinable @inline(__always)
   init(
     _ attempts: Int?, _ replies: Replies, reconnects: Bool = false, hasTimeout: Bool = false, deduplicates: Bool = true
@@ -52,7 +52,7 @@ struct CallPolicy {
   var retries: Bool { waits > 1 || isEndless }
   var givesUp: Bool { timesOut && !isEndless }
 
-  /// Its arguments that have no effect.
+  /// Remarks about the call's arguments that have no effect.
   var idleArguments: [String] {
     [
       (hasTimeout && isEndless, "timeout: never runs, since the call never gives up"),
@@ -63,7 +63,7 @@ struct CallPolicy {
 }
 
 extension Endpoint where State: BitwiseCopyable {
-  /// Whether a receipt is that of a reply for which a process waits at this call.
+  /// Whether a receipt delivers a reply that a process is waiting for at this call.
   @inlinable @inline(__always)
   func isAwaited<Identity, Locals>(
     _ receipt: Int, by process: Me<Identity, Locals>.Type, _ policy: CallPolicy,
@@ -72,13 +72,13 @@ extension Endpoint where State: BitwiseCopyable {
     guard let message = of(state).pointee.replies.choice(at: of(state).pointee.replies.receipt(receipt).index) else {
       return false
     }
-    // Where a reply ends the wait, its copies are dropped, so one that stays would lead to the same state.
+    // A reply that ends the wait drops its copies, so a receipt that duplicates it would lead to the same state.
     if !policy.takesCopies && of(state).pointee.replies.isDuplication(receipt) { return false }
     return message.port == step.pointee.port
       && policy.isWaiting(at: process.line(of: caller(message.caller), in: state, step), step)
   }
 
-  /// The actions of a call of one target.
+  /// Builds the actions of a call to a single target.
   @inlinable @inline(__always)
   func call<Identity, Locals>(
     _ name: String, _ policy: CallPolicy, into path: PartialKeyPath<Locals>?, _ file: String, _ line: Int,
@@ -90,6 +90,7 @@ extension Endpoint where State: BitwiseCopyable {
     typealias Process = Me<Identity, Locals>
     let step = StepTable.allocate()
     let local = Local<Reply>(path)
+
     let send = ActionTable("", file, line, .none, nil, .process(Identity.self)) { source, buffer, first, limit in
       InstanceLoop<State>.explore(
         source, buffer, first, limit, count: Identity.count, isEnabled: { s, k in Process.isAt(step, k, in: s) },
@@ -100,6 +101,7 @@ extension Endpoint where State: BitwiseCopyable {
           me.go(Jump(to: step.pointee.other.target), in: s, from: old, step)
         })
     }
+
     let hear = ActionTable(
       ": reply", file, line, .none, nil, Receipts(repliesOf: self, to: Identity.self),
       instanceCount: { of($0).pointee.replies.receiptCount },
@@ -116,6 +118,7 @@ extension Endpoint where State: BitwiseCopyable {
             me.go(step.pointee.next, in: s, from: old, step)
           })
       })
+
     var timeOut = ActionTable(": timeout", file, line, .none, .delay, .process(Identity.self)) {
       source, buffer, first, limit in
       InstanceLoop<State>.explore(
@@ -129,6 +132,7 @@ extension Endpoint where State: BitwiseCopyable {
             abandon(k, step, in: s)
           }
           if isMethod && policy.reconnects { close(k, port, in: s) }
+
           if retry < 0 {
             if isMethod { local.clear(in: &me) }
             timeout(&s.pointee, &me)
@@ -141,6 +145,7 @@ extension Endpoint where State: BitwiseCopyable {
         })
     }
     timeOut.isFaulty = { pendingTargets(of: $1, step, in: $0, depth: ServerTable.mostDepth) != 0 }
+
     return ProgramStep(
       name, file, line, step, policy.timesOut ? [send, hear, timeOut] : [send, hear],
       call: ProgramStep.Call(service: offset, policy, isToAll: false, result: local.offset),

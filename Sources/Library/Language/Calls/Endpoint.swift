@@ -1,7 +1,8 @@
-/// A `Service` or a `Method` in the state, as the steps that call it and answer it see it.
+/// Access to a `Service` or a `Method` in the state, for the steps that call it and answer it.
 ///
-/// Callers and targets are ordinals here. The address of a service is its caller, and that of a method a `Route`.
-/// `hasTargets` is 1 for a method and 0 for a service, so that the compiler leaves out the code of the other.
+/// Callers and targets are ordinals here. A service's messages are addressed by their caller, and a method's by a
+/// `Route`. `hasTargets` is 1 for a method and 0 for a service, so that the compiler can omit the code for the other
+/// case.
 @frozen @usableFromInline
 struct Endpoint<
   State, let hasTargets: Int, Address: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable
@@ -21,7 +22,7 @@ struct Endpoint<
     UnsafeMutableRawPointer(mutating: state + offset).assumingMemoryBound(to: Service.self)
   }
 
-  /// Of a method only.
+  /// The open calls. Only a method has them.
   @inlinable @inline(__always)
   func calls(_ state: UnsafeRawPointer) -> UnsafeMutablePointer<Calls> {
     UnsafeMutableRawPointer(mutating: state + offset).assumingMemoryBound(to: Calls.self)
@@ -41,7 +42,7 @@ struct Endpoint<
     return of(state).pointee.isDeliverable(at: index) ? of(state).pointee.requests.elements[index] : nil
   }
 
-  /// Sends a request, unless its target is down for good. Such requests would only fill the network.
+  /// Sends a request, unless its target has crashed permanently. Such requests would only fill the network.
   @inlinable @inline(__always)
   func send(
     _ request: Request, along route: Address, _ step: UnsafeMutablePointer<StepTable>, in state: UnsafeMutableRawPointer
@@ -54,7 +55,7 @@ struct Endpoint<
     of(state).pointee.requests.send(Envelope(request, caller: route, port: step.pointee.port))
   }
 
-  /// Makes the requests of a thread late, and drops its replies: those of one target, or with -1 those of all.
+  /// Marks a thread's requests as late, and drops its replies. This affects one target, or all targets if `only` is -1.
   @inlinable
   func abandon(
     _ process: Int, _ step: UnsafeMutablePointer<StepTable>, target only: Int = -1, in state: UnsafeMutableRawPointer
@@ -63,8 +64,10 @@ struct Endpoint<
     @inline(__always) func isOver(_ address: Address, _ other: UInt8) -> Bool {
       caller(address) == process && other == port && (!isMethod || only < 0 || target(address) == only)
     }
+
     of(state).pointee.abandon(where: isOver)
     if let inert = step.pointee.servers.inert, inert.pointee.count > 0 { InertRequests.drop(inert, in: state) }
+
     guard isMethod, !calls(state).pointee.handled.isEmpty else { return }
     for index in 0..<calls(state).pointee.handled.count {
       let request = calls(state).pointee.handled.elements[index]
@@ -113,7 +116,7 @@ struct Endpoint<
     }
   }
 
-  /// The targets from which a reply to the thread of a step can still come, as bits.
+  /// The bit mask of the targets from which a reply can still reach the step's thread.
   @inlinable
   func pendingTargets(of process: Int, _ step: UnsafeMutablePointer<StepTable>, in state: UnsafeRawPointer, depth: Int)
     -> UInt64
@@ -122,6 +125,7 @@ struct Endpoint<
       let isOwn = !message.isLate && caller(message.caller) == process && message.port == step.pointee.port
       return isOwn ? 1 &<< UInt64(truncatingIfNeeded: target(message.caller)) : 0
     }
+
     var targets: UInt64 = 0
     for index in 0..<of(state).pointee.replies.count { targets |= bit(of(state).pointee.replies.elements[index]) }
     if isMethod {
@@ -134,6 +138,7 @@ struct Endpoint<
         }
       }
     }
+
     var oldest = 0
     for index in 0..<of(state).pointee.requests.count {
       if step.pointee.servers.areSeveral || of(state).pointee.isDeliverable(at: index) { oldest = index }

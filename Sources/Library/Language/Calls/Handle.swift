@@ -16,12 +16,14 @@ public func Answer<State, Identity, Locals, let capacity: Int, Request, Reply>(
   return Statement(.step(step))
 }
 
-/// Answers each request of a method in one step, until the process crashes. It stands directly in the role of the targets.
+/// Answers each request of a method in one step, until the process crashes. Declare it at the top level of the targets'
+/// role.
 ///
 /// ```swift
 /// Handle("get", \.get) { s, me, key in me.values[key] }
 /// ```
-/// With a guard, a request waits until the guard is true. A process that can crash can do so between the effect and the reply.
+/// With a guard, a request waits until the guard is true. If the role has crashes, a process can crash between the
+/// effect and the reply.
 @inlinable @inline(__always)
 public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
   _ name: String, _ path: WritableKeyPath<State, Method<Identity, capacity, Request, Reply>>, fault: FaultKind? = nil,
@@ -39,8 +41,8 @@ public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
   return Statement(.handler(answer.node, SourceLocation(file: file, line: line)))
 }
 
-/// A handler of several steps. It stores a request in the local that `into:` names. It has `concurrency` threads, each of which
-/// takes one request at a time, and has its own values of the locals that are ``PerRequest``.
+/// A handler with several steps. It stores the request in the local that `into:` names. The handler has `concurrency`
+/// threads. Each thread takes one request at a time, and has its own values of the ``PerRequest`` locals.
 ///
 /// ```swift
 /// Handle("put", \.put, into: \.value) {
@@ -58,6 +60,7 @@ public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
 ) -> Statement<State, Identity, Locals> {
   let method = endpoint(path)
   let argument = Local<Request>(local)
+
   var threads: [ProgramNode] = []
   for number in ProgramNode.threadNumbers(concurrency) {
     let table = StepTable.allocate()
@@ -72,18 +75,20 @@ public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
     }
     step.flaw = argument.flaw
     if argument.exists { step.argument = argument.offset }
+
     let end = Cleanup { state, me in
       _ = method.takeOwed(
         by: me.assumingMemoryBound(to: Me<Identity, Locals>.self).pointee.id.ordinal, table, in: state)
     }
     threads.append(.longHandler(step, body().node, end: end, number: number))
   }
+
   return Statement(.handler(threads: threads, file, line))
 }
 
-/// The step in which a handler of several steps sends its reply. The handler then goes on.
+/// The step in which a multi-step handler sends its reply. The handler then continues.
 ///
-/// A process that can crash can do so between the closure's effect and the sending of the reply.
+/// If the role has crashes, a process can crash after the closure's effect, but before the reply is sent.
 @inlinable @inline(__always)
 public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
   to path: WritableKeyPath<State, Method<Identity, capacity, Request, Result>>, file: String = #fileID,
@@ -93,6 +98,7 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
   typealias Process = Me<Identity, Locals>
   let method = endpoint(path)
   let table = StepTable.allocate()
+
   let action = ActionTable("", file, line, .none, nil, .process(Identity.self)) { source, buffer, first, limit in
     InstanceLoop<State>.explore(
       source, buffer, first, limit, count: Identity.count, isEnabled: { s, k in Process.isAt(table, k, in: s) },
@@ -106,6 +112,7 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
         me.go(table.pointee.next, in: s, from: old, table)
       })
   }
+
   let crash = ActionTable(": crash before sending", file, line, .none, .crash, .process(Identity.self)) {
     source, buffer, first, limit in
     InstanceLoop<State>.explore(
@@ -117,6 +124,7 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
         Process.crashAfterEffect(k, in: s, from: old, table.pointee.role.unsafelyUnwrapped)
       })
   }
+
   let step = ProgramStep("reply", file, line, table, [action])
   step.crashBeforeSending = crash
   step.repliedMethod = method.offset
@@ -124,7 +132,7 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
 }
 
 extension Endpoint where State: BitwiseCopyable {
-  /// The step in which the target of a request takes it.
+  /// Builds the step in which a target takes a request.
   @inlinable @inline(__always)
   func take<Identity, Locals>(
     _ name: String, _ fault: FaultKind?, _ file: String, _ line: Int, _ step: UnsafeMutablePointer<StepTable>,
@@ -142,7 +150,8 @@ extension Endpoint where State: BitwiseCopyable {
             guard let request = request(k, in: s), Process.isAt(step, target(request.caller), in: s) else {
               return false
             }
-            // The program counters of the threads lie side by side.
+            // The threads' program counters are adjacent, so shifting the state's address reads those of the earlier
+            // threads.
             var earlier = step.pointee.preferredThreads
             while earlier > 0 {
               if Process.isAt(step, target(request.caller), in: UnsafeRawPointer(s) - earlier) { return false }
@@ -157,6 +166,7 @@ extension Endpoint where State: BitwiseCopyable {
             me.go(step.pointee.next, in: s, from: old, step)
           })
       })
+
     let declaration = ServiceDeclaration(self, file, line) { state, process, index in
       isEnabled(
         state.assumingMemoryBound(to: State.self).pointee, Process(process, in: state, step),
@@ -166,7 +176,7 @@ extension Endpoint where State: BitwiseCopyable {
       name, file, line, step, [action], answering: declaration, onCrash: crashOfTarget(Process.self, step))
   }
 
-  /// Removes the request to which the thread of a step owes a reply.
+  /// Removes and returns the request to which the step's thread owes a reply.
   @inlinable
   func takeOwed(by process: Int, _ step: UnsafeMutablePointer<StepTable>, in state: UnsafeMutableRawPointer)
     -> Envelope<Address, UInt8>?

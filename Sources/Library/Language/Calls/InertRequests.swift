@@ -4,13 +4,13 @@ import DistCheckKernel
 @frozen @usableFromInline
 struct InertRequests {
   @usableFromInline var list: RequestList?
-  /// Their bodies, one behind the other, and the significant bits of a body.
+  /// The bodies of these requests, stored consecutively. `mask` has the significant bits of a body.
   @usableFromInline var bodies: UnsafeBufferPointer<UInt8> = .init(start: nil, count: 0)
   @usableFromInline var mask: UnsafeBufferPointer<UInt8> = .init(start: nil, count: 0)
   @usableFromInline var count: Int = 0
 
-  /// The actions are the same with and without dropping, so a state says which it is. The high bits of the transport of
-  /// the requests hold a number for the service, or 0.
+  /// The actions are the same with and without dropping, so the state has to say whether dropping is on. The high bits
+  /// of the requests' transport hold a number for the service if it is, and 0 otherwise.
   @inlinable static var markShift: UInt8 { 5 }
 
   @_alwaysEmitIntoClient @inline(never)
@@ -32,7 +32,7 @@ struct InertRequests {
   }
 }
 
-/// A state on the stack, in whole words.
+/// A copy of a state on the stack, padded so that it can be read in whole words.
 @frozen @usableFromInline
 struct StateRoom<State: BitwiseCopyable> {
   @usableFromInline var state: State
@@ -41,7 +41,8 @@ struct StateRoom<State: BitwiseCopyable> {
   @inlinable @inline(__always)
   init(_ state: UnsafeRawPointer) { self.state = state.assumingMemoryBound(to: State.self).pointee }
 
-  /// An invariant that hands two copies of each state to a test. It is compiled with the specification, since the tables need a twin of it.
+  /// An invariant that passes two copies of each state to a test. It is compiled with the specification, because the
+  /// transition cache needs an instrumented copy of it.
   @inlinable
   static func invariant(_ test: Unmanaged<InertnessTest>) -> (UnsafeRawPointer) -> Bool {
     { state in

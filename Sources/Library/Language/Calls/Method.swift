@@ -1,12 +1,12 @@
 import DistCheckKernel
 
-/// A remote procedure that each of some targets offers. It holds the requests and the replies that are on their way.
+/// A remote procedure that each of several targets offers. It holds the requests and replies that are in flight.
 ///
 /// ```swift
 /// var prepare = Method<Participant, 3, Void, Bool>(.unordered.losing)
 /// ```
-/// Processes of any role can ``Call`` it, and the role of the targets has a ``Handle`` for it. More than `capacity` requests,
-/// replies or targets of running ``CallAll``s are an error of the specification.
+/// Processes of any role can ``Call`` a method, and the targets' role has a ``Handle`` for it. Having more than
+/// `capacity` requests, replies or targets of running ``CallAll``s is an evaluation error.
 @frozen
 public struct Method<Target: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable>:
   BitwiseCopyable
@@ -16,13 +16,13 @@ public struct Method<Target: Finite, let capacity: Int, Request: BitwiseCopyable
   @inlinable @inline(__always)
   public init(_ transport: Transport = .unordered) { calls = OpenCalls(transport) }
 
-  /// How many requests and replies are on their way.
+  /// The number of requests and replies in flight.
   @inlinable @inline(__always)
   public var count: Int { calls.service.count }
 }
 
 extension Method: LayoutDescribing {
-  /// With plain records as messages. Lowering gives them their addresses.
+  /// The layout with messages as plain records. Lowering adds their addresses later.
   public static func layout() throws(LayoutError) -> Layout {
     let fields = try [
       Layout.Field("requests", \Self.calls.service.requests), Layout.Field("replies", \Self.calls.service.replies),
@@ -46,7 +46,8 @@ struct OpenCalls<Address: Finite, let capacity: Int, Request: BitwiseCopyable, R
   init(_ transport: Transport) { service = Service(transport) }
 }
 
-/// The way from a caller to a target. The envelope's port says of which type the caller is.
+/// The address of a method's message, which consists of the target and the caller. The envelope's port determines the
+/// caller's type.
 @frozen @usableFromInline
 struct Route<Target: Finite>: Finite {
   @usableFromInline var target: Target

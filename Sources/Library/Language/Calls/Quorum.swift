@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The replies after which a ``CallAll`` ends.
+/// The replies that a ``CallAll`` waits for.
 @frozen
 public struct Quorum<Identity: Finite, Locals: Variables> {
   @frozen @usableFromInline
@@ -17,19 +17,19 @@ public struct Quorum<Identity: Finite, Locals: Variables> {
     self.condition = condition
   }
 
-  /// One of every target that was asked.
+  /// Waits for a reply from every target that was asked.
   @inlinable @inline(__always)
   public static var all: Self { Self(.all) }
 
-  /// Those of more than half of the targets that were asked.
+  /// Waits for replies from more than half of the targets that were asked.
   @inlinable @inline(__always)
   public static var majority: Self { Self(.majority) }
 
-  /// Those of so many targets. With 0 the call only sends.
+  /// Waits for the given number of replies. With 0, the call only sends.
   @inlinable @inline(__always)
   public static func count(_ number: Int) -> Self { Self(.count, number: number) }
 
-  /// Those that make a condition on the locals true, or else all.
+  /// Waits until a condition on the locals is true, or until all targets have replied.
   @inlinable @inline(__always)
   public static func condition(_ holds: @escaping (Me<Identity, Locals>) -> Bool) -> Self {
     Self(.all, condition: holds)
@@ -56,7 +56,7 @@ public struct Quorum<Identity: Finite, Locals: Variables> {
   }
 }
 
-/// The replies that a ``CallAll`` has taken, by target: `var votes = Node.Answers<Bool>()`.
+/// The replies that a ``CallAll`` has received, indexed by target: `var votes = Node.Answers<Bool>()`.
 @frozen
 public struct Answers<Kind, let size: Int, Reply: BitwiseCopyable>: BitwiseCopyable, Sequence {
   @usableFromInline var replies = ID<Kind, size>.Map<Reply?>(nil)
@@ -64,7 +64,7 @@ public struct Answers<Kind, let size: Int, Reply: BitwiseCopyable>: BitwiseCopya
   @inlinable @inline(__always)
   public init() {}
 
-  /// Nil for a target that has not replied.
+  /// The reply from a target, or nil if the target has not replied.
   @inlinable
   public subscript(target: ID<Kind, size>) -> Reply? { @inline(__always) get { replies[target] } }
 

@@ -1,27 +1,27 @@
 import DistCheckKernel
 
-/// The instances of a step of a program or a server that takes a message off a network. Their ordinal is that of the receipt
-/// times the number of processes, plus that of the process.
+/// Describes the instances of a program's or a server's step that removes a message from a network. An instance's
+/// ordinal is `receipt * processCount + process`.
 ///
-/// It works on bytes, so that it is not compiled again for each specification.
+/// This type works on bytes, so that it is not recompiled for each specification.
 @usableFromInline
 struct Receipts {
-  /// A parameter that lies in the message.
+  /// A parameter that is part of the message.
   private struct Parameter {
     var type: Any.Type
     var offset: Int
     var write: (UnsafeRawPointer, UnsafeMutableRawPointer) -> Int
   }
 
-  /// Offsets in the state.
+  /// The offsets of the messages and of the transport in the state.
   private let messages: Int
   private let transport: Int
   private let message: Any.Type
   private let size: TypeSize
-  /// The processes that can take a message, and whether they are a parameter.
+  /// The type of the processes that can take a message, or nil if the process is not a parameter.
   private let takers: (any Finite.Type)?
   private var parameters: [Parameter] = []
-  /// Where a request says whether it is late.
+  /// The offset in a request of the flag that marks it as late.
   private var lateOffset: Int?
 
   private var takerCount: Int { takers?.count ?? 1 }
@@ -65,7 +65,7 @@ struct Receipts {
     if identity != Single.self { self = with(identity, at: offset) }
   }
 
-  /// The same with one more parameter, which lies at an offset in the message.
+  /// A copy with one more parameter, which is at the given offset in the message.
   @usableFromInline
   func with<T: BitwiseCopyable>(_ type: T.Type, at offset: Int) -> Receipts {
     var receipts = self
@@ -75,7 +75,7 @@ struct Receipts {
     return receipts
   }
 
-  /// Where a message names the process that it goes to; -1 where it is no packet to such a process.
+  /// The offset of the receiver in a message, or -1 if the message is not a packet addressed to one of the takers.
   @usableFromInline
   var offsetOfReceiver: Int {
     guard let takers, case .packet(_, let to, _)? = (try? Layout.of(message))?.kind,
@@ -98,6 +98,7 @@ struct Receipts {
       guard index >= first else { return write(UInt64(k % takerCount), to: bytes) }
       return parameters[index - first].write(receipt(k, in: state).message + parameters[index - first].offset, bytes)
     }
+
     let layouts = parameters.map { try? Layout.of($0.type) }
     action.arguments = { state, k in
       let (message, isDuplication) = receipt(k, in: state)
@@ -106,6 +107,7 @@ struct Receipts {
         + zip(parameters, layouts).compactMap { $1?.value(at: message + $0.offset) }
         + (isLate ? [.lateRequest] : []) + (isDuplication ? [.name("and it stays")] : [])
     }
+
     if action.fault == nil { (action.fault, action.isFaulty) = (.duplication, { receipt($1, in: $0).isDuplication }) }
     action.takesMessage = { state, k in
       !receipt(k, in: state).isDuplication && !state.load(fromByteOffset: transport, as: Transport.self).isGrowing

@@ -1,7 +1,6 @@
 import DistCheckKernel
 
-/// A server's handling of a request, in one atomic step. It stands among the actions, and its closure returns the
-/// reply.
+/// A server that handles a request in one atomic step. Declare it among the actions. Its closure returns the reply.
 ///
 /// ```swift
 /// Serve("swap", \.catalog) { s, writer, base in
@@ -10,8 +9,9 @@ import DistCheckKernel
 ///   return true
 /// }
 /// ```
-/// With a guard, a request waits until the guard is true. Several of them can serve one service: each for one kind of
-/// request, or one as a fault beside the regular one. The loss of requests and replies needs no action of its own.
+/// With a guard, a request waits until the guard is true. One service can have several `Serve` actions, for example one
+/// for each kind of request, or a faulty one next to the regular one. The loss of requests and replies needs no
+/// separate action.
 @inlinable @inline(__always)
 public func Serve<State: BitwiseCopyable, Caller, let capacity: Int, Request, Reply>(
   _ name: String, _ path: WritableKeyPath<State, Service<Caller, capacity, Request, Reply>>,
@@ -24,7 +24,8 @@ public func Serve<State: BitwiseCopyable, Caller, let capacity: Int, Request, Re
   }
 }
 
-/// The same for a method. The closures get the target instead of the caller.
+/// A server that handles a request to a method in one atomic step. The closures receive the target instead of the
+/// caller.
 @inlinable @inline(__always)
 public func Serve<State: BitwiseCopyable, Target, let capacity: Int, Request, Reply>(
   _ name: String, _ path: WritableKeyPath<State, Method<Target, capacity, Request, Reply>>,
@@ -60,6 +61,7 @@ extension Endpoint where State: BitwiseCopyable {
             of(s).pointee.reply(reply, to: request)
           })
       })
+
     let declaration = ServiceDeclaration(self, file, line) { state, _, index in
       let request = of(state).pointee.requests.elements[index]
       return isEnabled(state.assumingMemoryBound(to: State.self).pointee, request.caller, request.body)
@@ -67,7 +69,8 @@ extension Endpoint where State: BitwiseCopyable {
     return Action(table: table, declaration: .server(declaration))
   }
 
-  /// Whether a request that is not the oldest of its connection can come next, as the earlier ones may go to other processes.
+  /// Whether a process can take a request that is not the oldest on its connection, because the earlier ones may go to
+  /// other processes.
   @inlinable @inline(never)
   func canOvertake(_ index: Int, to process: Int, _ step: UnsafeMutablePointer<StepTable>, in state: UnsafeRawPointer)
     -> Bool
@@ -101,6 +104,7 @@ public func Answer<State, Identity, Locals, Caller, let capacity: Int, Request, 
   let step = StepTable.allocate()
   let service = endpoint(path)
   let receipts = Receipts(requestsOf: service, takenBy: Identity.self)
+
   let action = ActionTable(
     "", file, line, .none, fault, receipts,
     instanceCount: { service.of($0).pointee.requests.receiptCount &* Identity.count },
@@ -129,23 +133,25 @@ public func Answer<State, Identity, Locals, Caller, let capacity: Int, Request, 
           me.go(step.pointee.next, in: s, from: old, step)
         })
     })
+
   let declaration = ServiceDeclaration(service, file, line) { state, process, index in
     let request = service.of(state).pointee.requests.elements[index]
     return isEnabled(
       state.assumingMemoryBound(to: State.self).pointee, Process(process, in: state, step), request.caller, request.body
     )
   }
+
   return Statement(
     .step(
       ProgramStep(
         name, file, line, step, [action], answering: declaration, onCrash: service.crashOfTarget(Process.self, step))))
 }
 
-/// A service that something answers, with the action that loses its messages.
+/// A service that has a server, together with the action that loses its messages.
 @frozen @usableFromInline
 struct ServiceDeclaration {
   @usableFromInline let offset: Int
-  /// Its instances are the requests, and then the replies.
+  /// The action that loses a message. Its instances are the requests, followed by the replies.
   @usableFromInline let loss: ActionTable
   @usableFromInline let condition: StateTest
   @usableFromInline let isMethod: Bool

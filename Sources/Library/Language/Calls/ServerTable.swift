@@ -1,4 +1,4 @@
-/// A condition on a process in a state, with one more number as its argument.
+/// A condition on a process in a state, which takes one extra integer argument.
 @usableFromInline
 final class StateTest {
   @usableFromInline let holds: (_ state: UnsafeRawPointer, _ process: Int, Int) -> Bool
@@ -7,25 +7,25 @@ final class StateTest {
   init(_ holds: @escaping (UnsafeRawPointer, Int, Int) -> Bool) { self.holds = holds }
 }
 
-/// Everything that answers one service or method without a fault. Lowering fills it in.
+/// All servers that answer one service or method, except those that are faults. Lowering fills in this table.
 ///
-/// Its functions are compiled with each specification, because the tables cannot trace code of the library.
+/// Its functions are compiled with each specification, because the transition cache cannot trace the library's code.
 @frozen @usableFromInline
 struct ServerTable {
   /// A `Serve`, or a line of a role.
   @frozen @usableFromInline
   struct Server {
-    /// Its guard, for the request at an index.
+    /// The server's guard, which takes the index of a request.
     @usableFromInline var condition: Unmanaged<StateTest>
-    /// The processes of its role; 0 for a `Serve`.
+    /// The number of processes in the server's role, or 0 for a `Serve`.
     @usableFromInline var count = 0
     @usableFromInline var role = -1
     @usableFromInline var thread = 0
-    /// The offset of its thread's program counter in the first process, and the distance to the next.
+    /// The offset of the thread's program counter in the first process, and the stride between processes.
     @usableFromInline var counter = 0
     @usableFromInline var stride = 0
     @usableFromInline var line: UInt8 = 0
-    /// The other lines from which the thread can come to answer, as bits.
+    /// The bit mask of the other lines from which the thread can reach a line that answers.
     @usableFromInline var earlierLines: UInt64 = 0
 
     @inlinable @inline(__always)
@@ -40,16 +40,16 @@ struct ServerTable {
     }
   }
 
-  /// The longest chain of calls that is followed. Servers can call each other in a circle.
+  /// The longest chain of calls to follow. A limit is needed because servers can call each other in a cycle.
   @inlinable static var mostDepth: Int { 4 }
 
-  /// The lines at which the threads of servers can wait for ever. Here `condition` says whether the thread can go on, and
-  /// gets the number of further calls to follow.
+  /// The lines at which server threads can wait forever. In these entries, `condition` says whether the thread can
+  /// continue, and its argument is the number of further calls to follow.
   @usableFromInline var waits: UnsafeBufferPointer<Server> = .init(start: nil, count: 0)
   @usableFromInline var servers: UnsafeBufferPointer<Server> = .init(start: nil, count: 0)
-  /// The line at which a target is down for good, if there is one and no `Serve` answers in its place.
+  /// The line at which a target has crashed permanently, if there is one and no `Serve` answers instead.
   @usableFromInline var down: UnsafePointer<Server>?
-  /// Whether several processes answer a service, so that only their guards tell to which of them a request goes.
+  /// Whether several processes answer the service, so that only their guards decide which of them gets a request.
   @usableFromInline var areSeveral = false
   @usableFromInline var inert: UnsafeMutablePointer<InertRequests>?
   /// The part of a caller's crash that ends its leases. It gets the address of the process and the port.
@@ -58,7 +58,7 @@ struct ServerTable {
   @usableFromInline
   init() {}
 
-  /// Whether a target can take a request now or later. The target -1 stands for any.
+  /// Whether a target can take a request now or later. A `target` of -1 means any target.
   @_alwaysEmitIntoClient @inline(never)
   func isReady(_ target: Int, for request: Int, in state: UnsafeRawPointer, depth: Int) -> Bool {
     for server in servers {
@@ -74,7 +74,8 @@ struct ServerTable {
     return false
   }
 
-  /// Whether a thread waits at a false guard, or for a reply that cannot come. A method has one role, which -1 stands for.
+  /// Whether a thread is blocked by a false guard, or waits for a reply that cannot come. A `role` of -1 means the only
+  /// role of a method.
   @_alwaysEmitIntoClient @inline(never)
   func isStalled(_ process: Int, of role: Int = -1, thread: Int, in state: UnsafeRawPointer, depth: Int) -> Bool {
     for wait in waits
@@ -84,7 +85,7 @@ struct ServerTable {
     return false
   }
 
-  /// Whether a process, and no other, can take a request now.
+  /// Whether the given process is the only one that can take a request now.
   @_alwaysEmitIntoClient @inline(never)
   func isOnly(for own: Int, of role: Int, _ request: Int, in state: UnsafeRawPointer) -> Bool {
     var isAccepted = false

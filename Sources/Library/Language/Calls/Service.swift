@@ -1,12 +1,12 @@
 import DistCheckKernel
 
-/// A service that processes ``Call`` and a server answers. It holds the requests and the replies that are on their way.
+/// A service that processes ``Call`` and a server answers. It holds the requests and replies that are in flight.
 ///
 /// ```swift
 /// var catalog = Service<Writer, 4, Swap, Bool>(.unordered.losing)
 /// ```
-/// The ``Transport`` applies to both directions. Each thread of each caller has a connection of its own. More than `capacity`
-/// requests, or replies, at once are an error of the specification.
+/// The ``Transport`` applies to both directions. Each thread of each caller has its own connection. Having more than
+/// `capacity` requests or more than `capacity` replies in flight is an evaluation error.
 @frozen
 public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable>:
   BitwiseCopyable
@@ -17,7 +17,7 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
   @inlinable @inline(__always)
   public init(_ transport: Transport = .unordered) { (requests, replies) = (Network(transport), Network(transport)) }
 
-  /// How many requests and replies are on their way.
+  /// The number of requests and replies in flight.
   @inlinable @inline(__always)
   public var count: Int {
     requireAllRequests()
@@ -33,11 +33,11 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
     if mark != 0 { ErasedRead.ofService(mark) }
   }
 
-  /// Whether a reply is on its way to a caller, or waits to be read.
+  /// Whether a reply to the caller is in flight, or is waiting to be read.
   @inlinable @inline(__always)
   public func hasReply(for caller: Caller) -> Bool { replies.contains { $0.caller == caller } }
 
-  /// Whether a request of a caller is on its way, even one that is too late.
+  /// Whether a request from the caller is in flight, even if the caller no longer waits for its reply.
   @inlinable @inline(__always)
   public func hasRequest(from caller: Caller) -> Bool {
     requireAllRequests()
@@ -52,8 +52,9 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
     close { sender, _ in sender == caller }
   }
 
-  /// A caller can tell late replies from the one that it waits for, by a number that never repeats. So it is exact, and
-  /// finite, to drop these replies at once, and to mark the requests that would lead to more of them.
+  /// Drops the replies of finished calls, and marks their requests as late so that they get no reply. This is exact,
+  /// because a real caller would recognise late replies by a request number that never repeats. Unlike such numbers, it
+  /// keeps the state finite.
   @inlinable @inline(__always)
   mutating func abandon(where isOver: (Caller, _ port: UInt8) -> Bool) {
     if replies.contains(where: { isOver($0.caller, $0.port) }) { replies.removeAll { isOver($0.caller, $0.port) } }
@@ -67,7 +68,7 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
     if hasMarked && !requests.transport.isFIFO { requests.elements.sort(droppingCopies: requests.transport.isGrowing) }
   }
 
-  /// Lets later requests overtake those that are on some connections now.
+  /// Closes the matching connections, so that later requests can overtake those that are now in flight.
   @inlinable @inline(__always)
   mutating func close(where isClosed: (Caller, _ port: UInt8) -> Bool) {
     guard requests.transport.isFIFO else { return }
@@ -78,7 +79,8 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
     }
   }
 
-  /// Whether the request at an index is the oldest of its connection, or without an order the first of its copies.
+  /// Whether the request at an index is the oldest on its connection or, on an unordered network, the first of its
+  /// copies.
   @inlinable @inline(__always)
   func isDeliverable(at index: Int) -> Bool {
     requests.transport.allowLooking()
@@ -92,12 +94,12 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
   }
 }
 
-/// A request or a reply on its way.
+/// A request or a reply that is in flight.
 @frozen @usableFromInline
 struct Envelope<Caller: Finite, Body: BitwiseCopyable>: NetworkMessage {
   @usableFromInline var body: Body
   @usableFromInline var caller: Caller
-  /// Which of the threads that call the service it belongs to.
+  /// The number of the calling thread, among the threads that call the service.
   @usableFromInline var port: UInt8
   @usableFromInline var marks = EnvelopeMarks()
 
@@ -108,14 +110,15 @@ struct Envelope<Caller: Finite, Body: BitwiseCopyable>: NetworkMessage {
     @inline(__always) set { marks.bits = marks.bits & 6 | (newValue ? 1 : 0) }
   }
 
-  /// Whether it is the last request of a closed connection. That takes less memory than a number for each connection.
+  /// Whether this is the last request on a closed connection. The flag takes less memory than numbering the
+  /// connections.
   @inlinable
   var endsConnection: Bool {
     @inline(__always) get { marks.bits & 2 != 0 }
     @inline(__always) set { marks.bits = marks.bits & 5 | (newValue ? 2 : 0) }
   }
 
-  /// Whether it asks for a lease, and its caller has crashed since.
+  /// Whether this request asks for a lease, and its caller has crashed since sending it.
   @inlinable
   var isOrphan: Bool {
     @inline(__always) get { marks.bits & 4 != 0 }
@@ -136,13 +139,14 @@ struct EnvelopeMarks: BitwiseCopyable, LayoutDescribing {
   @inlinable @inline(__always)
   init() {}
 
-  /// Lowering adds the second bit where a connection with an order can be closed, and the third where leases have holders.
+  /// The layout of the first bit only. Lowering adds the second bit if a FIFO connection can be closed, and the third
+  /// if leases have holders.
   @usableFromInline
   static func layout() throws(LayoutError) -> Layout { try Layout.of(Bool.self) }
 }
 
 extension Service: LayoutDescribing {
-  /// With plain records as messages. Lowering gives them their addresses.
+  /// The layout with messages as plain records. Lowering adds their addresses later.
   public static func layout() throws(LayoutError) -> Layout {
     let fields = try [Layout.Field("requests", \Self.requests), Layout.Field("replies", \Self.replies)]
     return Layout(Self.self, .record(fields), feature: .service)
