@@ -1,8 +1,8 @@
 import DistCheckKernel
 
 extension TransitionSystem {
-  /// - Throws: Where fairness is for each value of a parameter that the action does not have, of more instances than can
-  ///   be told apart, or of a group of actions that are not alike.
+  /// - Throws: If fairness refers to a parameter that the action does not have, covers more instances than can be
+  ///   distinguished, or groups actions that do not match.
   func validateFairness() throws(SpecificationError) {
     var groups: [String: ActionTable] = [:]
     for action in actions where action.fairness.strength != nil {
@@ -19,6 +19,7 @@ extension TransitionSystem {
               + (action.connection == nil ? "" : "; write .eachCaller"))
         }
       }
+
       guard let group = action.fairness.group else { continue }
       if action.fairness.scope == Fairness.weak.eachCaller.scope {
         throw .action(
@@ -51,8 +52,8 @@ extension ActionTable {
     } catch { throw .typeFault(type: "a parameter of action \(name)", error) }
   }
 
-  /// Why fairness of a group is not said of two actions together; nil where it is: then it is of the same strength, and of
-  /// both as a whole or of each value of parameters of the same types.
+  /// The reason why two actions cannot share a fairness group, or nil if they can. They must have the same strength,
+  /// and must either both be fair as a whole, or be fair for each value of parameters of the same types.
   fileprivate func reasonNotTogether(with other: ActionTable) -> String? {
     if fairness.strength != other.fairness.strength { return "weak and strong fairness are different assumptions" }
     switch (chosenTypes, other.chosenTypes) {
@@ -63,7 +64,7 @@ extension ActionTable {
     }
   }
 
-  /// The types of the parameters that tell instances apart; nil where the action is fair as a whole.
+  /// The types of the parameters by which fairness distinguishes instances, or nil if the action is fair as a whole.
   fileprivate var chosenTypes: [Any.Type]? {
     guard case .each(let parameters) = fairness.scope else { return nil }
     return parameters.isEmpty

@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// A stored property of a specification: a constant that a model, or `-D`, gives a value.
+/// A stored property of a specification, whose value a model or `-D` can set.
 package struct Constant {
   package var name: String
   var offset: Int
@@ -16,7 +16,7 @@ package struct Constant {
 
   package func value(in specification: UnsafeRawPointer) -> Value { layout.value(at: specification + offset) }
 
-  /// Gives the constant a value that is written as text: an integer, `true`, the name of a case.
+  /// Sets the constant from text, such as an integer, `true` or the name of a case.
   func set(_ text: String, in specification: UnsafeMutableRawPointer) throws(ConstantError) {
     switch layout.kind {
     case .integer(let isSigned):
@@ -29,7 +29,8 @@ package struct Constant {
       }
       (specification + offset).storeInteger(value, size: layout.size)
     case .ordinal(let values):
-      // An identity can be written without its kind, or as a trace shows it beside a kind that looks alike.
+      // An identity can be written without its prefix, or with the long prefix that traces use when two kinds look
+      // alike.
       let prefixes: [String] = layout.identity.map { ["", UniquePrefixes.longPrefix(of: $0)] } ?? []
       let ordinal = values.indices.first { index in
         values[index].description == text || prefixes.contains { "\($0)\(index)" == text }
@@ -53,7 +54,7 @@ package struct Constant {
   }
 }
 
-/// A value cannot be given to a constant.
+/// The error for a value that cannot be assigned to a constant.
 package struct ConstantError: Error {
   package static let noSuchConstant = "no such constant"
 
@@ -99,9 +100,9 @@ extension Model {
       .split(separator: ",").compactMap { Int($0.filter { $0 != " " }) }
   }
 
-  /// The model with other values for some of its stored constants; its expected counts no longer apply.
+  /// A copy of the model with other values for some of its stored constants. The copy has no expected counts.
   ///
-  /// - Throws: `ConstantError` for a name that it does not have, or a value out of range.
+  /// - Throws: `ConstantError` for an unknown name, or for a value that is out of range.
   package func setting(_ values: [(name: String, text: String)]) throws(ConstantError) -> Model {
     let constants = Constant.all(of: type)
     var chosen: [(constant: Constant, text: String)] = []
@@ -111,11 +112,13 @@ extension Model {
         throw ConstantError(
           name, stored.map { "a constant of type \($0.type) cannot be set by -D" } ?? ConstantError.noSuchConstant)
       }
+
       let scratch = UnsafeMutableRawPointer.allocate(byteCount: constant.offset + 64, alignment: 16)
       defer { scratch.deallocate() }
       try constant.set(text, in: scratch)
       chosen.append((constant, text))
     }
+
     let (lower, names) = (lower, Set(values.map(\.name)))
     return Model(name: name, at: location, type: type, given: given, defaults: defaults) {
       change throws(SpecificationError) in

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// A value of a finite type, to be carried over to a type that differs in its sizes. An identity becomes the same one
-/// among more or fewer, and a set becomes the set of the same elements.
+/// Converts a value of a finite type to the corresponding type with other sizes. An identity keeps its index, and a set
+/// keeps its elements.
 struct FiniteTransfer {
   let layout: Layout
   let source: UnsafeRawPointer
@@ -72,7 +72,7 @@ struct FiniteTransfer {
       let new = target + other.offset(of: index)
       try old.write(to: new, as: other.element)
       if list.isOrdered { continue }
-      // Elements without order lie in the order of their bytes.
+      // Unordered elements are sorted by their bytes, so the conversion must not change those bytes.
       guard list.element.size == other.element.size, haveSameBytes(old.source, new, count: list.element.size) else {
         throw .init(reason: "its elements are in another order in \(other.element.typeName)")
       }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
 extension Formula {
-  /// The formula of a property over predicates, with the actions that it names found among those of the specification.
+  /// Lowers the formula to a temporal property, resolving the action names in it against the specification's actions.
   func lowered(
     of property: String, at location: SourceLocation, _ actions: [ActionTable], _ layout: Layout
   ) throws(SpecificationError) -> TemporalProperty {
@@ -16,6 +16,7 @@ extension Formula {
         guard let action = named.first else {
           throw refused("there is no action \"\(name)\"")
         }
+
         for (number, argument) in arguments.enumerated() {
           guard number < action.parameterTypes.count else {
             throw refused("action \(name) has \(action.parameterTypes.count) parameters, not \(arguments.count)")
@@ -25,11 +26,13 @@ extension Formula {
               "parameter \(number) of action \(name) is \(action.parameterTypes[number]), not \(argument.type)")
           }
         }
+
         let ordinals = arguments.map(\.ordinal)
         let each = named.map { relation == .enabled ? $0.enabledAtom(ordinals) : $0.takenAtom(ordinals, in: layout) }
         predicates.append(each.dropFirst().reduce(each[0]) { $0.or($1) })
       }
     }
+
     return TemporalProperty(formula: formula, atoms: predicates, triggers: triggers)
   }
 }

@@ -1,24 +1,24 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Tests in one state that some late requests would change nothing there, and fails for the first that would.
+/// Tests that certain late requests would have no effect in a state, and fails for the first one that would.
 @usableFromInline
 final class InertnessTest {
   struct Server {
     var expand: Closure
     var isFault: Bool
-    /// Is set when it takes a probe. Threads only ever set it.
+    /// Set to true when the server takes a probe. Threads never reset it.
     var hasTaken: UnsafeMutablePointer<Bool>
   }
 
   /// One late request to one target.
   struct Probe {
-    /// The index of the `LateRequests.Kind` that it stands for.
+    /// The index of the `LateRequests.Kind` that the probe tests.
     var kind: Int
     var request: UnsafeBufferPointer<UInt8>
     var list: RequestList
     var servers: UnsafeBufferPointer<Server>
-    /// Whether it would hold back later requests if no server took it.
+    /// Whether the request would block later requests if no server took it.
     var keepsOrder: Bool
     var target: Int
     var down: UnsafePointer<ServerTable.Server>?
@@ -69,8 +69,9 @@ final class InertnessTest {
   private func runProbes(
     _ state: UnsafeRawPointer, _ before: UnsafeMutableRawPointer, _ after: UnsafeMutableRawPointer
   ) {
-    // To take such a request is a step, of which a property can be false although nothing changes.
+    // Taking such a request is a step, and a step property can be false for it even though nothing changes.
     for holds in stepProperties where holds.call(state, state) & 1 == 0 { ErasedRead.ofRequest(probes[0].kind) }
+
     for probe in probes {
       if let down = probe.down, down.pointee.line(of: probe.target, in: state) == down.pointee.line { continue }
       var isTaken = false
@@ -90,11 +91,12 @@ final class InertnessTest {
           if !areSame(before, after) { ErasedRead.ofRequest(probe.kind) }
         }
       }
+
       if probe.keepsOrder && !isTaken { ErasedRead.ofRequest(probe.kind) }
     }
   }
 
-  /// Makes a request the only one of its list.
+  /// Puts a request into its list as the only element.
   private func place(_ request: UnsafeBufferPointer<UInt8>, in state: UnsafeMutableRawPointer, _ list: RequestList) {
     list.request(0, in: state).update(from: request.baseAddress!, count: request.count)
     state.storeBytes(of: 1, toByteOffset: list.countOffset, as: UInt16.self)
@@ -112,7 +114,7 @@ final class InertnessTest {
 }
 
 extension Closure {
-  /// A call by address counts no references, so the workers do not hold each other up.
+  /// Calling by address avoids reference counting, which would make the workers contend with each other.
   fileprivate func call(_ first: UnsafeRawPointer, _ second: UnsafeRawPointer, _ third: Int = 0, _ fourth: Int = 0)
     -> Int
   {

@@ -8,10 +8,10 @@ final class LateRequests: RequestDropping {
     let service: LoweredService
     let list: RequestList
     let body: Layout
-    /// How many targets a method has, or how many callers a service. A server sees no more of an address.
+    /// The number of a method's targets, or of a service's callers. A server sees nothing else of an address.
     let addresses: Int
     let servers: [ActionTable]
-    /// By server, whether it may take a dropped request.
+    /// For each server, whether it may take a dropped request.
     let takers: UnsafeMutablePointer<Bool>
   }
 
@@ -21,7 +21,7 @@ final class LateRequests: RequestDropping {
     let bodies: [[UInt8]]
   }
 
-  /// Each costs as much as a step in every state.
+  /// The maximum number of probes. Each probe costs as much as one step in every state.
   private static let mostProbes: Int = 32
 
   private let sources: [Source]
@@ -53,7 +53,8 @@ final class LateRequests: RequestDropping {
     }
   }
 
-  /// Sources can share a mark. A look at one then keeps the requests of both.
+  /// The mark that identifies a source in the state. If two sources share a mark, inspecting one keeps the requests of
+  /// both.
   private func mark(of source: Int) -> UInt8 { UInt8(source % 7 + 1) }
 
   var knowledge: [UInt64] {
@@ -100,6 +101,7 @@ final class LateRequests: RequestDropping {
             .map { Array(UnsafeBufferPointer(start: $0, count: list.bodySize)) }
         }
       }
+
       sources[source].takers.update(repeating: false, count: sources[source].servers.count)
       var tried: [Kind] = []
       for case let kind? in late.withoutRepetitions.map({ kind(of: $0, source) }) where !tried.contains(kind) {
@@ -117,9 +119,9 @@ final class LateRequests: RequestDropping {
   private func isEligible(_ source: Source, in system: TransitionSystem) -> Bool {
     let transports = source.service.transports
     let keepsOrder = transports.contains(where: \.isFIFO)
-    // A request that stays for ever is a step that prevents a deadlock.
+    // A request that stays in flight forever enables a step, which prevents a deadlock.
     if transports.contains(where: \.isGrowing) || keepsOrder && source.service.table.areSeveral { return false }
-    // A fault of a late request can use up the budget, and so lead to a deadlock.
+    // A fault that involves a late request can use up the fault budget, and so lead to a deadlock.
     var faults = source.servers.filter(\.isAlwaysFault).compactMap(\.fault)
     if source.service.hasStaleReads == false { faults.removeAll { $0 == .staleRead } }
     if transports.contains(where: \.loses) { faults.append(.loss) }
@@ -151,6 +153,7 @@ final class LateRequests: RequestDropping {
           InertnessTest.Server(
             expand: Closure(of: $1.expand), isFault: $1.isAlwaysFault, hasTaken: source.takers + $0)
         })
+
       for body in kind.bodies {
         for address in 0..<source.addresses {
           var request = body + [UInt8](repeating: 0, count: source.list.stride - body.count)
@@ -164,6 +167,7 @@ final class LateRequests: RequestDropping {
         }
       }
     }
+
     return sources[0].service.declaration.invariant(.passRetained(InertnessTest(probes, in: system)))
   }
 
@@ -208,8 +212,8 @@ final class LateRequests: RequestDropping {
   }
 }
 
-/// Where a value has identities, and how many there are of each. Nil if its bytes can change in any other way, by
-/// symmetry or by renumbering.
+/// The offset of each identity in a value, with the number of identities of its kind. Nil if symmetry or renumbering
+/// can change the value's bytes in any other way.
 private func identities(of layout: Layout, in bytes: ArraySlice<UInt8>) -> [(offset: Int, count: Int)]? {
   if let identity = layout.identity { return [(bytes.startIndex, identity.count)] }
   switch layout.kind {

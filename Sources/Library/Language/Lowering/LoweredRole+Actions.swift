@@ -4,11 +4,12 @@ extension LoweredRole {
   /// The name in traces of a thread of a role with one instance.
   func title(ofThread index: Int) -> String { [name, threads[index].name].compactMap { $0 }.joined(separator: ".") }
 
-  /// Where an action of the role can be taken, and where it can lead. Both are indices into `RoleTable.deadLocals`.
+  /// The lines at which an action of the role can be taken, and those that it can lead to, as indices into
+  /// `RoleTable.deadLocals`.
   struct Flow {
     var sources: [Int]
     var targets: [Int]
-    /// Whether the ordinal of an instance tells its process. That of a reply does not.
+    /// Whether an instance's ordinal determines its process. This is false for a reply, for example.
     var tellsProcess = true
   }
 
@@ -41,7 +42,7 @@ extension LoweredRole {
     var table: ActionTable
     let flow: Flow
     let step: ProgramStep?
-    /// Whether it is a crash before the reply to a request of which a duplicate stays in flight.
+    /// Whether the action is a crash before the reply, in which a duplicate of the request stays in flight.
     let leavesCopy: Bool
   }
 
@@ -96,7 +97,7 @@ extension LoweredRole {
     }
   }
 
-  /// - Parameter isUnique: Whether nothing else in the system has a name.
+  /// - Parameter isUnique: Whether a name is used by nothing else in the system.
   func actions(isUnique: (String) -> Bool) -> [RoleAction] {
     var actions: [RoleAction] = []
     func add(
@@ -108,7 +109,7 @@ extension LoweredRole {
       if let placed, let thread { action.alias = alias(of: placed, by: thread, isUnique).map { $0 + suffix } }
 
       var owner = thread.map { title(ofThread: $0) } ?? name
-      // The handlers of one step share a thread, but none of them may starve.
+      // One-step handlers share a thread, but each gets its own fairness so that none starves.
       if let thread, threads[thread].isHandler, threads[thread].end == nil { owner = "\(name)'s \(own)" }
       let lane = declaration.isSingle ? name : nil
       action.actor = { _, _, arguments in lane ?? "\(arguments[0])" }
@@ -125,7 +126,7 @@ extension LoweredRole {
       for placed in thread.graph.steps {
         for (number, var action) in placed.step.actions.enumerated() {
           if placed.step.call != nil { action.messageOffset = action.messageOffset ?? { _, _ in nil } }
-          // A budget can rule out every reason for a time-out.
+          // A fault budget can rule out every reason for a timeout.
           action.isOptional = action.fault == .delay || number > 0 && placed.step.call?.isToAll == true
           if placed.step.isOptional || thread.number > 0 && placed.line > 0 { action.isOptional = true }
           action.isFairOnlyWithoutFault = action.fault == .delay
@@ -152,7 +153,7 @@ extension LoweredRole {
     return actions
   }
 
-  /// The names that its actions begin with, if nothing else has them.
+  /// The names of the role's actions, without suffixes and before they are qualified to make them unique.
   var names: [String] {
     threads.flatMap { $0.graph.steps.map($0.name(of:)) } + (beginsWithDecision ? ["start"] : [])
       + (declaration.crashes == .never ? [] : ["crash"])
@@ -160,7 +161,7 @@ extension LoweredRole {
 }
 
 extension Fairness {
-  /// The same strength, of an action as a whole.
+  /// Fairness of the same strength that applies to the action as a whole.
   var whole: Fairness { strength == .strong ? .strong : .weak }
 }
 
@@ -170,7 +171,7 @@ extension StepTable {
 }
 
 extension Jump {
-  /// All lines that it can lead to.
+  /// All lines that the jump can lead to.
   var lines: [Int] {
     ([target] + decisions.flatMap { [$0.ifTrue, $0.ifFalse] }).filter { $0 < RoleTable.mostLines }
   }

@@ -13,9 +13,11 @@ extension LoweredRole {
       (table.pointee.restarted + process * declaration.localBytes)
         .update(from: initialLocals(of: process, in: states[0]), count: declaration.localBytes)
     }
+
     if let local = lostLocals(of: states).first {
       throw .program(of: name, location, "\(local) differs among the initial states, so only durable: can keep it")
     }
+
     // A stored rank would mean another counter after the next renumbering.
     for field in declaration.fields where table.pointee.isDurable[field.offset] == 0 {
       for site in field.layout.sites(where: \.isCounter) {
@@ -28,7 +30,7 @@ extension LoweredRole {
     }
   }
 
-  /// The locals that have another value after a crash than in the beginning.
+  /// The locals whose value after a crash differs from their initial value.
   private func lostLocals(of states: [[UInt64]]) -> [String] {
     declaration.fields.filter { field in
       table.pointee.isDurable[field.offset] == 0
@@ -40,12 +42,13 @@ extension LoweredRole {
     }.map(\.name)
   }
 
-  /// The parts of the role that have no effect, or another than a reader may expect.
+  /// Remarks about the parts of the role that have no effect, or a surprising one.
   func remarks(initialStates: [[UInt64]]) -> [(location: SourceLocation, text: String)] {
     var remarks: [(location: SourceLocation, text: String)] = []
     func remark(_ text: String, at location: SourceLocation? = nil) {
       remarks.append((location ?? declaration.location, text))
     }
+
     if declaration.crashes == .never {
       let unused =
         (declaration.durable.isEmpty ? [] : ["durable:"])
@@ -55,16 +58,20 @@ extension LoweredRole {
     } else if threads.contains(where: \.graph.hasConditionalCleanup) {
       remark("an OnCrash stands in a branch, but runs in every crash of \(name)")
     }
+
     for local in declaration.crashes == .restarting ? lostLocals(of: initialStates) : [] {
       remark("after a crash \(name).\(local) has its default, not its initial value; KeepsInitialLocals() keeps that")
     }
+
     for local in declaration.fields.map(\.name) where ["id", "locals"].contains(local) {
       remark("me.\(local) is built in, and hides the local \(local) of \(name); rename the local")
     }
+
     let fairness = declaration.fairness
     if fairness.strength != nil && fairness != fairness.whole {
       remark("the fairness of \(name) is for each thread of each process; .each and .together have no effect on a Role")
     }
+
     for thread in threads where thread.end != nil {
       let first = thread.graph.steps[0]
       let shared = declaration.fields.filter { $0.layout.feature != .perRequest }.map(\.name).joined(separator: ", ")
@@ -76,6 +83,7 @@ extension LoweredRole {
         remark("\(first.name) has no Reply, so its callers get none", at: first.step.location)
       }
     }
+
     for placed in threads.filter({ $0.number == 0 }).flatMap(\.graph.steps) {
       for text in (placed.step.call?.policy.idleArguments ?? []) + [placed.step.remark].compactMap(\.self) {
         remark("\(placed.name): \(text)", at: placed.step.location)

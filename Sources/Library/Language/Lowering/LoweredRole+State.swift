@@ -10,6 +10,7 @@ extension LoweredRole {
       local.layout.kind = .map(keys: threads.filter { $0.end != nil }.map { .name($0.name ?? "") }, value: value)
       return local
     }
+
     let counters = threads.enumerated().map { index, thread in
       var titles = thread.graph.lines.map { Value.name($0.title) }
       titles.insert(titles.remove(at: thread.first), at: 0)
@@ -20,29 +21,33 @@ extension LoweredRole {
         let all = thread.graph.lines.indices.filter { $0 == line || thread.graph.lines[$0].names.contains(exact) }
         names[exact] = all.reduce(0) { $0 | 1 << UInt64(thread.counter($1)) }
       }
+
       // An assertion that is called "done" cannot be told from the end of its thread.
       let assertions = thread.graph.steps.filter { $0.step.assertion != nil }.map(\.name)
       counter.feature = .line(names, assertions: assertions.filter { name in titles.count { $0 == .name(name) } == 1 })
+
       // A program counter must not hide a local of the same name.
       var name = thread.name ?? "at"
       while locals.contains(where: { $0.name == name }) { name += "'" }
       return Layout.Field(name: name, offset: declaration.localBytes + index, layout: counter)
     }
+
     entry.kind = .record(
       zip(threads, counters).filter { !$0.0.isHandler || $0.0.graph.lines.count > 1 }.map(\.1) + locals)
     if case .map(let keys, _) = layout.kind { layout.kind = .map(keys: keys, value: entry) } else { layout = entry }
     if program > 0 { describeHeader(in: &layout, watched: nil) }
   }
 
-  /// Makes the parts of the header significant that are not zero.
+  /// Adds the header fields that can be non-zero to the layout, so that they are stored.
   ///
-  /// - Parameter watched: Nil where no local is reset.
+  /// - Parameter watched: The locals that code outside the program reads, or nil if no local is reset.
   func describeHeader(in layout: inout Layout, watched: UInt64?) {
     func field(_ path: PartialKeyPath<ProcessHeader>, _ size: Int, _ kind: Layout.Kind) -> Layout.Field {
       let layout = Layout(typeName: "header", size: size, stride: size, kind: kind)
       return Layout.Field(name: "", offset: MemoryLayout.offset(of: path)!, layout: layout)
     }
     func numbers(_ count: Int) -> [Value] { (0..<count).map { .integer($0) } }
+
     var fields = [field(\.program, 1, .ordinal(numbers(Int(program) + 1)))]
     if let watched {
       fields += [
@@ -50,6 +55,7 @@ extension LoweredRole {
         field(\.isErased, 1, .ordinal(numbers(2))),
       ]
     }
+
     let (offset, size) = (table.pointee.header - declaration.offset, MemoryLayout<ProcessHeader>.size)
     var entries = if case .hidden(_, let shown) = layout.kind { shown.layout } else { layout }
     (entries.size, entries.stride, entries.feature) = (offset, offset, nil)
@@ -60,7 +66,7 @@ extension LoweredRole {
     layout.domain = nil
   }
 
-  /// Brings the processes of an initial state to their first lines.
+  /// Moves the processes of an initial state to their first lines.
   func start(_ state: inout [UInt64]) {
     state.withUnsafeMutableBytes { bytes in
       UnsafeMutablePointer(mutating: table.pointee.header(in: bytes.baseAddress!)).pointee.program = program

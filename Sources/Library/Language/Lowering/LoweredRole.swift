@@ -1,9 +1,9 @@
 import DistCheckKernel
 
-/// A role whose lines are numbered: its tables are filled in, and it has its actions.
+/// A role after lowering: its lines are numbered, its tables are filled in, and its actions are available.
 struct LoweredRole {
   struct Thread {
-    /// Nil for the only thread of a role without routines.
+    /// The thread's name, or nil for the only thread of a role without routines.
     let name: String?
     var graph: ProgramGraph
     let isDaemon: Bool
@@ -11,9 +11,9 @@ struct LoweredRole {
     var first = 0
     var crashed: Int?
     var isHandler = false
-    /// Of a handler of several steps, the effect that forgets a request without a reply.
+    /// For a multi-step handler, the effect that discards an unanswered request.
     var end: Cleanup?
-    /// How many threads of the same handler come before it.
+    /// The number of earlier threads of the same handler.
     var number: Int = 0
 
     /// The name of a step, which tells the threads of one handler apart.
@@ -27,7 +27,7 @@ struct LoweredRole {
       return "\(handler)#\(position)\(placed.name.dropFirst(handler.count))"
     }
 
-    /// The names of a line in a handler that are true of this thread only: `put#1.save`.
+    /// The names of a handler's line that refer only to this thread, such as `put#1.save`.
     func ownNames(of line: Int) -> [String] {
       guard end != nil, let handler = graph.steps.first?.name else { return [] }
       return graph.lines[line].names.filter { $0 == handler || $0.hasPrefix(handler + ".") }.map {
@@ -41,22 +41,22 @@ struct LoweredRole {
       return content.names.isEmpty ? [name, content.title].compactMap { $0 }.joined(separator: ": ") : content.title
     }
 
-    /// The lines keep their order, except that `first` comes first.
+    /// The program counter of a line. The lines keep their order, except that `first` gets 0.
     func counter(_ line: Int) -> Int { line < 0 ? line : line == first ? 0 : line < first ? line + 1 : line }
   }
 
   let declaration: RoleDeclaration
-  /// The name of its field in the state.
+  /// The name of the role's field in the state.
   let name: String
   private(set) var threads: [Thread] = []
   /// Whether a condition on the locals decides where a thread begins. Then program counter 0 is a line before that.
   private(set) var beginsWithDecision = false
   private(set) var program: UInt8 = 0
   private(set) var lineTable: UnsafePointer<LineTable>?
-  /// Nil if no thread can race with an unnamed condition of another thread.
+  /// Detects races with the unnamed conditions of other threads. It is nil if no such race is possible.
   private(set) var races: RaceDetector?
 
-  /// The locals that can be reset, each as the bit of its offset.
+  /// The bit mask of the locals that can be reset. A local's bit is at its offset.
   var resettable: UInt64 { declaration.locals.reduce(0) { $0 | 1 << UInt64($1.offset) } }
 
   var table: UnsafeMutablePointer<RoleTable> { declaration.table }
@@ -67,10 +67,12 @@ struct LoweredRole {
     if declaration.fairness.scope == Fairness.weak.eachCaller.scope {
       throw refusal("its fairness is for each thread; a model asks for .eachCaller with .fairness(…, of: \"handler\")")
     }
+
     try findThreads()
     try validateRequestLocals()
     try validateThreads()
     try numberLines()
+
     for (index, thread) in threads.enumerated() { try fillTables(of: thread, index) }
     try describeLocals()
     races = RaceDetector(of: self)
@@ -95,15 +97,18 @@ struct LoweredRole {
       default: statements.append(statement)
       }
     }
+
     let declarations = statements.filter(\.isDeclaration)
     func graph(_ body: ProgramNode, repeats: Bool = false) throws(SpecificationError) -> ProgramGraph {
       try ProgramGraph(.sequence([body] + (threads.isEmpty ? declarations : [])), of: name, repeats: repeats)
     }
+
     if statements.contains(where: { if case .routine = $0 { false } else { !$0.isDeclaration } }) {
       threads = [
         Thread(name: nil, graph: try ProgramGraph(.sequence(statements), of: name), isDaemon: declaration.isDaemon)
       ]
     }
+
     for case .routine(let routine, let body, let isDaemon, let location) in statements {
       guard !threads.contains(where: { $0.name == routine }) else {
         throw .program(of: name, location, "two routines are called \"\(routine)\"")
@@ -111,6 +116,7 @@ struct LoweredRole {
       let thread = Thread(name: routine, graph: try graph(body), isDaemon: isDaemon || declaration.isDaemon)
       threads.append(thread)
     }
+
     func addHandler(_ title: String, _ program: ProgramNode, end: Cleanup?) throws(SpecificationError) {
       let titles = (1...threads.count + 1).map { $0 == 1 ? title : "\(title) \($0)" }
       let free = titles.first { title in !threads.contains { $0.name == title } }
@@ -126,6 +132,7 @@ struct LoweredRole {
       threads[threads.count - 1].number = number
     }
     if !handlers.isEmpty { try addHandler("handlers", .choice(handlers, declaration.location), end: nil) }
+
     if steps.isEmpty && threads.first?.name == nil { throw refusal("it has no line") }
     guard threads.count <= RoleTable.mostThreads else {
       let noun = threads.contains(where: \.isHandler) ? "threads, with those of its handlers" : "routines"
@@ -143,6 +150,7 @@ struct LoweredRole {
         throw refusal("@PerRequest stands before a whole local, not within \(field.name)")
       }
     }
+
     for thread in threads {
       for step in thread.graph.steps.map(\.step) {
         guard let offset = step.iteration?.cursor ?? step.argument ?? step.call?.result ?? step.cache,
@@ -171,6 +179,7 @@ struct LoweredRole {
           of: name, step.location,
           "another thread would overwrite the local of \"\(step.iteration?.name ?? step.name)\"; give each its own")
       }
+
       let method = thread.end == nil ? nil : thread.graph.steps[0].step.answered?.offset
       for step in thread.graph.steps.map(\.step) where step.repliedMethod != nil && step.repliedMethod != method {
         throw .program(of: name, step.location, "a Reply has to stand in a Handle of the same method")
@@ -208,6 +217,7 @@ struct LoweredRole {
       step.pointee.counter = declaration.offset + declaration.localBytes + index
       step.pointee.next = try graph.jump(from: placed.next, thread.counter)
       if let other = placed.other { step.pointee.other = try graph.jump(from: other, thread.counter) }
+
       let exits: [Jump] = [ProgramNode.Exit.procedure, .loop, .round].map { exit in
         guard let point = placed.exits[exit] else { return Jump(to: Jump.noLoop) }
         guard let jump = try? graph.jump(from: point, thread.counter), !jump.lines.contains(Jump.noEnd) else {
@@ -216,6 +226,7 @@ struct LoweredRole {
         return jump
       }
       step.pointee.exits = (exits[0], exits[1], exits[2])
+
       step.pointee.thread = UInt8(index)
       step.pointee.firstLine = UInt8(thread.counter(0))
       step.pointee.endOfHandler = thread.end.map { .passRetained($0) }
@@ -224,9 +235,11 @@ struct LoweredRole {
       step.pointee.requestLocals = .init(
         lasting: declaration.fields.compactMap { RequestLocal($0, slot: step.pointee.slot) })
     }
+
     let start = try graph.jump(from: graph.entry, thread.counter)
     (table.pointee.starts + index).initialize(to: start)
     (table.pointee.crashes + index).initialize(to: thread.crashed.map { Jump(to: thread.counter($0)) } ?? start)
+
     if let done = graph.done, location(of: .crashesWhenDone) != nil {
       table.pointee.running.insert(thread.counter(done), of: index)
     }
@@ -248,6 +261,7 @@ struct LoweredRole {
       (table.pointee.isDurable + local.offset).update(repeating: 1, count: local.size)
       table.pointee.durable |= 1 << UInt64(local.offset)
     }
+
     let own = threads.filter { $0.number == 0 }.flatMap(\.graph.cleanups)
     let calls = steps.compactMap(\.step.onCrash)
     table.pointee.cleanups = UnsafeBufferPointer(lasting: (own + calls).map { .passRetained($0) })
@@ -271,6 +285,7 @@ struct LoweredRole {
         if line == thread.crashed { crashed.insert(counter, of: index) }
       }
     }
+
     guard
       let known = LineTable.register(
         names, unfinished: unfinished, crashed: crashed, locals: declaration.fields.map(\.name), for: declaration.type)

@@ -7,17 +7,17 @@ struct LoweredService {
 
   let site: Layout.Site
   let declaration: ServiceDeclaration
-  /// By port, the role that has it.
+  /// The role that each port belongs to.
   private(set) var callers: [LoweredRole] = []
   private var addresses = ServiceAddresses()
-  /// Whether 4f62dfaa kept more order among its requests.
+  /// Whether the released commit 4f62dfaa kept more order among this service's requests than the current version does.
   private(set) var isCorrected = false
   let answering: [LoweredRole]
   let calls: [ProgramStep]
   private(set) var table: ServerTable = ServerTable()
-  /// Those of the initial states.
+  /// The service's transport in each initial state.
   let transports: [Transport]
-  /// Both are nil unless it is the method of a store.
+  /// This and `hasStaleReads` are nil unless the service is the method of a store.
   let store: StoreDeclaration?
   let hasStaleReads: Bool?
 
@@ -29,7 +29,7 @@ struct LoweredService {
   /// Whether the duplicate of a request can be served after its target has crashed.
   var keepsCopiesAfterCrash: Bool { transports.contains(where: \.duplicates) && table.down == nil }
 
-  /// Nil for one that nothing uses.
+  /// Returns nil if nothing calls or answers the service.
   init?(
     _ site: Layout.Site, _ roles: [LoweredRole], _ allServes: [Serve], _ prefixes: UniquePrefixes,
     _ initialStates: [[UInt64]]
@@ -41,12 +41,14 @@ struct LoweredService {
     let steps = roles.flatMap(\.steps).map(\.step)
     let calls = steps.filter { $0.call?.service == site.offset }
     let answers = steps.filter { $0.answered?.offset == site.offset }
+
     guard let declaration = serves.first?.service ?? answers.first?.answered else {
       guard let call = calls.first else { return nil }
       let statement = site.layout.storedFields.count > 2 ? "a Handle" : "an Answer"
       throw .action(
         call.name, call.location, reason: "nothing answers \(site.field); add a Serve, or \(statement) in a Role")
     }
+
     self.declaration = declaration
     let answering = roles.filter { $0.steps.contains { $0.step.answered?.offset == site.offset } }
     self.answering = answering
@@ -55,11 +57,13 @@ struct LoweredService {
     transports = initialStates.map { $0.withUnsafeBytes { $0.load(fromByteOffset: transport, as: Transport.self) } }
     store = serves.compactMap(\.service.store).first
     hasStaleReads = store.map { store in initialStates.contains { store.hasStaleReads($0) } }
+
     if declaration.isMethod && answering.count > 1, let last = answers.last {
       throw .action(
         last.name, last.location,
         reason: "\(answering[0].name) handles \(site.field) already; give each role a Method of its own")
     }
+
     try assignPorts(roles)
     store?.hasOneWayCalls = calls.contains { $0.call?.isToAll == true }
     table.inert = .copying([InertRequests()])
@@ -72,6 +76,7 @@ struct LoweredService {
         + answering.flatMap { role in role.threads.indices.flatMap { servers(of: role, thread: $0) } })
     table.waits = .init(lasting: answering.flatMap(\.waits))
     table.areSeveral = !declaration.isMethod && answering.reduce(0) { $0 + $1.declaration.count } > 1
+
     if serves.isEmpty, let role = answering.first {
       var down = role.place(of: answers[0], declaration.condition)
       if let crashed = role.threads[down.thread].crashed {
@@ -87,13 +92,16 @@ struct LoweredService {
       || (callers + answering).contains { $0.declaration.crashes != .never }
     isCorrected = hasOrder && (canClose || table.areSeveral)
     addresses.marksEnds = hasOrder && canClose
+
     addresses.callers = callers.map {
       ($0.name, $0.declaration.isSingle ? nil : try? prefixes.applied(to: Layout.of($0.declaration.identity)))
     }
     addresses.server = answering.isEmpty ? site.field : Interaction.anyServer
+
     guard declaration.isMethod else { return }
     addresses.server = answering.first?.name ?? serves.compactMap(\.table.actorName).first ?? site.field
     addresses.method = String(site.field.split(separator: ".").last ?? "")
+
     if let store, store.endOfLeases != nil {
       guard let key = try? prefixes.applied(to: Layout.of(store.key)), key.identity != nil || key.identityKinds.isEmpty,
         store.key.count <= 256, answering.isEmpty
@@ -106,6 +114,7 @@ struct LoweredService {
         key.identity != nil
         ? key : Layout(typeName: "key", size: 1, stride: 1, kind: ServiceAddresses.numbers(store.key.count))
     }
+
     addresses.hasRounds = calls.contains { $0.call?.isToAll == true }
     addresses.hasHandlers = answers.contains { $0.table.pointee.endOfHandler != nil }
   }
@@ -137,6 +146,7 @@ struct LoweredService {
     let flows = steps.flatMap { placed in
       placed.step.actions.indices.map { role.flow(of: placed, action: $0, thread: thread, withExits: false) }
     }
+
     let own = bits(answers.map { Int($0.table.pointee.line) })
     var leading = own
     for _ in flows { for flow in flows where bits(flow.targets) & leading != 0 { leading |= bits(flow.sources) } }
@@ -166,6 +176,7 @@ struct LoweredService {
       let network = lists[number < requests ? 0 : 1]
       return network.offset + network.list.offset(of: number < requests ? number : number - requests)
     }
+
     var loss = declaration.loss
     loss.name = "\(site.field): loss"
     loss.messageOffset = { offset + message($0 + offset, $1) }
@@ -178,16 +189,18 @@ struct LoweredService {
     addConnection(to: &action)
   }
 
-  /// Lets fairness tell the callers of a server apart.
+  /// Lets fairness distinguish the callers of a server.
   private func addConnection(to action: inout ActionTable) {
     var service = site.layout
     var connection = addresses.add(to: &service)[0].list.element
     guard case .packet(let from, let to, _) = connection.kind, let message = action.messageOffset,
       case .bytes(let count, let limit, let writeOwn) = action.identity
     else { return }
+
     connection.kind = .record([from, to])
-    // The last byte has the marks, which change while a request waits.
+    // Leave out the last byte. It holds the marks, which change while a request waits.
     let mask = Packing.significantBits(connection).withUnsafeBytes { Array($0.prefix(connection.size - 1)) + [0] }
+
     action.connection = connection
     action.identity = .bytes(parameters: count, limit: limit) { state, k, index, bytes in
       guard index == Fairness.caller else { return writeOwn(state, k, index, bytes) }
@@ -197,8 +210,8 @@ struct LoweredService {
     }
   }
 
-  /// Says who takes an action that answers. That of a method gets the caller as its last argument, whose type only the
-  /// roles tell.
+  /// Sets the actor of an action that answers. For a method, it also adds the caller as the last argument, because only
+  /// the roles know the caller's type.
   private func addActorAndCaller(to action: inout ActionTable) {
     var service = site.layout
     guard declaration.isMethod, case .packet(let from, let to, _) = addresses.add(to: &service)[0].list.element.kind,
@@ -208,6 +221,7 @@ struct LoweredService {
       state + (message(state, k) ?? 0) + end.offset
     }
     action.actor = action.actor ?? { state, k, _ in "\(to.layout.value(at: address(to, state, k)))" }
+
     guard let first = callers.first, callers.contains(where: { !$0.declaration.isSingle || $0.name != first.name })
     else { return }
     action.arguments = { [own = action.arguments] state, k in
@@ -215,6 +229,7 @@ struct LoweredService {
       arguments.insert(from.layout.value(at: address(from, state, k)), at: count)
       return arguments
     }
+
     guard !first.declaration.isSingle, callers.allSatisfy({ $0.declaration.identity == first.declaration.identity })
     else { return }
     action.parameterTypes.append(first.declaration.identity)
@@ -234,7 +249,7 @@ extension LoweredRole {
       counter: own.counter, stride: declaration.entryStride, line: own.line)
   }
 
-  /// Its lines outside choices, and the waits of its calls that never give up.
+  /// The places where the role's threads can block: lines outside choices, and the waits of calls that never give up.
   fileprivate var waits: [ServerTable.Server] {
     steps.compactMap { placed in
       guard let canGoOn = placed.step.canGoOn, !(placed.step.call?.policy.givesUp ?? placed.isAlternative) else {

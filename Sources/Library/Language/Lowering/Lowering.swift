@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// A specification cannot be checked as it stands.
+/// The reason why a specification cannot be checked as written.
 public enum SpecificationError: Error, Equatable {
   /// The state has a part that is not finite, or too large: `State.log: …`.
   case layout(type: String, LayoutError)
@@ -10,7 +10,7 @@ public enum SpecificationError: Error, Equatable {
   case noActions
   /// Two actions or two properties have the same name; the location is that of the later one.
   case duplicateName(String, SourceLocation)
-  /// An action has parameters that it cannot have.
+  /// An action is invalid, for example because of its parameters.
   case action(String, SourceLocation, reason: String)
   /// Computing the initial states or the tables failed.
   case fault(EvaluationError)
@@ -21,7 +21,7 @@ public enum SpecificationError: Error, Equatable {
   case noSuchProperty(String)
   /// A budget names a kind of fault that no action has.
   case noSuchFault(String, others: [String])
-  /// The fairness of an action is for each value of a parameter that it does not have.
+  /// An action's fairness refers to a parameter that the action does not have.
   case noSuchParameter(String, Int)
   /// A temporal property is too large to be checked.
   case temporal(String, reason: String)
@@ -33,9 +33,9 @@ public enum SpecificationError: Error, Equatable {
   case typeFault(type: String, EvaluationError)
   /// The value that a model gave a constant does not fit another size.
   case constant(String, reason: String)
-  /// Actions of one fairness group do not go together; the location is that of the later one.
+  /// The actions of a fairness group do not match. The location is that of the later action.
   case group(String, actions: String, reason: String, SourceLocation)
-  /// An action is fair for each instance, and has more instances than there can be fairness assumptions.
+  /// An action is fair for each instance, but has more instances than the limit on fairness assumptions.
   case tooManyInstances(String, SourceLocation)
   /// Identities that are declared interchangeable cannot be exchanged.
   case symmetry(String)
@@ -85,7 +85,7 @@ extension Specification {
     try loweredForProofs().withoutStrengthenings()
   }
 
-  /// The same with the properties that only support proofs.
+  /// The specification with its types erased, including the properties that only support proofs.
   @inlinable @inline(__always)
   func loweredForProofs() throws(SpecificationError) -> TransitionSystem {
     try lowered(properties: { $0.properties })
@@ -124,6 +124,7 @@ extension TransitionSystem {
     interchangeable: @escaping () -> Interchangeable, normalizing wrap: Normalizer.Wrapping
   ) throws(SpecificationError) {
     let declaredLayout = try Reflection(type: State.self).layoutOfState()
+
     var known: [ConstantValue] = []
     var states: [[UInt64]] = []
     var entries: Actions<State> = []
@@ -144,9 +145,11 @@ extension TransitionSystem {
       }
     } catch { throw .fault(error) }
     if let broken { throw .assumption(broken.name, broken.location) }
+
     for entry in entries { try entry.table.validateParameters() }
     if states.isEmpty { throw .noInitialState }
     if entries.isEmpty { throw .noActions }
+
     let named = entries.flatMap { $0.table.parameterTypes + [$0.table.actorType].compactMap { $0 } }
     let identities = named.filter { $0 is any AnyID.Type }.compactMap { try? Layout.of($0).identity }
     let prefixes = UniquePrefixes(declaredLayout.identityKinds + identities)
@@ -155,6 +158,7 @@ extension TransitionSystem {
     let normalization = try Normalization(programs)
     let (layout, actionTables) = (normalization.layout, normalization.actions(wrappedBy: wrap))
     states = normalization.initialStates
+
     var propertyTables: [PropertyTable] = []
     let views = declared.compactMap(\.view)
     for property in declared where property.hasTable {
@@ -162,12 +166,14 @@ extension TransitionSystem {
         try normalization.adapted(try property.lowered(actionTables, layout, initialStates: states), to: actionTables))
     }
     propertyTables += programs.assertions
+
     let quantities = declared.compactMap(\.quantity)
     let claims = propertyTables.map { ($0.name, $0.location) } + quantities.map { ($0.question.name, $0.location) }
     for named in [actionTables.map { ($0.name, $0.location) }, claims] {
       var seen: Set<String> = []
       for (name, location) in named where !seen.insert(name).inserted { throw .duplicateName(name, location) }
     }
+
     self.init(
       constants: known.map { ($0.name, $0.value) }, layout: layout, initialStates: states, actions: actionTables,
       properties: propertyTables,
@@ -180,12 +186,14 @@ extension TransitionSystem {
     remarks = programs.remarks
     omissions = Omissions(of: programs).all
     lateRequests = LateRequests(programs)
+
     released = programs.released.map { .init(layout: Normalization.numbering($0.layout), actionCount: $0.actionCount) }
     let pools = ThreadPool.all(in: programs)
     chooseIdleThreads = { actions in pools.map { $0.chooseIdleThreads(given: actions) }.contains(true) }
     hasCorrectedHandlers =
       chooseIdleThreads(actionTables) || normalization.separatesCrashes || programs.roles.contains { $0.races != nil }
       || !pools.isEmpty && propertyTables.contains(where: \.isTemporal)
+
     describeParameter = { type in
       (try? Layout.of(type)).map { ($0, try? (type as? any Finite.Type)?.domain()) }
     }
@@ -194,8 +202,10 @@ extension TransitionSystem {
     for quantity in quantities { try quantity.validate(in: self) }
     erasure = StateErasure(of: self, programs, normalization.normalizer)
     try setView(declared.compactMap(\.abstractView))
+
     let (constants, interchangeable) = (known, kinds)
     flawOfSymmetry = { Self.flawOfSymmetry(interchangeable, layout, constants) }
+
     try validateFairness()
     for property in propertyTables {
       guard case .temporal(let temporal) = property.predicate else { continue }
@@ -215,7 +225,7 @@ extension TransitionSystem {
     }
   }
 
-  /// Why the states cannot be explored up to an exchange of identities of these kinds; nil when nothing is known against it.
+  /// The reason why symmetry reduction is unsound for these kinds of identities, or nil if no reason is known.
   private static func flawOfSymmetry(
     _ kinds: [Layout.IdentityKind], _ layout: Layout, _ constants: [ConstantValue]
   ) -> String? {
@@ -225,6 +235,7 @@ extension TransitionSystem {
         "the constant \(constant.name) is \(constant.value), which treats some \(kind.name) differently from others; "
         + "remove \(kind.name) from `interchangeable`, or check without symmetry"
     }
+
     let search = TypeSearch()
     do {
       try catchingTraps {
@@ -233,6 +244,7 @@ extension TransitionSystem {
     } catch {
       search.found = (search.asked, "its ordinal fails when identities in one of its values are exchanged")
     }
+
     return search.found.map { type, reason in
       "\(type) cannot be permuted: \(reason); make it of identities in any order, or check without symmetry"
     }
@@ -243,7 +255,7 @@ extension TransitionSystem {
     var found: (type: String, reason: String)?
   }
 
-  /// The system, to be explored up to exchange of what is interchangeable.
+  /// A copy of the system that is explored with symmetry reduction.
   package func symmetric() throws(SpecificationError) -> TransitionSystem {
     if let flaw = flawOfSymmetry() { throw .symmetry(flaw) }
     var system = self
@@ -257,12 +269,12 @@ private protocol AnyID {}
 extension ID: AnyID {}
 
 extension Layout {
-  /// The value of a finite type, as a person sees it.
+  /// Describes a value of a finite type as reports show it.
   package func value<T>(of value: T) -> Value {
     withMemory(of: value) { self.value(at: $0) }
   }
 
-  /// A state as words; the bytes of the last word that it does not fill are zero.
+  /// Converts a state to words. The unused bytes of the last word are zero.
   package func words<T>(of value: T) -> [UInt64] {
     var words = [UInt64](repeating: 0, count: words)
     words.withUnsafeMutableBytes { target in

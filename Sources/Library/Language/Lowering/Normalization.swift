@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Finds the ghost fields and counters of a state, and lets a ``Normalizer`` follow every step if there are any.
+/// Finds the ghost fields and counters of a state. If there are any, it runs a ``Normalizer`` after every step.
 struct Normalization {
   let layout: Layout
   private(set) var initialStates: [[UInt64]]
@@ -22,12 +22,14 @@ struct Normalization {
     rawActions = hasChance ? programs.actions.map { $0.withOutcomes(words: programs.layout.words) } : programs.actions
     initialStates = programs.initialStates
     layout = Self.numbering(programs.layout)
+
     let ghosts = try Self.ghosts(in: layout)
     let counters = try Self.counters(in: layout)
     for role in programs.roles where !counters.isEmpty && role.runsOnCrashAfterEffect {
       role.table.pointee.counters = UnsafeBufferPointer(lasting: Array(counters.joined()))
       separatesCrashes = true
     }
+
     let constants = programs.roles.filter { $0.program > 0 }.map {
       $0.declaration.table.pointee.header + MemoryLayout<ProcessHeader>.offset(of: \.program)!
     }
@@ -35,6 +37,7 @@ struct Normalization {
       normalizer = nil
       return
     }
+
     let made = Normalizer(
       constants: UnsafeBufferPointer(lasting: constants), ghosts: UnsafeBufferPointer(lasting: ghosts),
       counters: UnsafeBufferPointer(lasting: counters.map { UnsafeBufferPointer(lasting: $0) }))
@@ -44,7 +47,7 @@ struct Normalization {
     }
   }
 
-  /// The layout in which no counter is fresh.
+  /// The layout with each counter restricted to ranks, which leaves no room for fresh values.
   static func numbering(_ layout: Layout) -> Layout {
     layout.changingFeatures { part, _ in
       if part.feature?.isCounter ?? false { part.kind = .ordinal((0..<firstFreshCounter).map { .integer($0) }) }
@@ -77,7 +80,7 @@ struct Normalization {
       if !types.contains(site.layout.feature) { (types, counters) = (types + [site.layout.feature], counters + [[]]) }
       let index = types.firstIndex(of: site.layout.feature) ?? 0
       counters[index].append(Normalizer.CounterSite(offset: site.offset, tests: UnsafeBufferPointer(lasting: tests)))
-      // Places in different cases of an enum share their bytes.
+      // Count distinct offsets, because counters in different cases of an enum share their bytes.
       if Set(counters[index].map(\.offset)).count >= firstFreshCounter {
         throw refusal("a state has room for more than \(firstFreshCounter - 1) counters of one type", at: site)
       }
@@ -100,7 +103,8 @@ struct Normalization {
     }
   }
 
-  /// A property that compares the counters before a step with those after it, and not their ranks.
+  /// Adapts a step property so that it sees the counters after a step before they are renumbered, and can compare them
+  /// with the old ones.
   func adapted(_ property: PropertyTable, to actions: [ActionTable]) throws(SpecificationError) -> PropertyTable {
     func refusal(_ reason: String) -> SpecificationError { .formula(property.name, property.location, reason: reason) }
     if let abstract = property.refinement?.abstract, abstract.layout.has({ $0.isCounter || $0 == .processes }) {
@@ -113,7 +117,7 @@ struct Normalization {
     return property.judgingSteps(of: actions.compactMap(\.unnumbered), Packing(layout), normalizedBy: renumber)
   }
 
-  /// Replays a path with counters that are not renumbered: a fresh one gets the next number that was never used.
+  /// Replays a path without renumbering its counters. Each fresh counter gets the next unused number.
   var growingStates: ((_ initial: [UInt64], [Path.Choice]) -> [[UInt64]]?)? {
     guard hasCounters, let normalizer else { return nil }
     let (counters, actions, packing) = (normalizer.pointee.counters, rawActions.map(\.expand), Packing(layout))
@@ -125,6 +129,7 @@ struct Normalization {
         let before = states[states.count - 1]
         guard var state = successor(of: before, by: actions[choice.action], choice.ordinal) else { return nil }
         state.withUnsafeMutableBytes { normalizer.pointee.inherit($0.baseAddress!, from: before) }
+
         for (type, sites) in counters.enumerated() {
           let values = sites.map { $0.value(in: state) }
           let fresh = Set(values.filter { $0 >= firstFreshCounter }).sorted()
@@ -135,6 +140,7 @@ struct Normalization {
           greatest[type] += fresh.count
           if greatest[type] >= limit { return nil }
         }
+
         packing.clearUnusedPayloads(&state)
         states.append(state)
       }

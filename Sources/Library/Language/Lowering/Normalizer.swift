@@ -9,20 +9,20 @@ struct Normalizer {
   @usableFromInline
   typealias Wrapping = (@escaping ActionTable.Expand, UnsafePointer<Normalizer>) -> ActionTable.Expand
 
-  /// A `Ghost`, whose mark lies behind its value.
+  /// The position of a `Ghost` in the state. Its mark comes after its value.
   @frozen @usableFromInline
   struct GhostSite {
     @usableFromInline let offset: Int
     @usableFromInline let mark: Int
   }
 
-  /// A place where a counter lies if the state passes some tests.
+  /// A position that holds a counter if the state passes certain byte tests.
   @frozen @usableFromInline
   struct CounterSite {
     @usableFromInline let offset: Int
     @usableFromInline let tests: UnsafeBufferPointer<Layout.ByteTest>
 
-    /// The counter; 0 where there is none.
+    /// The counter's value, or 0 if this position holds no counter in the state.
     @_alwaysEmitIntoClient @inline(__always)
     func value(in state: UnsafeRawPointer) -> Int {
       var (isThere, index) = (true, 0)
@@ -37,7 +37,7 @@ struct Normalizer {
   /// Offsets of bytes that stay as they are, even if an effect replaces the whole state.
   @usableFromInline let constants: UnsafeBufferPointer<Int>
   @usableFromInline let ghosts: UnsafeBufferPointer<GhostSite>
-  /// For each type of counters.
+  /// The positions of the counters, grouped by type.
   @usableFromInline let counters: UnsafeBufferPointer<UnsafeBufferPointer<CounterSite>>
 
   @_alwaysEmitIntoClient @inline(never)
@@ -58,7 +58,7 @@ struct Normalizer {
     }
   }
 
-  /// Keeps erased what was erased.
+  /// Copies the constant bytes to the successor, and erases the ghosts that were erased in the source state.
   @_alwaysEmitIntoClient @inline(__always)
   func inherit(_ successor: UnsafeMutableRawPointer, from state: UnsafeRawPointer) {
     let (target, source) = (successor.assumingMemoryBound(to: UInt8.self), state.assumingMemoryBound(to: UInt8.self))
@@ -104,7 +104,7 @@ struct CounterValues {
     words.3 |= word == 3 ? bit : 0
   }
 
-  /// How many of its numbers are at most this one.
+  /// The number of elements that are at most `value`.
   @inlinable @inline(__always)
   func rank(of value: Int) -> Int {
     let (upTo, word) = (UInt64.max &>> UInt64(truncatingIfNeeded: 63 &- value), value &>> 6)

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Lists what real processes and networks can do, and those of a specification cannot.
+/// Lists the behaviours of real processes and networks that a specification leaves out.
 struct Omissions {
   private typealias Subject = (name: String, location: SourceLocation)
 
@@ -18,8 +18,9 @@ struct Omissions {
   }
 
   /// - Parameters:
-  ///   - faults: The kinds of which the behaviour needs one; empty if it needs none.
-  ///   - excluded: A kind that the budget has to rule out, or to leave no room for.
+  ///   - faults: The behaviour needs one of these kinds of faults. The list is empty if it needs none.
+  ///   - excluded: Report the omission only if the budget forbids this kind of fault, or allows fewer than two faults
+  ///     in total.
   private mutating func add(
     _ subjects: [Subject], _ faults: [FaultKind], unless excluded: FaultKind? = nil, remedy: String,
     _ text: (String) -> String
@@ -60,12 +61,14 @@ struct Omissions {
     func keepsAll(_ service: LoweredService) -> Bool { !service.transports.contains(where: \.loses) }
     add(services(where: keepsAll), [.loss], remedy: ".unordered.losing") { "lost messages of \($0)" }
     add(services { !$0.hasCopies }, [.duplication], remedy: ".unordered.duplicating") { "doubled messages of \($0)" }
+
     let ordered = services { $0.hasLateRequests && $0.transports.allSatisfy(\.isFIFO) }
     add(ordered, [], remedy: ".unordered") { "reordered messages of \($0)" }
     let exposed = services { ($0.callers + $0.answering).contains(where: \.canCrash) }
     add(exposed, [.crash], unless: .loss, remedy: ".unordered.losing, and a loss in the budget") {
       "messages of \($0) that a crash loses"
     }
+
     guard !programs.actions.contains(where: { $0.fault == .loss }) else { return }
     let losing = programs.layout.networks.filter { network in
       let transport = programs.initialStates[0].withUnsafeBytes {
@@ -81,6 +84,7 @@ struct Omissions {
   private mutating func addCalls() {
     let waiting = steps { $0.step.awaitsReplies && $0.step.call?.policy.timesOut == false }
     add(waiting, [.delay, .crash, .loss], remedy: "attempts:") { "time-outs of \($0)" }
+
     let retried = calls { call, _ in call.policy.retries && call.policy.replies == .toLastAttempt }
     add(retried, [.delay], remedy: "accepting: .toAnyAttempt") { "a late reply to \($0) that the next attempt takes" }
     for (isMethod, remedy) in [
@@ -91,8 +95,10 @@ struct Omissions {
       }
       add(numbered, [.delay], remedy: remedy) { "a late reply to \($0) that the next call takes" }
     }
+
     let uncancelled = steps { $0.isAlternative && $0.step.call != nil && $0.step.awaitsReplies }
     add(uncancelled, [], remedy: "timeout:") { "another branch of Either that cancels \($0)" }
+
     let deduplicating = calls {
       $0.isToAll && !$0.policy.takesCopies && ($0.policy.retries && $0.policy.replies == .toAnyAttempt || $1.hasCopies)
     }
@@ -109,14 +115,17 @@ struct Omissions {
     add(services { $0.answering.isEmpty && $0.store == nil }, [.crash], remedy: "a Role in place of Serve") {
       "crashes of the server of \($0)"
     }
+
     add(roles { $0.declaration.crashes == .anywhere }, [.crash], remedy: "crashes: .restarting") { "restarts of \($0)" }
     add(roles { $0.declaration.crashes == .restarting }, [.crash], remedy: "crashes: .anywhere") {
       "\($0) staying down"
     }
+
     let ending = roles {
       $0.canCrash && $0.location(of: .crashesWhenDone) == nil && $0.threads.allSatisfy { $0.graph.done != nil }
     }
     add(ending, [.crash], remedy: "MayCrashWhenDone()") { "crashes of \($0) after the last line" }
+
     let hasDisks = programs.actions.contains { $0.fault == .lostWrite }
     add(
       roles { $0.canCrash && !$0.declaration.durable.isEmpty && !hasDisks }, [.crash],
@@ -124,6 +133,7 @@ struct Omissions {
     ) {
       "writes to the durable locals of \($0) that a crash loses"
     }
+
     let answers = steps(of: programs.roles.filter(\.canCrash)) {
       $0.step.answered != nil && $0.step.crashBeforeReply == nil && $0.step.table.pointee.endOfHandler == nil
     }
@@ -148,6 +158,7 @@ struct Omissions {
     add(services { $0.answering.isEmpty && $0.store == nil }, [], remedy: "a Method with a Handle of several steps") {
       "requests that overlap in \($0)"
     }
+
     let handlers = programs.roles.flatMap(\.threads).filter { $0.end != nil }.map(\.graph.steps[0].step)
     let limits: [(count: Int, subject: Subject)] = programs.services.compactMap { service in
       let own = handlers.filter { $0.answered?.offset == service.site.offset }
@@ -171,6 +182,7 @@ struct Omissions {
         "stale reads of \($0) that are more than \(Self.changes(store.history ?? 1)) behind"
       }
     }
+
     guard store.endOfLeases == nil else {
       return add([subject], [], remedy: "expiry: .anyTime") { "a lease of \($0) that expires while its holder stalls" }
     }

@@ -16,7 +16,7 @@ struct ProgramGraph {
 
   /// A value of the program counter.
   struct Line {
-    /// As traces show it.
+    /// The title that traces show.
     var title: String
     /// The names by which `isAt` finds the line.
     var names: [String]
@@ -24,14 +24,15 @@ struct ProgramGraph {
 
   struct PlacedStep {
     let step: ProgramStep
-    /// With the procedures around it, and a number if the thread has another one of that name.
+    /// The step's name, prefixed with its enclosing procedures. It gets a number if the thread has another step with
+    /// that name.
     let name: String
     let line: Int
     let next: Point
     let other: Point?
-    /// Whether it shares its line with the other branches of a choice.
+    /// Whether the step shares its line with the other branches of a choice.
     let isAlternative: Bool
-    /// The uses of procedures that it stands in, outermost first.
+    /// The uses of procedures that enclose the step, outermost first.
     let scopes: [Int]
     let exits: [ProgramNode.Exit: Point]
     let iterations: [ProgramStep]
@@ -43,10 +44,10 @@ struct ProgramGraph {
     var exits: [ProgramNode.Exit: Point] = [:]
     /// The choice whose branch begins here.
     var choice: SourceLocation?
-    /// Whether the innermost loop is a `for` of Swift.
+    /// Whether the innermost loop is a Swift `for` loop.
     var isInFor = false
     var isConditional = false
-    /// The steps that choose for the `ForEach`es around it, outermost first.
+    /// The steps that choose the elements of the enclosing `ForEach` loops, outermost first.
     var iterations: [ProgramStep] = []
   }
 
@@ -55,9 +56,10 @@ struct ProgramGraph {
   private(set) var steps: [PlacedStep] = []
   private(set) var cleanups: [Cleanup] = []
   private(set) var options: [ProgramNode.Option: SourceLocation] = [:]
-  /// Whether an `OnCrash` stands in a branch, on which it seems to depend.
+  /// Whether an `OnCrash` is inside a branch, which wrongly suggests that it depends on that branch.
   private(set) var hasConditionalCleanup = false
-  /// Whether `Break()` or `Continue()` belongs to a `for` of Swift, which 4f62dfaa did not see as a loop.
+  /// Whether a `Break()` or `Continue()` belongs to a Swift `for` loop. The released commit 4f62dfaa did not treat
+  /// these as loops.
   private(set) var leavesFor = false
   let entry = Point()
   /// The index of the line at which the thread has ended; nil if it never ends, which can save a bit in each process.
@@ -80,7 +82,7 @@ struct ProgramGraph {
     }
   }
 
-  /// Takes its name from the first line of a handler, so that `isAt` is true only while it has a request.
+  /// Removes the names from a handler's first line, so that `isAt` is true only while the handler has a request.
   mutating func markFirstLineAsIdle() { lines[0] = Line(title: "idle", names: []) }
 
   @discardableResult
@@ -107,6 +109,7 @@ struct ProgramGraph {
         "each branch of Either has to begin with a step that is no head of a loop; to do nothing, write "
           + "Line(\"skip\") { s, me in }", at: choice)
     }
+
     switch node {
     case .sequence, .cleanup, .option:
       var parts: [ProgramNode] = []
@@ -119,6 +122,7 @@ struct ProgramGraph {
         default: parts.append(part)
         }
       }
+
       if parts.isEmpty {
         try refuseAsBranch()
         start.kind = .same(end, nil)
@@ -214,14 +218,17 @@ struct ProgramGraph {
     }
     if let flaw = step.flaw { throw refusal("\"\(step.name)\": \(flaw)", at: step.location) }
     step.isPlaced = true
+
     let qualified = (context.procedures + [step.name]).joined(separator: ".")
     var (name, number) = (qualified, 1)
     while steps.contains(where: { $0.name == name }) { (name, number) = ("\(qualified) \(number + 1)", number + 1) }
     let names = context.procedures + context.iterations.compactMap(\.iteration?.name) + [step.name, qualified, name]
+
     if context.choice == nil { point.kind = .line(addLine("", names: [])) }
     guard case .line(let line) = point.kind else { preconditionFailure("a choice has a line") }
     lines[line].title += (lines[line].title.isEmpty ? "" : " or ") + name
     lines[line].names += names
+
     var other = other
     if let waits = step.call?.policy.waits {
       guard (1...RoleTable.mostLines).contains(waits) else {
@@ -231,13 +238,14 @@ struct ProgramGraph {
       other?.kind = .line(lines.count)
       for attempt in 1...waits { addLine("\(name): waiting\(waits > 1 ? " \(attempt)" : "")", names: names) }
     }
+
     steps.append(
       PlacedStep(
         step: step, name: name, line: line, next: next, other: other, isAlternative: context.choice != nil,
         scopes: context.scopes, exits: context.exits, iterations: context.iterations))
   }
 
-  /// Looks for the line in the innermost procedure first.
+  /// Resolves the target of a `Goto`, searching from the innermost procedure outwards.
   private func resolve(_ goto: (from: Point, name: String, context: Context, location: SourceLocation))
     throws(SpecificationError)
   {
@@ -258,13 +266,14 @@ struct ProgramGraph {
     throw refusal("Goto: there is no line \"\(goto.name)\" here", at: goto.location)
   }
 
-  /// The way from a point to the next line.
+  /// The jump from a point to the next line.
   ///
-  /// - Parameter counter: The value of the program counter at a line.
+  /// - Parameter counter: Maps a line to its value of the program counter.
   func jump(from start: Point, _ counter: (Int) -> Int) throws(SpecificationError) -> Jump {
     var decisions: [Decision] = []
     var numbers: [ObjectIdentifier: Int] = [:]
     var trail: [(point: Point, location: SourceLocation?)] = []
+
     func target(of point: Point) throws(SpecificationError) -> Int {
       if let known = numbers[ObjectIdentifier(point)] { return known }
       if let first = trail.firstIndex(where: { $0.point === point }),
@@ -292,6 +301,7 @@ struct ProgramGraph {
         return number
       }
     }
+
     var jump = Jump(to: try target(of: start))
     jump.decisions = UnsafeBufferPointer(lasting: decisions.reversed())
     return jump

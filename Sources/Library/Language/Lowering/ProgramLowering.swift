@@ -6,11 +6,11 @@ struct ProgramLowering {
   private(set) var actions: [ActionTable] = []
   private(set) var roles: [LoweredRole] = []
   private(set) var services: [LoweredService] = []
-  /// By the offset of a service, the actions that can take its late requests.
+  /// For the offset of each service, the actions that can take its late requests.
   private(set) var servers: [Int: [Int]] = [:]
-  /// By action, the role that it belongs to, and what it does to that role's program counters.
+  /// For each action of a role, that role and the action's effect on the role's program counters.
   private(set) var flows: [Int: (role: Int, flow: LoweredRole.Flow)] = [:]
-  /// By action, the thread of its role that takes it.
+  /// For each action of a role, the thread that takes it.
   private(set) var threads: [Int: Int] = [:]
   private(set) var layout: Layout
   private(set) var initialStates: [[UInt64]]
@@ -18,7 +18,7 @@ struct ProgramLowering {
   /// The invariants of all `Assert`s.
   private(set) var assertions: [PropertyTable] = []
   private(set) var remarks: [(location: SourceLocation, text: String)] = []
-  /// The same system as 4f62dfaa made it, if that left steps out.
+  /// The system as the released commit 4f62dfaa built it, if that version left out steps.
   private(set) var released: TransitionSystem.ReleasedForm?
 
   init(
@@ -29,19 +29,23 @@ struct ProgramLowering {
     let layout = prefixes.applied(to: declared)
     (self.layout, self.initialStates) = (layout, initialStates)
     self.mayStop = mayStop
+
     try lowerRoles(entries.compactMap { if case .role(let role)? = $0.declaration { role } else { nil } })
+
     let serves: [LoweredService.Serve] = entries.compactMap {
       if case .server(let service)? = $0.declaration { ($0.table, service) } else { nil }
     }
     for site in layout.sites(where: { $0 == .service }).sorted(by: { $0.offset < $1.offset }) {
       if let service = try LoweredService(site, roles, serves, prefixes, initialStates) { services.append(service) }
     }
+
     func complete(_ table: inout ActionTable, answering answered: ServiceDeclaration?) {
       services.first { $0.site.offset == answered?.offset }?.complete(&table)
     }
     let names = roles.flatMap(\.names) + entries.filter { $0.declaration?.isRole != true }.map(\.table.name)
     var pending = roles[...]
-    // 4f62dfaa lacked the time-outs of calls without `attempts:`. They come last, since its tokens number the actions.
+    // The released commit 4f62dfaa lacked the timeouts of calls without `attempts:`. They come last, because its replay
+    // tokens refer to actions by number.
     var last: [(role: LoweredRole, action: LoweredRole.RoleAction)] = []
     var crashes = last
     for (var table, declaration) in entries {
@@ -66,8 +70,10 @@ struct ProgramLowering {
       }
       actions.append(table)
     }
+
     if !roles.isEmpty { for action in actions { try action.validateParameters() } }
     actions += services.map(\.loss)
+
     if !last.isEmpty || services.contains(where: \.isCorrected)
       || roles.flatMap(\.threads).contains(where: \.graph.leavesFor)
     {
@@ -75,6 +81,7 @@ struct ProgramLowering {
         layout: services.reduce(self.layout) { $1.described(in: $0, asReleased: true) }, actionCount: actions.count)
     }
     self.layout = services.reduce(self.layout) { $1.described(in: $0) }
+
     last += crashes.filter { !$0.action.table.isAddedCrash }
     last += crashes.filter { $0.action.table.isAddedCrash }
     for (role, action) in last { add(action, of: role) }
@@ -112,6 +119,7 @@ struct ProgramLowering {
         throw .program(
           of: name, declaration.location, "these processes have a Role already; threads are Routines in one Role")
       }
+
       let role = try LoweredRole(declaration, named: name, number: roles.count)
       try role.keepInitialLocals(of: initialStates)
       role.races?.learn(fromInitialStates: initialStates)
@@ -122,11 +130,13 @@ struct ProgramLowering {
       }
       stopping = declaration.mayStop(mayStop, stopping)
     }
-    // Not `??`, which would wrap the function in a thunk that proofs cannot translate.
+
+    // This avoids `??`, which would wrap the function in a thunk that proofs cannot translate.
     if let stopping { mayStop = stopping }
     for site in sites where !declarations.contains(where: { $0.offset == site.offset }) {
       throw .layout(type: "State", LayoutError("no Role says what these processes do", path: site.field))
     }
+
     do {
       initialStates = try resultCatchingTraps { [roles, initialStates] () throws(Never) in
         initialStates.map { state in roles.reduce(into: state) { $1.start(&$0) } }
@@ -139,7 +149,7 @@ extension ActionDeclaration {
   fileprivate var isRole: Bool { if case .role = self { true } else { false } }
 }
 
-/// The successor under one instance of an action; nil where that is not enabled.
+/// The successor under one instance of an action, or nil if that instance is not enabled.
 func successor(of state: [UInt64], by expand: ActionTable.Expand, _ ordinal: Int) -> [UInt64]? {
   var (successor, number): ([UInt64], UInt32) = (state, 0)
   let isEnabled = successor.withUnsafeMutableBytes { bytes in

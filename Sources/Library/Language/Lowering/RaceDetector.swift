@@ -16,15 +16,15 @@ final class RaceDetector {
     let thread: Int
     /// The lines to which the condition leads, as bits.
     let lines: UInt64
-    /// The jumps on whose way the condition lies.
+    /// The jumps that pass through the condition.
     var jumps: [Jump]
-    /// By shared local, whether the condition reads it.
+    /// For each shared local, whether the condition reads it.
     var isRead: [Bool]
     /// Whether the condition uses a computed property.
     var isComputed: Bool = false
   }
 
-  /// A condition's number has its role in the bits above these.
+  /// The low bits of a condition's number hold its index. The bits above them hold its role.
   private static let indexBits: Int = 16
 
   private let declaration: RoleDeclaration
@@ -33,7 +33,7 @@ final class RaceDetector {
   private let shared: [Layout.Field]
   private var entries: [Entry] = []
 
-  /// Nil for a role in which no such race is possible.
+  /// Returns nil for a role in which no race is possible.
   init?(of role: LoweredRole) {
     declaration = role.declaration
     threads = role.threads
@@ -99,14 +99,15 @@ final class RaceDetector {
     }
   }
 
-  /// Adds a read that has ended a search. It ignores the conditions of other roles.
+  /// Adds a read that has ended a search. Conditions of other roles are ignored.
   func learn(condition number: Int, reads offset: Int) {
     guard let index = entries.firstIndex(where: { $0.condition.reads.pointee.number == number }) else { return }
     addRead(at: offset, to: index)
     fillStepTables()
   }
 
-  /// The conditions at the beginning of a program are decided before the search begins.
+  /// Learns the reads in the initial states, because the conditions at the start of a program are evaluated before the
+  /// search.
   func learn(fromInitialStates states: [[UInt64]]) {
     for process in 0..<declaration.count {
       let start = declaration.offset + process * declaration.entryStride
@@ -132,7 +133,7 @@ final class RaceDetector {
     table.update(repeating: entry.isComputed ? 1 : 0, count: tableSize)
 
     let byOffset = table - ConditionReads.computed
-    // Where a thread has `@PerRequest` locals, a property with a setter is taken for one of them.
+    // If the thread has `@PerRequest` locals, any property with a setter is assumed to be one of them.
     if hasRequestLocals(entry.thread) { byOffset[ConditionReads.wrapped] = 1 }
     for (local, isRead) in zip(shared, entry.isRead) {
       (byOffset + local.offset).update(repeating: isRead ? 1 : 0, count: local.layout.size)
@@ -157,7 +158,8 @@ final class RaceDetector {
     }
   }
 
-  /// A local also counts as read if another value of it changes the result. That finds most reads of computed properties.
+  /// Evaluates a condition on random locals. A local also counts as read if changing it changes the result, which finds
+  /// most reads inside computed properties.
   private func tryOnSamples(_ index: Int) {
     var random = RandomSource(seed: 1, walk: 0)
     let defaults = UnsafeBufferPointer(start: declaration.table.pointee.defaults, count: declaration.localBytes + 1)

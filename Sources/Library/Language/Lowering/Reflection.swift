@@ -2,10 +2,10 @@ import DistCheckKernel
 import DistCheckSystem
 
 extension Layout {
-  /// How the bytes of a type are to be read.
+  /// The layout of a type, which describes how to interpret its bytes.
   ///
-  /// Types of the library say so themselves; structs, tuples and enums of a specification are taken apart with Swift's
-  /// reflection data.
+  /// The library's types describe their own layouts. For a specification's structs, tuples and enums, the layout comes
+  /// from Swift's reflection data.
   ///
   /// - Throws: `LayoutError` for a type that is not finite, naming the field.
   public static func of(_ type: Any.Type) throws(LayoutError) -> Layout { try Reflection(type: type).layout() }

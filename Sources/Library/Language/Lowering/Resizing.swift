@@ -4,7 +4,7 @@ import DistCheckSystem
 /// Values for constants that replace those of the model, such as those of `-D`.
 @usableFromInline
 struct ConstantChange {
-  /// The constants that it gives a value.
+  /// The names of the constants that this change sets.
   var names: Set<String> = []
   var change: (UnsafeMutableRawPointer) throws(SpecificationError) -> Void = { _ in }
 
@@ -15,8 +15,9 @@ struct ConstantChange {
 extension Model {
   /// The model with the type of the specification replaced, which gives it other sizes.
   ///
-  /// Stored constants keep the values that the model gave them. Those that it left at their defaults have the defaults of
-  /// the new sizes, which may differ: a majority, say. To lower the model throws where a value cannot be kept.
+  /// Stored constants keep the values that the model gave them. Constants that the model left at their defaults get the
+  /// defaults for the new sizes, which may differ, as for a majority. Lowering the model throws if a value cannot be
+  /// kept.
   @inlinable @inline(__always)
   public func resized<S: Specification>(to type: S.Type) -> Model {
     Model(name, S(), file: location.file, line: location.line).adopting(constantsOf: self)
@@ -37,9 +38,9 @@ extension Model {
     return model
   }
 
-  /// Gives another specification, which differs in its sizes, what this model has given its constants.
+  /// Copies the constants that this model has set into a specification with other sizes.
   ///
-  /// - Parameter names: Constants that get another value anyway.
+  /// - Parameter names: The constants to skip, because they get another value anyway.
   private func carryConstants(
     to target: UnsafeMutableRawPointer, of newType: Any.Type, except names: Set<String>
   ) throws(SpecificationError) {
@@ -62,7 +63,7 @@ extension Model {
 }
 
 extension StoredProperty {
-  /// Carries a value over to the specification with other sizes, if it is not the default.
+  /// Copies a constant's value into the specification with other sizes, unless the value is the default.
   fileprivate func carry(
     from given: UnsafeRawPointer, _ defaults: UnsafeRawPointer, to target: UnsafeMutableRawPointer,
     _ properties: [StoredProperty]

@@ -4,18 +4,18 @@ import DistCheckKernel
 struct ServiceAddresses {
   private typealias Field = Layout.Field
 
-  /// The name of the server, where that has no identity.
+  /// The name of the server, which is used if the server has no identity.
   var server = ""
-  /// By port, the role that has it, and its identities unless it is `Single`.
+  /// For each port, the name of its role, and the layout of the role's identities unless the role is `Single`.
   var callers: [(name: String, identity: Layout?)] = []
   /// Whether a request can be the last of a closed connection.
   var marksEnds = false
-  /// Nil for a service.
+  /// The name of the method, or nil for a service.
   var method: String?
   /// Whether a method needs its bags for `CallAll`, and for handlers of several steps.
   var hasRounds = false
   var hasHandlers = false
-  /// Set if a store keeps the holders of its leases, in the bag for handlers.
+  /// The layout of a key, if a store keeps its lease holders in the `handled` bag.
   var leasedKey: Layout?
 
   /// - Returns: The lists of the requests and of the replies, each with its offset in the service.
@@ -39,6 +39,7 @@ struct ServiceAddresses {
       fields[index].layout.kind = .hidden(transport, behind: messages)
       lists.append((fields[index].offset + messages.offset, list))
     }
+
     var bags: [Field] = []
     for (index, isUsed, bodies) in [(2, hasRounds, 2), (3, hasHandlers || leasedKey != nil, RoleTable.mostThreads)]
     where isUsed {
@@ -50,6 +51,7 @@ struct ServiceAddresses {
       fields[index].layout.kind = .list(list)
       bags.append(fields[index])
     }
+
     service.kind = .record([fields[0], bags.isEmpty ? fields[1] : Self.field(hiding: bags, behind: fields[1])])
     return lists
   }
@@ -62,6 +64,7 @@ struct ServiceAddresses {
     )
     envelope[2].layout.kind = .ordinal(callers.isEmpty ? [.name("")] : callers.map { .name($0.name) })
     envelope[3].layout.kind = Self.numbers(marks ?? 1)
+
     var connection = Array(envelope[1...(marks == nil ? 2 : 3)])
     if method != nil {
       let targets = envelope[1].layout.storedFields[0].layout
@@ -79,11 +82,13 @@ struct ServiceAddresses {
       // A role with one instance has no identity to show.
       connection.removeFirst()
     }
+
     connection[0].name = "caller"
     return (envelope[0], Self.field(hiding: Array(connection.dropFirst()), behind: connection[0]), target)
   }
 
-  /// An identity and the port behind it, as an enum with a case for each port. Symmetry thus knows the type of the identity.
+  /// An identity and the port that follows it, described as an enum with a case for each port. This tells symmetry
+  /// reduction the identity's type.
   private var callersOfSeveralTypes: Layout {
     let enumeration = Layout.Enumeration(
       cases: callers.map { .init(name: $0.name, payload: $0.identity) }, isOptional: false,
@@ -99,7 +104,7 @@ struct ServiceAddresses {
 
   static func numbers(_ count: Int) -> Layout.Kind { .ordinal((0..<count).map { .integer($0) }) }
 
-  /// One field that is shown as `shown`, and also holds some fields that lie behind that.
+  /// A field that is displayed as `shown`, and also contains hidden fields that follow it in memory.
   private static func field(hiding fields: [Field], behind shown: Field) -> Field {
     let start = shown.offset + shown.layout.size
     let size = (fields.last.map { $0.offset + $0.layout.size } ?? start) - start

@@ -1,15 +1,15 @@
 import DistCheckKernel
 
-/// The failures by which a search learns that it has erased too much. Nobody sees their messages.
+/// The evaluation errors that tell a search that it has erased too much. Users never see their messages.
 @usableFromInline
 enum ErasedRead {
   case ghost(number: Int)
-  /// By a line, whose place is that of `Me`.
+  /// A line reads locals that were reset. `place` is encoded as in `Me.place`.
   case locals(UInt64, place: Int)
   case watched(UInt64, lineTable: Int)
   /// A dropped request is not inert.
   case request(kind: Int)
-  /// Something looks at the requests of a service of which some are dropped.
+  /// Some code inspects the requests of a service, although some of them are dropped.
   case service(mark: Int)
   /// An unnamed condition reads a local that it was not known to read; see `RaceDetector`.
   case condition(number: Int, offset: Int)
@@ -58,31 +58,33 @@ enum ErasedRead {
 /// Erases the ghost fields that no property reads, and the locals that are dead. It also stores counters in the bits that
 /// their ranks need.
 ///
-/// The actions stay the same. What is erased is marked in the state, and the marks are handed on from state to state.
+/// The actions stay the same. Marks in the state say what is erased, and each successor inherits them.
 final class StateErasure: Erasure {
   private(set) var ghosts: [GhostField] = []
-  /// By ghost, where it lies.
+  /// The positions of each ghost in the state.
   private var ghostSites: [[Layout.Site]] = []
   private let roles: [LoweredRole]
   private let flows: [Int: (role: Int, flow: LoweredRole.Flow)]
   private let normalizer: UnsafePointer<Normalizer>?
-  /// By role, the locals that are never reset.
+  /// For each role, the locals that are never reset.
   private var watched: [UInt64]
-  /// By role, and then by thread and program counter, the locals that are known to be read before they are written.
+  /// For each role, thread and program counter, the locals that are known to be read before they are written.
   private var live: [[UInt64]]
   /// Whether states can carry the marks that tell a step that a search is learning.
   private let allowsMarks: Bool
 
-  /// Nil where there is nothing to erase.
+  /// Returns nil if there is nothing to erase.
   init?(of system: TransitionSystem, _ programs: ProgramLowering, _ normalizer: UnsafePointer<Normalizer>?) {
     (roles, flows, self.normalizer) = (programs.roles, programs.flows, normalizer)
     allowsMarks = !system.failsToRefineAtOnce
     watched = roles.map { _ in 0 }
     live = roles.map { Array(repeating: 0, count: $0.threads.count * RoleTable.mostLines) }
+
     let sites = system.layout.sites { $0 == .ghost }
     let names = sites.map(\.field).withoutRepetitions
     ghosts = names.map { GhostField(name: $0, isStored: false) }
     ghostSites = names.map { name in sites.filter { $0.field == name } }
+
     guard !ghosts.isEmpty || !roles.isEmpty || system.layout.has(\.isCounter) else { return nil }
     if !allowsMarks { _ = keepEverything() }
   }
@@ -121,6 +123,7 @@ final class StateErasure: Erasure {
     for role in roles.indices {
       for index in 0..<Self.liveCount { roles[role].table.pointee.deadLocals[index] = dead(role, at: index) }
     }
+
     var erased = system
     let states = system.initialStates.map { state in
       var state = ghosts.indices.filter { !ghosts[$0].isStored }.reduce(state) { erasing(ghost: $1, in: $0) }
@@ -130,6 +133,7 @@ final class StateErasure: Erasure {
       }
       return state
     }
+
     erased.setLayout(erasing(system.layout), initialStates: states)
     erased.ownLayout = system.ownLayout.map { erasing($0) }
     erased.growth = nil
@@ -143,7 +147,7 @@ final class StateErasure: Erasure {
         for byte in site.offset..<site.offset + site.layout.size { bytes[byte] = 0 }
         bytes[site.offset + site.layout.size - 1] = UInt8(ghost + 1)
       }
-      // The ranks of the counters that are left can have gaps now.
+      // The ranks of the remaining counters may have gaps now.
       normalizer?.pointee.renumber(bytes.baseAddress!)
     }
     return state
@@ -196,7 +200,7 @@ final class StateErasure: Erasure {
     case .locals(let locals, let place)? where roles.indices.contains(place / Self.liveCount):
       live[place / Self.liveCount][place % Self.liveCount] |= locals
     case .watched(let locals, let lineTable)?:
-      // Roles of one type with the same lines cannot be told apart.
+      // Roles with the same type and the same lines cannot be distinguished.
       for role in roles.indices where Int(bitPattern: roles[role].lineTable) == lineTable {
         watched[role] |= locals
       }
@@ -207,12 +211,14 @@ final class StateErasure: Erasure {
     return knowledge != before || keepEverything() ? .learned : .unrelated
   }
 
-  /// Liveness analysis, as compilers do it (Kildall, "A Unified Approach to Global Program Optimization", 1973).
+  /// Keeps the ghosts and locals that are read, using a compiler's live-variable analysis (Kildall, "A Unified Approach
+  /// to Global Program Optimization", 1973).
   func keep(_ accesses: StateAccesses) {
     for (index, sites) in ghostSites.enumerated() {
       let bytes = sites.flatMap { $0.offset..<$0.offset + $0.layout.size }
       if !accesses.observed.isDisjoint(with: bytes) { ghosts[index].isStored = true }
     }
+
     for role in roles.indices {
       let declaration = roles[role].declaration
       func locals(_ bytes: Set<Int>, of process: Int) -> UInt64 {
@@ -220,6 +226,7 @@ final class StateErasure: Erasure {
         return declaration.locals.filter { !bytes.isDisjoint(with: entry + $0.offset..<entry + $0.offset + $0.size) }
           .reduce(0) { $0 | 1 << UInt64($1.offset) }
       }
+
       var edges: [(flow: LoweredRole.Flow, read: UInt64, kept: UInt64)] = []
       for process in 0..<declaration.count {
         watched[role] |= locals(accesses.observed, of: process)
@@ -233,6 +240,7 @@ final class StateErasure: Erasure {
           }
         }
       }
+
       var before: [UInt64]
       repeat {
         before = knowledge
@@ -245,7 +253,7 @@ final class StateErasure: Erasure {
   }
 
   func keepForFairness(of actions: [ActionTable]) {
-    // A time-out that stays at its line only sends again.
+    // A timeout that stays at its line only resends the request.
     for (index, (role, flow)) in flows where actions[index].fairness.strength != nil && actions[index].fault != .delay {
       for line in flow.sources where flow.targets.contains(line) { live[role][line] = .max }
     }
@@ -275,7 +283,8 @@ final class StateErasure: Erasure {
 }
 
 extension TransitionSystem {
-  /// A refinement that fails in the initial states knows these by their bytes, so they must not get marks.
+  /// Whether a refinement fails in the initial states. It recognises those states by their bytes, so they must not get
+  /// marks.
   var failsToRefineAtOnce: Bool {
     properties.contains { if case .always = $0.predicate { $0.refinement != nil } else { false } }
   }

@@ -6,9 +6,9 @@ import DistCheckKernel
 /// interchangeable if an earlier request can leave something on a thread's connection, or if fairness treats them
 /// differently. Then any idle thread can take a request, just as if the handler were written several times.
 struct ThreadPool {
-  /// By thread, the step that takes a request.
+  /// For each thread, the step that takes a request.
   private var firstSteps: [UnsafeMutablePointer<StepTable>] = []
-  /// By thread, the indices of its actions.
+  /// For each thread, the indices of its actions.
   private var actions: [[Int]] = []
   /// Whether a thread's earlier requests or replies can affect its next call.
   private var hasOwnConnections: Bool = false

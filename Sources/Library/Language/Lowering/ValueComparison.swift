@@ -1,9 +1,9 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Whether two values of a type that is known only at run time are the same.
+/// Compares two values of a type that is known only at run time.
 enum ValueComparison {
-  /// - Returns: nil where that cannot be told: of closures, of instances of classes.
+  /// - Returns: Whether the values are equal, or nil if that cannot be determined, as for closures and class instances.
   static func areEqual(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ type: Any.Type) -> Bool? {
     if haveSameBytes(left, right, count: TypeSize(of: type).size) { return true }
     if let equatable = type as? any Equatable.Type { return equatable.equalityAtAddresses(left, right) }
@@ -24,7 +24,7 @@ enum ValueComparison {
     }
   }
 
-  /// Whether what is in two boxes is the same: `any Protocol`, `Any`.
+  /// Compares the contents of two existentials, such as `any Protocol` or `Any`.
   private static func areEqualInside(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ type: Any.Type) -> Bool? {
     func open<T>(_: T.Type) -> (Any, Any) {
       (left.assumingMemoryBound(to: T.self).pointee, right.assumingMemoryBound(to: T.self).pointee)
@@ -42,7 +42,8 @@ enum ValueComparison {
     return _openExistential(content, do: inside)
   }
 
-  /// False as soon as one is; nil where it is not known of one.
+  /// A three-valued `allSatisfy`: false if any result is false, otherwise nil if any result is unknown, and otherwise
+  /// true.
   fileprivate static func all<S: Sequence>(_ elements: S, _ isTrue: (S.Element) -> Bool?) -> Bool? {
     var isKnown = true
     for element in elements {
@@ -76,7 +77,7 @@ extension Array: ComparableList {
 }
 
 extension EnumMetadata {
-  /// Shows the payload of a value, which has to have one.
+  /// Calls `body` with the address of a copy of the value's payload. The value must have a payload.
   func withPayload<Result>(
     of value: UnsafeRawPointer, _ type: Any.Type, _ body: (UnsafeMutableRawPointer) -> Result
   ) -> Result {

@@ -1,18 +1,18 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Carries values over to a type that differs from theirs in sizes: from `[ID<Kind, 3>]` to `[ID<Kind, 4>]`.
+/// Converts values to a type that differs only in its sizes, for example from `[ID<Kind, 3>]` to `[ID<Kind, 4>]`.
 ///
-/// A value of the same type is copied as Swift copies it; finite types go part by part (``Layout``); arrays, sets,
-/// dictionaries, structs, tuples and enums element by element. Nothing is guessed: a map over other keys has no value for
-/// the new ones, so it is refused.
+/// A value of the same type is simply copied. Finite types are converted part by part (``Layout``). Arrays, sets,
+/// dictionaries, structs, tuples and enums are converted element by element. The conversion never guesses: a map is
+/// rejected if the keys differ, because it has no values for the new keys.
 enum ValueTransfer {
-  /// There is no such value.
+  /// The error for a value that has no counterpart in the new type.
   struct Failure: Error {
     var reason: String
   }
 
-  /// Overwrites a value.
+  /// Overwrites the value at `target` with the converted value from `source`.
   static func replace(
     _ target: UnsafeMutableRawPointer, as type: Any.Type, by source: UnsafeRawPointer, as oldType: Any.Type
   ) throws(Failure) {
@@ -23,7 +23,7 @@ enum ValueTransfer {
     try _openExistential(type, do: open)
   }
 
-  /// The value of another type.
+  /// Returns the value at `source`, converted to the type `T`.
   fileprivate static func make<T>(
     _: T.Type, from source: UnsafeRawPointer, as oldType: Any.Type
   ) throws(Failure) -> T {
@@ -35,7 +35,7 @@ enum ValueTransfer {
     return target.move()
   }
 
-  /// Writes to memory that is zero and holds no value. What was written before a failure is lost.
+  /// Writes the converted value to zeroed, uninitialised memory. After a failure, anything already written is leaked.
   private static func initialize(
     _ target: UnsafeMutableRawPointer, as type: Any.Type, from source: UnsafeRawPointer, as oldType: Any.Type
   ) throws(Failure) {
@@ -45,12 +45,14 @@ enum ValueTransfer {
       }
       return _openExistential(type, do: copy)
     }
+
     if let layout = try? Layout.of(type), let oldLayout = try? Layout.of(oldType) {
       return try FiniteTransfer(layout: oldLayout, source: source).write(to: target, as: layout)
     }
     if let collection = type as? any TransferableCollection.Type {
       return try collection.initialize(target, from: source, as: oldType)
     }
+
     switch (MetadataKind(of: type), MetadataKind(of: oldType)) {
     case (.structure, .structure), (.tuple, .tuple):
       let (fields, oldFields) = (StoredProperty.all(of: type), StoredProperty.all(of: oldType))
@@ -84,7 +86,7 @@ enum ValueTransfer {
   }
 }
 
-/// A collection of the standard library whose elements can be carried over one by one.
+/// A standard library collection whose elements can be converted one by one.
 private protocol TransferableCollection: Sequence {
   init(transferred elements: [Element])
 }
