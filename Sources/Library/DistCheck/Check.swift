@@ -10,15 +10,15 @@ public typealias Bounds = DistCheckKernel.Bounds
 /// An execution, replayed step by step.
 public typealias Trace = DistCheckKernel.Trace
 
-/// Explores every state that a specification can reach, and says what holds.
+/// Explores every reachable state of a specification, and checks its properties.
 ///
-/// For tests: `#expect(try check(Raft<3>()).holds)`. The result describes itself, with the counterexample.
+/// Use it in tests: `#expect(try check(Raft<3>()).holds)`. The result's description includes the counterexample.
 ///
 /// - Parameters:
-///   - specification: With the constants to check it for.
-///   - bounds: What the search may use; when it reaches a bound the verdict is `inconclusive`, never `holds`.
+///   - specification: The specification, with the constants to check.
+///   - bounds: The limits of the search. If the search reaches one, the verdict is `inconclusive`, never `holds`.
 /// - Returns: The verdict, counts, coverage and counterexample.
-/// - Throws: ``SpecificationError`` when the specification cannot be checked as it stands.
+/// - Throws: ``SpecificationError`` if the specification cannot be checked as written.
 @inlinable @inline(__always)
 public func check<S: Specification>(
   _ specification: S, bounds: Bounds = Bounds()
@@ -26,14 +26,14 @@ public func check<S: Specification>(
   Checker(try specification.lowered(), bounds: bounds).check().withOpenClaims
 }
 
-/// Checks a model of a specification, or follows a scenario, and ignores what it expects.
+/// Checks a model of a specification, or runs a scenario. The model's expectation is ignored.
 public func check(_ model: Model, bounds: Bounds = Bounds()) throws(SpecificationError) -> CheckResult {
   let system = try model.lowered()
   return model.script.map { ScriptRun($0, in: system).result } ?? Checker(system, bounds: bounds).check().withOpenClaims
 }
 
 extension CheckResult {
-  /// Only the command computes quantities, so a claim about one stays open here.
+  /// Only the command computes quantities, so a claim about a quantity makes the result inconclusive here.
   @usableFromInline var withOpenClaims: CheckResult {
     var result = self
     if holds && questions.contains(where: { !$0.claims.isEmpty }) { result.verdict = .inconclusive }

@@ -7,12 +7,13 @@ import DistCheckReporting
 import DistCheckScenarios
 import DistCheckSearch
 
-/// How much a specification asks of the code that it drives.
+/// The options for model-based testing, such as the number and length of the runs.
 public typealias DriveOptions = DistCheckMessages.DriveOptions
-/// The result of letting a specification drive real code. It describes itself, with the shrunk failure.
+/// The result of model-based testing. Its description includes the shrunk failure, if there is one.
 public typealias DriveReport = DistCheckMessages.DriveReport
 
-/// The actions of a thin specification: a driver lists the steps, and reports the states.
+/// The actions of a thin specification, which has no steps of its own. The driver lists the steps and reports the
+/// states.
 ///
 /// ```swift
 /// var actions: Actions<State> { DriverSteps() }
@@ -27,7 +28,8 @@ public func DriverSteps<State: BitwiseCopyable>(file: String = #fileID, line: In
   specificationFailure("a thin specification has no steps of its own; use distcheck drive")
 }
 
-/// Real code that a specification tests within this process. An error that it throws is a finding.
+/// Connects a specification to real code in the same process, for model-based testing. Any error that it throws is
+/// reported as a finding.
 public protocol Driver {
   /// A reply as in the protocol of `distcheck drive`, such as `["state": ["holder": holder]]`. Values can be numbers, strings,
   /// optionals, collections, structs and enums.
@@ -39,9 +41,10 @@ public protocol Driver {
   mutating func take(_ action: String, _ arguments: [LogValue]) throws -> Reply
 }
 
-/// Lets a specification choose steps and a driver take them, and shrinks the first difference.
+/// Runs model-based tests: the specification chooses steps, and the driver executes them. The first failing run is
+/// shrunk.
 ///
-/// For tests: `#expect(try drive(Lock<3>(), LockDriver()).agrees)`.
+/// Use it in tests: `#expect(try drive(Lock<3>(), LockDriver()).agrees)`.
 @inlinable @inline(__always)
 public func drive<S: Specification>(_ specification: S, _ driver: some Driver, _ options: DriveOptions = DriveOptions())
   throws -> DriveReport
@@ -49,7 +52,7 @@ public func drive<S: Specification>(_ specification: S, _ driver: some Driver, _
   try drive(Model("\(S.self)", specification), driver, options, beside: S.models)
 }
 
-/// The same for a model. The scenarios and the counterexamples of the other models are run first.
+/// Runs model-based tests for a model. The scenarios and the counterexamples of the other models are run first.
 public func drive(
   _ model: Model, _ driver: some Driver, _ options: DriveOptions = DriveOptions(), beside others: Models = []
 ) throws -> DriveReport {
@@ -77,7 +80,7 @@ extension [Model] {
   }
 }
 
-/// Lets a `Driver` speak the protocol.
+/// Adapts a `Driver` in this process to the protocol of `distcheck drive`.
 private final class LocalDriver: DriverConnection {
   private let pristine: any Driver
   private var driver: any Driver
@@ -98,6 +101,7 @@ private final class LocalDriver: DriverConnection {
         ? driver.reset(seed: reset["seed"].integer, initial: reset["initial"])
         : driver.take(root["action"].string, root["args"].elements)
     } catch { reply = ["error": "\(error)"] }
+
     let text = Self.json(reply).description.utf8
     line.deallocate()
     line = .allocate(byteCount: text.count, alignment: 1)
@@ -120,6 +124,7 @@ private final class LocalDriver: DriverConnection {
       return Int(exactly: number).map(JSON.integer) ?? .string("\(number)")
     }
     if let simple = (value as? Bool).map(JSON.boolean) ?? (value as? Double).map(JSON.number) { return simple }
+
     switch mirror.displayStyle {
     case .collection, .set: return .array(children.map(json))
     case .dictionary:

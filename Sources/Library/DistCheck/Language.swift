@@ -1,2 +1,2 @@
-// A specification imports this module alone.
+// A specification needs to import only this module.
 @_exported import DistCheckLanguage

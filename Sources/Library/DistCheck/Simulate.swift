@@ -5,12 +5,12 @@ import DistCheckSimulation
 
 /// The result of random walks through one model.
 public typealias SimulationResult = DistCheckKernel.SimulationResult
-/// How a random search chooses its steps, and what it may use.
+/// The options of a random simulation: how it chooses its steps, and its limits.
 public typealias SimulationOptions = DistCheckKernel.SimulationOptions
-/// Which of the enabled instances a walk takes.
+/// How a random walk chooses among the enabled instances.
 public typealias SimulationStrategy = DistCheckKernel.SimulationStrategy
 
-/// Walks at random through a specification, and returns what was wrong on the way. Proves nothing.
+/// Runs random walks through a specification, and returns the violations that it finds. Finding none proves nothing.
 ///
 /// Use it in tests of models that are too large to be explored. Give it a number of walks or a time; otherwise it ends
 /// only when it finds something.
@@ -21,7 +21,7 @@ public func simulate<S: Specification>(
   simulate(system: try specification.lowered(), options)
 }
 
-/// Walks at random through a model of a specification, and ignores what the model expects.
+/// Runs random walks through a model of a specification. The model's expectation is ignored.
 public func simulate(_ model: Model, _ options: SimulationOptions) throws(SpecificationError) -> SimulationResult {
   simulate(system: try model.lowered(), options)
 }

@@ -3,11 +3,13 @@ import DistCheckMappings
 
 /// Runs a ``RecordedObject`` for the search of `distcheck history`, which knows operations and states only as numbers.
 ///
-/// A type that is not deterministic may be in several states after one order of operations. One number stands for all of
-/// them, so the search needs no further choice (the subset construction). Even numbers are single objects, and odd ones sets.
+/// A nondeterministic object may be in several states after one sequence of operations. One number represents that
+/// whole set, so the search needs no extra choice (the subset construction). Even numbers are single objects, and odd
+/// numbers are sets.
 @_documentation(visibility: internal)
 public final class ObjectHost<Object: RecordedObject> {
-  /// Three arrays, since a step would copy a whole tuple for each of its parts.
+  /// The operations are kept in three parallel arrays, because a step would otherwise copy a whole tuple to read each
+  /// part.
   @usableFromInline @exclusivity(unchecked) var operations: [Object.Operation] = []
   @usableFromInline @exclusivity(unchecked) var responses: [Object.Response?] = []
   @usableFromInline @exclusivity(unchecked) var isReadOnly: [Bool] = []
@@ -22,7 +24,7 @@ public final class ObjectHost<Object: RecordedObject> {
   /// Decodes the next operation.
   ///
   /// - Parameter kind: Becomes 1 if the operation is read-only, 0 if it is not, and -1 if it cannot be decoded.
-  /// - Returns: Its key, or the error. The text is valid until the next call.
+  /// - Returns: The operation's key, or an error message. The text is valid until the next call.
   @inlinable
   public func add(_ json: UnsafePointer<CChar>, _ kind: UnsafeMutablePointer<Int>) -> UnsafePointer<CChar> {
     do {
@@ -47,7 +49,8 @@ public final class ObjectHost<Object: RecordedObject> {
     _ = objects.number(of: Object())
   }
 
-  /// - Returns: -1 if the operation cannot have returned what it did, and -2 if it was not read-only as it claimed.
+  /// - Returns: The state after the operation. It is -1 if the operation cannot have returned its recorded response,
+  ///   and -2 if the operation claims to be read-only but changes the object.
   @inlinable
   public func state(after index: Int, in state: Int) -> Int {
     while !results.isEmpty { results.removeLast() }
@@ -129,7 +132,7 @@ final class CallDecoder {
 
   @usableFromInline
   func keep(_ string: String) -> UnsafePointer<CChar> {
-    // A zero would end the text, and so make two keys one.
+    // A NUL byte would end the C string early, and could make two different keys equal.
     let bytes = (string.utf8.contains(0) ? string.debugDescription : string).utf8CString
     text.deallocate()
     text = .allocate(capacity: bytes.count)

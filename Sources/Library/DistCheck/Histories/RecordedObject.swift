@@ -1,8 +1,8 @@
 import DistCheckLanguage
 import DistCheckLogs
 
-/// A type against which `distcheck history --object` checks a recorded history: how the store behaves while nobody shares
-/// it.
+/// The sequential specification against which `distcheck history --object` checks a recorded history. It describes how
+/// the store behaves when operations run one at a time.
 ///
 /// ```swift
 /// struct Tickets: RecordedObject {
@@ -17,7 +17,7 @@ import DistCheckLogs
 /// }
 /// ```
 /// Its state can have arrays, sets, dictionaries and strings. If its state is finite, the type can also be a
-/// ``SequentialObject``, and so serve `Linearizable` in a specification.
+/// ``SequentialObject``, so that a specification can use it with `Linearizable`.
 public protocol RecordedObject: Hashable {
   associatedtype Operation
   associatedtype Response: Equatable
@@ -31,17 +31,19 @@ public protocol RecordedObject: Hashable {
   /// The other possible results of the operation in this state, if the object is not deterministic. By default, none.
   func otherOutcomes(of operation: Operation) -> [(object: Self, response: Response)]
 
-  /// The operation that a call of the history stands for.
+  /// Decodes the operation from a call in the history.
   static func operation(of call: RecordedCall) throws -> Operation
 
-  /// The response that an operation returned. It is not asked of operations with unknown outcome, which may return any.
+  /// Decodes the response that an operation returned. It is not called for operations with an unknown outcome, which
+  /// may return anything.
   static func response(_ result: LogValue, to operation: Operation) throws -> Response
 
-  /// Operations with different keys must not affect each other. Each key then has an object of its own, which is much
-  /// faster to check. By default there is one object.
+  /// The key of an operation. Operations with different keys must not affect each other. Each key then gets its own
+  /// object, which is much faster to check. By default there is only one object.
   static func key(of operation: Operation) -> String
 
-  /// Whether an operation never changes the state. The search need not try such operations in every order. By default, no.
+  /// Whether an operation never changes the state. The search need not try such operations in every order. The default
+  /// is false.
   static func isReadOnly(_ operation: Operation) -> Bool
 }
 
@@ -56,7 +58,7 @@ extension RecordedObject {
   @inlinable public static func isReadOnly(_ operation: Operation) -> Bool { false }
 }
 
-/// An operation as a history has it. Keywords of EDN are strings, and its sets are arrays.
+/// An operation as it is recorded in a history. EDN keywords become strings, and EDN sets become arrays.
 public struct RecordedCall {
   /// The field `f`.
   public let name: String

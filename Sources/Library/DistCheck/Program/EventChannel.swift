@@ -10,18 +10,21 @@ import Synchronization
 final class EventChannel: Sendable {
   let request: Request
   private let output: Int32
-  /// How many events were written; nil where events are for people to read, one a line.
+  /// The number of events written so far, or nil if events are written as readable text, one per line.
   private let eventCount: Mutex<UInt64?>
 
-  /// Takes both descriptors away from the specification: what it prints itself goes to standard error, and it reads nothing.
+  /// Takes over standard input and output. Anything that the specification prints goes to standard error, and it cannot
+  /// read the request.
   ///
-  /// Without arguments the request is a frame on standard input. That is held open: it ends when the command does, and then
-  /// this process ends, too. An argument is a request in JSON, to run a specification by hand or under a profiler.
+  /// Without arguments, the request is a frame on standard input. The command holds that pipe open, so it closes when
+  /// the command exits, and this process then exits too. To run a specification by hand or under a profiler, pass a
+  /// JSON request as the argument.
   init() {
     output = duplicate(1)
     dup2(2, 1)
     ce_silence_trials()
     signal(SIGPIPE, SIG_IGN)
+
     if CommandLine.arguments.count > 1 {
       eventCount = Mutex(nil)
       guard let request = try? JSON(parsing: CommandLine.arguments[1])?.decoded(as: Request.self) else {
@@ -30,6 +33,7 @@ final class EventChannel: Sendable {
       self.request = request
       return
     }
+
     eventCount = Mutex(0)
     let input = duplicate(0)
     let nothing = open("/dev/null", O_RDONLY)
@@ -37,6 +41,7 @@ final class EventChannel: Sendable {
       dup2(nothing, 0)
       close(nothing)
     }
+
     request = Self.readRequest(input)
     ce_watch(
       input,
@@ -48,7 +53,7 @@ final class EventChannel: Sendable {
 
   /// From now on, a signal or the time limit asks the task to stop and report.
   ///
-  /// - Returns: A function that says whether either has come.
+  /// - Returns: A function that says whether a signal has arrived or the time limit has passed.
   @discardableResult func beginSearch(timeoutMilliseconds: Int? = nil) -> () -> Bool {
     catchInterrupts()
     if let timeoutMilliseconds { ce_set_time_limit(Int64(timeoutMilliseconds)) }
@@ -76,7 +81,7 @@ final class EventChannel: Sendable {
     exit(Status.usage.exitCode)
   }
 
-  /// Any thread may send.
+  /// Sends an event to the command. It is safe to call from any thread.
   func send(_ event: Event) {
     eventCount.withLock { number in
       guard let count = number else { return write(Array("\((try? JSON(encoding: event)) ?? .null)\n".utf8)) }
@@ -110,7 +115,8 @@ final class EventChannel: Sendable {
   }
 }
 
-/// A descriptor far from those that a specification would guess, and not for what it runs.
+/// Duplicates a descriptor to a high number that a specification is unlikely to use. Child processes do not inherit the
+/// copy.
 private func duplicate(_ descriptor: Int32) -> Int32 {
   let high = fcntl(descriptor, F_DUPFD_CLOEXEC, 100)
   return high >= 0 ? high : fcntl(descriptor, F_DUPFD_CLOEXEC, 3)

@@ -23,7 +23,7 @@ extension Model {
       + (faultBudget == .unlimited ? [] : [".faults(\(budget))"]) + (mayStop ? [".mayStopAnywhere()"] : [])
   }
 
-  /// Without its sizes. Another specification may list the model.
+  /// The name of the model's type, without its sizes. It can differ from the specification that lists the model.
   var specificationName: String { "\(type)".prefix { $0 != "<" }.split(separator: ".").last.map(String.init) ?? "" }
 
   var traits: ModelTraits {

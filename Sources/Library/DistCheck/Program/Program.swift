@@ -7,7 +7,7 @@ import DistCheckReporting
 import DistCheckSearch
 import DistCheckSystem
 
-/// Finds the model that a request is about, and hands it to the type for its task.
+/// Finds the model that a request refers to, and runs the requested task on it.
 struct Program {
   let entries: [SpecificationProgram.Entry]
   let logEntry: SpecificationProgram.LogEntry?
@@ -18,6 +18,7 @@ struct Program {
     guard channel.request.version == Request.currentVersion else {
       throw .internalError("the compiled specification is of another version of distcheck")
     }
+
     channel.send(.began(.models))
     SpecificationProgram.mutant = task.subject?.mutant ?? 0
     switch task {
@@ -62,10 +63,10 @@ struct Program {
     return all
   }
 
-  /// Nil if the command has not found the declaration of the model's type.
+  /// The names of a model's sizes, or nil if the command has not found the declaration of the model's type.
   func sizeNames(of model: Model) -> [String]? { entries.first { $0.owns(model) }?.sizeNames }
 
-  /// The sizes of a model. Tokens and checkpoints have only as many as the specification that lists it.
+  /// The sizes of a model. Replay tokens and checkpoints store only as many sizes as the listing specification has.
   func sizes(of model: Model, listedBy entry: SpecificationProgram.Entry) -> [(String, Int)] {
     Array(zip(sizeNames(of: model) ?? entry.sizeNames, model.sizes.prefix(entry.sizeNames.count)))
   }
@@ -80,11 +81,11 @@ struct Program {
     return try Target(all[subject.model].model, of: all[subject.model].entry, subject, in: self)
   }
 
-  /// The model that the mapping of a log names; without a mapping, that of the subject.
+  /// The model that the log mapping names, or the subject's model if there is no mapping.
   private func mapped(_ subject: Request.Subject) throws(Event.Failure) -> Target {
     guard let logEntry else { return try find(subject) }
     let model = try evaluate("the specification that \(logEntry.name) names fails", logEntry.model).get()
-    // With the names of its sizes, the specification is the same as the one that a check of it knows.
+    // Use the same size names as a check of this specification would, so that both see the same system.
     let name = model.specificationName
     let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []
     let entry = SpecificationProgram.Entry(name: name, sizeNames: sizeNames, models: { [] }, type: model.type)
@@ -101,6 +102,7 @@ struct Program {
           try catchingTraps { constants = model.constants }
         } catch { failure = .evaluation(error, in: "its constants cannot be shown", model: model) }
       }
+
       let sizes = self.sizes(of: model, listedBy: entry).map { JSON.Member(key: $0, value: .integer($1)) }
       var description = Event.ModelDescription(
         index: index, name: model.name, specification: entry.name, sizes: .object(sizes),
@@ -132,9 +134,11 @@ struct Program {
       return channel.send(
         .abandoned(error.isToldByAnother ? nil : failure, isJoined: false, isKnownToAll: error.isKnownToAll))
     }
-    // A rank that a signal had killed would leave the others waiting.
+
+    // If a signal killed this rank, the others would be left waiting.
     catchInterrupts()
     channel.send(.joined(rank: world.rank))
+
     for search in distribution.searches {
       guard world.sum(ce_interrupted() ? 1 : 0) == 0 else { break }
       ProgramNumbers.beginAnew()
@@ -145,6 +149,7 @@ struct Program {
       } catch { channel.send(.failed(error)) }
       if world.rank == 0 { Checker.dismiss(world) } else { channel.send(.followed) }
     }
+
     world.close()
   }
 }

@@ -38,7 +38,8 @@ public enum SpecificationProgram {
       return name[..<((name.hasSuffix(">") ? name.lastIndex(of: "<") : nil) ?? name.endIndex)]
     }
 
-    /// Other sizes and open sizes are those of this specification, so they would say nothing of another one that it lists.
+    /// Throws unless the model is an instance of this specification. Changed sizes and symbolic parameters apply only
+    /// to this specification, not to others that it lists.
     func requireOwn(_ model: Model) throws(Event.Failure) {
       if owns(model) { return }
       throw .usage(
@@ -79,29 +80,31 @@ public enum SpecificationProgram {
     }
   }
 
-  /// The change that is in force, of those that `distcheck mutate` has written into the specification; 0 for none.
+  /// The number of the active mutant, among those that `distcheck mutate` has written into the specification, or 0 for
+  /// none.
   @usableFromInline nonisolated(unsafe) static var mutant = 0
 
-  /// Whether a change is in force. The mutated specification asks at each changed place.
+  /// Whether a mutant is active. The mutated specification calls this at each mutated place.
   @inlinable
   public static func isMutant(_ number: Int) -> Bool { mutant == number }
 
-  /// Says which calls the text of the specification has, so that its states need no room for the others.
+  /// Declares which calls occur in the specification's source, so that its states need no room for the others.
   public static func declare(leavesLines: Bool, disconnects: Bool) {
     SourceTraits.leavesLines = leavesLines
     SourceTraits.disconnects = disconnects
   }
 
-  /// - Parameter log: The mapping of a log, where one was compiled with the specification.
+  /// - Parameter log: The log mapping, if one was compiled with the specification.
   public static func run(_ entries: [Entry], log: LogEntry? = nil) -> Never {
     let channel = EventChannel()
     do throws(Event.Failure) {
       try Program(entries: entries, logEntry: log, channel: channel).run(channel.request.task)
     } catch { channel.send(.failed(error)) }
     channel.send(.done)
-    // MPICH 5 takes leave of its launcher in an exit handler. Without that the launcher kills the other ranks.
+    // MPICH 5 disconnects from its launcher in an exit handler. If that does not run, the launcher kills the other
+    // ranks.
     if case .distribute = channel.request.task { exit(0) }
-    // Z3 may ignore an interrupt and still be running. `exit` would destroy its global objects under it.
+    // Z3 may ignore an interrupt and still be running. `exit` would destroy its global objects while it uses them.
     fflush(nil)
     _exit(0)
   }

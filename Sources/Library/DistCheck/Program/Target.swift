@@ -14,20 +14,21 @@ protocol ModelTask {
 extension ModelTask {
   var channel: EventChannel { target.program.channel }
   var model: Model { target.model }
-  /// The path of the specification, as it stands in reports.
+  /// The path of the specification, as it appears in reports.
   var specification: String { channel.request.path }
 
   /// The LLVM IR in a file; nil if the program cannot read its own executable.
   func programCode(at path: String) -> ProgramCode? { ProgramCode(path: path, specification: specification) }
 }
 
-/// The model that a request is about, with the constants, the budget and the start that the request gives it.
+/// The model that a request refers to, with the constants, the fault budget and the starting point that the request
+/// sets.
 struct Target {
   let program: Program
   let subject: Request.Subject
   let entry: SpecificationProgram.Entry
   var model: Model
-  /// The `Sometimes` properties of which a path is wanted.
+  /// The `Sometimes` properties for which a witness path is wanted.
   var witnesses: [String] = []
 
   init(_ declared: Model, of entry: SpecificationProgram.Entry, _ subject: Request.Subject, in program: Program)
@@ -37,13 +38,17 @@ struct Target {
     self.subject = subject
     self.entry = entry
     if entry.resize != nil { try entry.requireOwn(declared) }
-    // Other constants and sizes drop the claims about quantities by themselves. A mutant has to keep them.
+
+    // `--faults` and `--from` drop the claims about quantities. Changing constants or sizes drops them anyway, and a
+    // mutant has to keep them.
     let given = subject.faults != nil || subject.start != nil ? declared.withoutClaims() : declared
-    // Sizes come as constants only for a model that cannot be resized. Its present sizes need no setting.
+
+    // Sizes arrive as constants only for a model that cannot be resized. Ignore those that match its current sizes.
     let sizes = zip(entry.owns(declared) ? [] : program.sizeNames(of: declared) ?? [], declared.sizes)
     let settings = subject.constants.map { (name: $0.name, text: $0.text) }.filter { setting in
       !sizes.contains { $0 == setting.name && $1 == Int(setting.text) }
     }
+
     let result = try evaluate("its constants fail with these sizes", model: given) { () throws(ConstantError) in
       let resized = entry.resize?(given) ?? given
       return settings.isEmpty ? resized : try resized.setting(settings)
@@ -55,20 +60,21 @@ struct Target {
       let list = names.isEmpty ? "it has none" : "it has \(names.joined(separator: ", "))"
       throw .usage("\(entry.name) has no constant \"\(error.name)\": \(list)")
     }
+
     if let budget { model = model.faults(budget) }
   }
 
   var budget: FaultBudget? { subject.faults.flatMap { FaultBudget($0) } }
 
-  /// The model with any number of faults. A budget wraps the actions, so analyses of their code need this one.
+  /// The target without a fault budget. A budget wraps the actions, so analyses of their code need this version.
   var unlimited: Target {
     var target = self
     target.model = model.faults(.unlimited)
     return target
   }
 
-  /// The system that begins where `--from` says. Goals may lie before that, so `Sometimes` properties are left out unless
-  /// a witness is wanted.
+  /// The system, starting where `--from` says. A goal may have been reached before that point, so `Sometimes`
+  /// properties are then left out unless a witness is wanted.
   func system() throws(Event.Failure) -> TransitionSystem {
     let system = try wholeSystem()
     guard let execution = try start(in: system) else { return system }
@@ -94,18 +100,20 @@ struct Target {
     throw failure(.noSuchProperty(name))
   }
 
-  /// The system from its own initial states on.
+  /// The system with its own initial states, ignoring `--from`.
   func wholeSystem() throws(Event.Failure) -> TransitionSystem {
     program.channel.send(.began(.start))
     var system: TransitionSystem
     var declaration: String?
     do { system = try model.lowered() } catch { throw failure(error) }
+
     ignoringTraps { [constants = system.constants] in declaration = model.declaration(with: constants) }
     system.declaration = declaration
     system.modifiers = model.modifiers
     let sizes = program.sizes(of: model, listedBy: entry)
     system.storedSizeNames = Array(entry.sizeNames.prefix(sizes.count))
     system.constants = sizes.map { (name: $0, value: .integer($1)) } + system.constants
+
     guard let wanted = subject.shownValues else { return system }
     let names = system.views.map(\.name)
     for name in wanted where !names.contains(name) {
@@ -125,6 +133,7 @@ struct Target {
     func refusal(_ reason: String) -> Event.Failure {
       .usage("--from \(name): \(reason)")
     }
+
     let scenarios = [model] + (try program.models()).map(\.model)
     if let scenario = scenarios.first(where: { $0.name == name && $0.script != nil }), let script = scenario.script {
       let run = ScriptRun(scenario.type == model.type ? script : script.withoutChecks, in: system)
@@ -135,6 +144,7 @@ struct Target {
       }
       return end
     }
+
     guard let token = ReplayToken(name) else { throw refusal("neither a scenario nor a token") }
     guard system.accepts(token) else { throw refusal("neither a scenario nor a token of the model \"\(model.name)\"") }
     var trace: Trace?
@@ -152,7 +162,8 @@ struct Target {
     switch error {
     case .fault(let fault): return .evaluation(fault, in: "the specification fails before its first step", model: model)
     case .typeFault(let type, let fault):
-      // A type that the library refuses is wrong as it is written. A trap is an evaluation error.
+      // A type that the library rejects is a mistake in the specification's source, whereas a trap is an evaluation
+      // error.
       return .evaluation(
         fault, in: "\(type) fails", model: model, status: fault.isTrap ? .evaluationError : .notASpecification)
     case .assumption(_, let location): return refusal(.assumption, at: location)

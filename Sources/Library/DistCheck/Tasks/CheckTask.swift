@@ -10,13 +10,14 @@ import DistCheckSearch
 struct CheckTask: ModelTask {
   let target: Target
   private let request: Request.Check
-  /// Nil unless the search is distributed.
+  /// The connection to the other ranks, or nil unless the search is distributed.
   private let world: Communicator?
   /// The system without symmetry and reductions.
   private let plain: TransitionSystem
 
   init(_ given: Target, _ request: Request.Check, in world: Communicator?) throws(Event.Failure) {
-    // A search for the fewest faults goes through budgets of its own. Lowering refuses an unknown kind of fault.
+    // A search for the fewest faults sets its own budgets. Lower the model first, because lowering rejects unknown
+    // kinds of faults.
     if request.fewestFaults != nil && !request.allowsUnknownFaults { _ = try given.system() }
     var target = request.fewestFaults == nil ? given : given.unlimited
     target.witnesses = request.witnesses
@@ -28,7 +29,7 @@ struct CheckTask: ModelTask {
 
   func run() throws(Event.Failure) {
     if let script = model.script, target.subject.start == nil {
-      // A scenario is no search, so rank 0 follows it alone.
+      // A scenario needs no search, so rank 0 runs it alone.
       guard let world, world.rank > 0 else {
         return try ScenarioTask(target: target, script: script, system: plain).run()
       }
@@ -73,7 +74,7 @@ struct CheckTask: ModelTask {
 
   private var wantsReduction: Bool { request.reductionCode != nil || request.reductionFile != nil }
 
-  /// Refuses options that do not go with the model, before any time is spent on an analysis.
+  /// Rejects options that conflict with the model, before any time is spent on an analysis.
   private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
     var wishes = checker(of: system).wishes
     for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction) }
@@ -174,11 +175,13 @@ struct CheckTask: ModelTask {
     {
       expectation.outcome = .holds
     }
+
     // A depth-first search takes longer paths, and counts a state each time that it explores it.
     if request.options.strategy != .breadthFirst {
       expectation.generatedStates = nil
       expectation.depth = nil
     }
+
     // Allocations and conditions take further evaluations. After a signal or a time limit, there is no time for them.
     let isOver = result.isComplete || result.stopReason == .maxStates || result.stopReason == .maxDepth
     var report = Report(
@@ -187,6 +190,7 @@ struct CheckTask: ModelTask {
       expectation: Report.Expectation(
         outcome: expectation.outcome.description, mismatches: expectation.mismatches(result)),
       abridgesTraces: request.abridgesTraces)
+
     if request.fewestFaults != nil && result.verdict != .inconclusive && result.stopReason != nil
       && report.expectation.isMet
     {
@@ -195,6 +199,7 @@ struct CheckTask: ModelTask {
     if system.lateRequests != nil && !report.expectation.isMet && expectation.withoutCounts.mismatches(result).isEmpty {
       report.expectation.mismatches.append("expected counts are those of --keep-late-requests")
     }
+
     report.declaredProperties = plain.properties.map(\.name) + plain.quantities.map(\.question.name)
     report.markov = markov
     for index in report.quantities.indices where markov != nil { report.quantities[index].notes = system.rateNotes }

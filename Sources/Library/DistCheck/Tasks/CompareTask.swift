@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckMessages
 import DistCheckSearch
 
-/// Tells what this build says of the first states, for a comparison with another one.
+/// Sends this build's results for the first states, so that the command can compare them with another build's.
 struct CompareTask: ModelTask {
   let target: Target
   let request: Request.Comparison

@@ -5,7 +5,7 @@ import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
 
-/// Tests a driver against a model.
+/// Runs model-based tests of a driver against a model.
 struct DriveTask: ModelTask {
   let target: Target
   let request: Request.Driving
@@ -16,10 +16,12 @@ struct DriveTask: ModelTask {
     if let states = try interpreter()?.initialStates(system.layout) {
       system.initialStates = states.map { system.canonical($0) }
     }
+
     // A program with a mapping is compiled without models.
     let others =
       target.program.logEntry != nil
       ? [] : try target.program.models().filter { $0.entry.name == target.entry.name }.map(\.model)
+
     channel.beginSearch(timeoutMilliseconds: request.options.timeoutMilliseconds)
     let campaign = Campaign(system, request.options) { ce_interrupted() }
     campaign.sources = others.sources(for: system, seed: request.options.seed)
@@ -29,17 +31,19 @@ struct DriveTask: ModelTask {
         do throws(Event.Failure) { return try interpreter()! } catch { throw .failed(error) }
       }
     }
+
     var report = try campaign.run(
       (0..<request.drivers).map {
         DriverProcess(
           request.command, number: $0, limit: request.replyMilliseconds.map { .milliseconds($0) },
           isStopped: campaign.givesUpWaiting)
       })
+
     (report.specification, report.model) = (specification, target.program.logEntry?.name ?? model.name)
     channel.send(.driven(report))
   }
 
-  /// The mapping, ready for its first line. There is no log to look at beforehand.
+  /// The log mapping, ready for its first line. Its preview is empty, because no log exists yet.
   private func interpreter() throws(Event.Failure) -> LogInterpreter? {
     guard let entry = target.program.logEntry else { return nil }
     let interpreter = entry.interpreter()

@@ -17,13 +17,13 @@ struct ExplainTask: ModelTask {
     self.target = target
     self.request = request
     var system = try target.unlimited.system().withoutChance(for: "--why-not and --explain-guards")
-    // The questions are about whole states.
+    // Explanations need complete states, so turn off erasure and views.
     system.erasure = nil
     system.abstractView = nil
     self.system = system
   }
 
-  /// How many states are looked at where no single one is asked about.
+  /// The maximum number of states to examine when the request does not name a single state.
   private static let mostStates = 10_000
 
   func run() throws(Event.Failure) {
@@ -33,9 +33,11 @@ struct ExplainTask: ModelTask {
     else {
       throw .internalError("--why-not: the compiled specification cannot read its own file")
     }
+
     guard let name = request.name else { return explainGuards(explainer) }
     let last = try request.token.map { token throws(Event.Failure) in try lastState(of: token) }
     if let last, last == nil { return channel.send(.explained(nil)) }
+
     var report: ExplanationReport
     do throws(ExplanationError) {
       if let action = system.actions.first(where: { $0.name == name }) {
@@ -56,10 +58,11 @@ struct ExplainTask: ModelTask {
     } catch {
       throw .specification(.usage, "--why-not \(name): \(error.reason)", model: model)
     }
+
     channel.send(.explained(report))
   }
 
-  /// Says how often each condition of each guard is false, and which can be left out.
+  /// Reports how often each condition of each guard is false, and which conditions could be removed.
   private func explainGuards(_ explainer: Explainer) {
     let bounds = Bounds(maxStates: 100_000, timeout: .seconds(5))
     let result = Checker(system, bounds: bounds).check()
@@ -70,6 +73,7 @@ struct ExplainTask: ModelTask {
         report = self.report(on: action.name)
         report.refusal = error.reason
       }
+
       for reasonIndex in report.reasons.indices where holds && !ce_interrupted() {
         let reason = report.reasons[reasonIndex]
         report.reasons[reasonIndex].isIdle = explainer.holds(
@@ -80,7 +84,7 @@ struct ExplainTask: ModelTask {
     }
   }
 
-  /// Nil if the token is of another system.
+  /// The last state of a token's execution, or nil if the token belongs to another system.
   private func lastState(of token: String) throws(Event.Failure) -> [UInt64]? {
     guard let token = ReplayToken(token) else { throw .usage("--replay: \"\(token)\" is no token") }
     do throws(ReplayFailure) { return try Checker(system).replay(token).trace.lastState } catch {
@@ -150,13 +154,14 @@ extension ModelTask {
       enabled: 0, reasons: reason.map { [.init($0, instance: "")] } ?? [])
   }
 
-  /// Conditions of guards and invariants with one outcome; nil where the program cannot read itself.
+  /// The conditions in guards and invariants that are constant or never evaluated. Nil if the program cannot read its
+  /// own code, or if the analysis traps.
   func conditionCoverage(_ system: TransitionSystem, code: String) -> Report.ConditionCoverage? {
     guard let program = programCode(at: code),
       let explainer = Explainer(system, program, specification: specification)
     else { return nil }
     var coverage: Explainer.ConditionCoverage?
-    // In states that no run reaches, the code can fail.
+    // The specification's code can trap in states that are not reachable.
     ignoringTraps { coverage = explainer.conditionCoverage(timeout: .seconds(2)) { ce_interrupted() } }
     guard let coverage else { return nil }
     return Report.ConditionCoverage(

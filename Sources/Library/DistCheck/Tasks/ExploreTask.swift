@@ -5,7 +5,7 @@ import DistCheckReporting
 import DistCheckScenarios
 import DistCheckSearch
 
-/// Says where an execution has come to, and what can happen next.
+/// Reports the current state of an execution, and the steps that can come next.
 struct ExploreTask: ModelTask {
   let target: Target
   let request: Request.Exploring
@@ -17,12 +17,12 @@ struct ExploreTask: ModelTask {
     system = try target.wholeSystem()
   }
 
-  /// The most steps that are listed of one state.
+  /// The maximum number of steps to list for one state.
   private static let mostSteps = 1_000
 
   func run() throws(Event.Failure) {
     channel.beginSearch()
-    // A step without an end is shown as one that fails, beside the others.
+    // A step that does not terminate is listed as a failing step, next to the others.
     try leavingEndlessEvaluations(after: .seconds(1)) { () throws(Event.Failure) in
       try look()
     }
@@ -36,18 +36,20 @@ struct ExploreTask: ModelTask {
       execution = execution.following(request.titles).walked(request.randomSteps, using: &generator)
       replay = try self.replay(execution.token)
     }
+
     var outcome: ExplorationReport.Search?
     if let goal = try goal() {
       guard execution.isWithinConstraint else {
         throw .usage("a search begins within the state constraint, and this state is outside: go back first")
       }
-      // A condition can read any field of any process, so no two states may stand for each other.
+      // A condition can read any field of any process, so the search must not merge states.
       var searched = system
       if request.property == nil {
         searched.isSymmetric = false
         searched.erasure = nil
         searched.abstractView = nil
       }
+
       var fault: CheckResult.Fault?
       switch GuidedExecution(of: searched, replay.trace).search(
         for: goal, bounds: Bounds(timeout: .milliseconds(request.timeoutMilliseconds)), fault: &fault)
@@ -65,7 +67,8 @@ struct ExploreTask: ModelTask {
         outcome = .undecided
       }
     }
-    // Where the specification fails in the last step, nothing comes after it.
+
+    // If the last step had an evaluation error, no step can follow it.
     let steps = replay.fault == nil ? execution.steps(atMost: Self.mostSteps) : []
     let enabled = Set(steps.map(\.action))
     let disabled = system.actionNames.filter { !enabled.contains($0) }
@@ -77,6 +80,7 @@ struct ExploreTask: ModelTask {
       steps: (steps.filter(\.isWithinConstraint) + steps.filter { !$0.isWithinConstraint }).map { .init($0) },
       disabled: disabled, conditions: replay.fault == nil ? execution.conditions(of: disabled) : [:],
       properties: system.properties.filter { !$0.isTemporal }.map(\.name), search: outcome)
+
     report.truths = system.properties.map { truth(of: $0, in: replay) }
     channel.send(.explored(report))
   }
@@ -132,13 +136,14 @@ struct ExploreTask: ModelTask {
       }
       return property.predicate
     }
+
     guard let text = request.condition else { return nil }
     let system = system.prefixes.occur(in: text) ? system : system.withShortPrefixes
     do throws(FieldCondition.Mistake) {
       let condition = try FieldCondition(text, of: system.shownShape)
       return .sometimes { state in
         guard case .record(let fields) = system.layout.value(at: state) else { return false }
-        // A value of `Show` may be slow. If it fails, so does the search.
+        // A `Show` value may be slow, so compute it only if the condition mentions it. If it fails, so does the search.
         let shown = system.views.map {
           Value.Field(name: $0.name, value: text.contains($0.name) ? $0.value(state) : .name(""))
         }

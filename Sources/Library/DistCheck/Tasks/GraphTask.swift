@@ -18,11 +18,13 @@ struct GraphTask: ModelTask {
         ? try StateDiagram(ofActionsOf: system, limit: request.maxStates)
         : try StateDiagram(of: system, by: request.fields, limit: request.maxStates)
     } catch { throw failure(error) }
+
     guard diagram.nodes.count <= request.maxNodes else {
       let count = grouped(diagram.nodes.count)
       throw .inconclusive(
         "\(count) different states are too many for a drawing: merge them with --by, or take a smaller model")
     }
+
     let legend = request.showsActions ? "; green: enables, red: disables" : ""
     channel.send(
       .drawn(diagram.dot(title: "\(specification), \(model.name): \(grouped(diagram.states)) states\(legend)")))

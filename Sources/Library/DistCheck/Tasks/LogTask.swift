@@ -6,7 +6,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckStateSpace
 
-/// Writes logs of a specification, as the request says, line by line.
+/// Generates logs from a specification, and sends them line by line.
 struct LogTask: ModelTask {
   let target: Target
   let request: Request.LogWriting
@@ -46,12 +46,14 @@ struct LogTask: ModelTask {
         ? Event.Failure.stopped
         : .inconclusive("--tour: the model has more than \(grouped(limit)) states, or 4 GB; choose a smaller one")
     }
-    // An event for each line would take longer than the tour.
+
+    // Send lines in batches, because one event per line would take longer than the tour itself.
     var (count, lines) = (0, [String]())
     func flush() {
       if !lines.isEmpty { channel.send(.line(lines.joined(separator: "\n"))) }
       lines = []
     }
+
     writer.forEachRun(of: graph, as: \.json.description) { run in
       count += 1
       lines += [run[0].dropLast() + ",\"sequence\":\(count)}"] + run.dropFirst()
@@ -64,7 +66,8 @@ struct LogTask: ModelTask {
 
   // MARK: Mutations
 
-  /// Changes one thing, and notes it in a line before the others, with whether the specification allows it all the same.
+  /// Applies one mutation to a log. It also adds a first line that describes the mutation, and says whether the
+  /// specification still allows the log.
   private func mutate(_ lines: inout [JSON], _ writer: BehaviourWriter) {
     guard lines.count > 2 else { return }
     let position = 1 + writer.below(lines.count - 1)
@@ -89,6 +92,7 @@ struct LogTask: ModelTask {
       let other = lines[1 + writer.below(lines.count - 1)]["changes"]
       lines[position] = lines[position].replacing("changes", by: other)
     }
+
     let isAllowed = allows(lines)
     lines.insert(
       .object([
@@ -98,12 +102,13 @@ struct LogTask: ModelTask {
       ]), at: 0)
   }
 
-  /// Whether lines are a behaviour, as the verifier finds; nil where it cannot tell.
+  /// Whether trace validation accepts the lines as a behaviour, or nil if it cannot decide.
   private func allows(_ lines: [JSON]) -> Bool? {
     guard let follower = try? LogFollower(system, NativeLog(system), LogTracker.Options()),
       let beginning = try? follower.tracker.begin()
     else { return nil }
     guard case .fits = beginning else { return nil }
+
     let record = LogRecord()
     for (index, line) in lines.enumerated() {
       guard (try? record.read(Array(line.description.utf8), file: "log", line: index + 1)) != nil,

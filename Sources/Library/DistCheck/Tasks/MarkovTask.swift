@@ -13,7 +13,7 @@ struct MarkovTask: ModelTask {
 
   /// Writes the Markov model of a system to a file. If the specification fails meanwhile, that becomes the result.
   ///
-  /// - Returns: Nil where no file was written.
+  /// - Returns: A summary of the Markov model, or nil if no file was written.
   func writeMarkovModel(to path: String, _ result: inout CheckResult) throws(Event.Failure) -> MarkovSummary? {
     guard result.fault == nil, result.stopReason != .interrupt, result.unfinished == nil else { return nil }
     let start = ContinuousClock.now
@@ -24,6 +24,7 @@ struct MarkovTask: ModelTask {
       bounds: Bounds(
         maxDepth: request.maxDepth, maxStates: request.maxStates, timeout: timeout, memory: request.memory),
       threads: request.options.threads, onProgress: channel.show)
+
     if let fault = search.fault {
       result.fault = fault
       result.verdict = .specificationError
@@ -34,9 +35,9 @@ struct MarkovTask: ModelTask {
     return try write(search, to: path, since: start)
   }
 
-  /// Writes the Markov model before any search, if that may save the search.
+  /// Writes the Markov model before the search, if exploring it may make the search unnecessary.
   ///
-  /// - Returns: Nil where no file was written. Without a result, the search is needed after all.
+  /// - Returns: Nil if no file was written. If `result` is nil, the search is still needed.
   func writeMarkovModelFirst(to path: String, _ plan: SearchPlan) throws(Event.Failure) -> (
     markov: MarkovSummary, result: CheckResult?
   )? {
@@ -63,7 +64,8 @@ struct MarkovTask: ModelTask {
       seconds: (ContinuousClock.now - start) / .seconds(1))
   }
 
-  /// Explores the same states again, and answers with one quantity, whose schedules say what the numbers stand for.
+  /// Explores the same states again, and sends a report with one quantity. Its schedules translate the requested state
+  /// and choice numbers into states and steps.
   func show(_ shown: Request.Check.Schedules) {
     channel.beginSearch()
     let search = MarkovSearch(
@@ -71,6 +73,7 @@ struct MarkovTask: ModelTask {
     var report = Report(
       CheckResult(system, system.actions.map { _ in ActionCoverage() }), specification: specification,
       model: model.name, expectation: Report.Expectation(outcome: "", mismatches: []))
+
     if search.stopReason != .interrupt {
       report.quantities[0].schedules = shown.schedules.map { wanted in
         var schedule = Quantity.Schedule(scheduler: nil, reachesGoal: true)
@@ -98,7 +101,7 @@ extension TransitionSystem {
 }
 
 extension Request.Check {
-  /// Whether it has no bound, and asks for no particular kind of search.
+  /// Whether the request has no bounds, and asks for no particular kind of search.
   fileprivate var isPlain: Bool {
     maxDepth == nil && maxStates == nil && timeoutMilliseconds == nil && resumeFolder == nil && !demandsSearch
   }

@@ -16,9 +16,11 @@ struct ProveTask: ModelTask {
     var strengthened = target.unlimited
     strengthened.model = strengthened.model.withStrengthenings()
     let whole = try strengthened.system().withoutChance(for: "prove")
+
     let isStopped = channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     let start = ContinuousClock.now
     func seconds() -> Double { (.now - start) / .seconds(1) }
+
     if request.onlySamples {
       return SampleTask(
         target: target, system: try chosen(whole), notes: notes, declared: declaredNames(whole),
@@ -26,6 +28,7 @@ struct ProveTask: ModelTask {
       )
       .run(isStopped)
     }
+
     guard let program = programCode(at: request.code) else {
       throw .internalError("prove: the compiled specification cannot read its own file")
     }
@@ -43,6 +46,7 @@ struct ProveTask: ModelTask {
       try refuseAfterCrash()
       return channel.send(.agreement(report))
     }
+
     let system = try chosen(whole)
     // Assumptions about constants need no proof, since lowering refuses a model in which one is false.
     if !system.assumptions.isEmpty, !system.properties.contains(where: \.isProvable) {
@@ -53,6 +57,7 @@ struct ProveTask: ModelTask {
       report.listPropertiesLeftOut(among: declaredNames(whole))
       return channel.send(.proved(report))
     }
+
     let result: Prover.Result
     do throws(Prover.Stop) {
       result = try Prover.prove(system, program, proverOptions(system), search: Checker.search, isStopped: isStopped)
@@ -60,11 +65,13 @@ struct ProveTask: ModelTask {
       try refuseAfterCrash()
       throw failure(error)
     }
+
     if let file = request.questions, let transcript = result.transcript {
       do { try WholeFile.write(transcript, to: file) } catch {
         throw .internalError("cannot write \(file): \(error.reason)")
       }
     }
+
     try refuseAfterCrash()
     var report = ProofReport(
       specification: specification, model: model.name,
@@ -89,7 +96,7 @@ struct ProveTask: ModelTask {
     system.properties.map(\.name) + system.unselected
   }
 
-  /// The system with the one property that is asked about, and those that support it.
+  /// The system with only the requested property and those that support it.
   private func chosen(_ system: TransitionSystem) throws(Event.Failure) -> TransitionSystem {
     guard let name = request.property else { return system }
     var chosen = system
@@ -98,7 +105,7 @@ struct ProveTask: ModelTask {
       chosen.properties[index].isStrengthening = true
     }
     chosen.properties.removeAll { $0.name != name && !$0.isStrengthening }
-    // A lemma that is asked about has to be proved for its own sake.
+    // If the requested property is a lemma, it becomes a goal of the proof.
     if let index = chosen.properties.firstIndex(where: { $0.name == name }) {
       chosen.properties[index].isStrengthening = false
     }
@@ -129,10 +136,11 @@ struct ProveTask: ModelTask {
     if let milliseconds = request.timeoutMilliseconds { result.patience = .milliseconds(milliseconds) }
     result.source = String(decoding: WholeFile.read(specification) ?? [], as: UTF8.self)
     for case (let name, .integer(let value)) in system.constants { result.sizes[name] = value }
+
     let start = ContinuousClock.now
     var shown = start
     result.progress = { [channel] activity in
-      // Activities with a count are reported a thousand times a second.
+      // Activities with a count are reported a thousand times a second, so limit their rate.
       guard !activity.contains(where: \.isNumber) || ContinuousClock.now > shown + .milliseconds(200) else { return }
       shown = .now
       let progress = Event.SearchProgress(
@@ -151,6 +159,7 @@ struct ProveTask: ModelTask {
       name: result.name, isStrengthening: result.isStrengthening, verdict: .proved)
     property.isViolated = finding.isViolated
     property.counterexample = finding.counterexample.map { Report.Trace($0) }
+
     switch result.outcome {
     case .proved: break
     case .isFalseInitially:
@@ -204,7 +213,7 @@ struct ProveTask: ModelTask {
 }
 
 extension PropertyTable {
-  /// Whether it is claimed for its own sake, and of all states or steps.
+  /// Whether the property is an invariant or a step property, and is not just a strengthening for other proofs.
   fileprivate var isProvable: Bool {
     switch predicate {
     case .always, .step: !isStrengthening

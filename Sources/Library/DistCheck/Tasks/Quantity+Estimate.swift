@@ -9,6 +9,7 @@ extension Quantity {
     guard !samples.isEmpty else {
       return notes = [all.isEmpty ? "no run was finished" : "no run has reached the condition"]
     }
+
     let unknown = samples.count { $0.outcome == .unknown || $0.condition == .unknown }
     let (count, error) = (Double(samples.count), 1 - Self.confidence)
     func share(within time: Double) -> Range {
@@ -19,6 +20,7 @@ extension Quantity {
       if share.lower > 0.9999 { share.complement = share.rest.lower...share.rest.upper }
       return Range(share)
     }
+
     let bound = question.bound.flatMap { Fraction(text: $0) } ?? 0
     notes = ["\(Int(Self.confidence * 100)) % confidence"]
     switch question.kind {
@@ -33,6 +35,7 @@ extension Quantity {
       value = Range(Interval(lower: low < 0 ? 0 : earliest[low], upper: high < latest.count ? latest[high] : .infinity))
     case .sum, .value, .longRun: estimateMean(samples, unknown: unknown, depth: depth)
     }
+
     notes[0] += ", from \(grouped(samples.count)) runs"
     if unknown > 0 {
       notes.append("\(grouped(unknown)) runs were cut off by the state constraint, or after \(grouped(depth)) steps")
@@ -46,11 +49,13 @@ extension Quantity {
       if question.kind == .sum { value = Range(Interval(lower: .infinity, upper: .infinity, exact: "∞")) }
       return notes.append("a run has stopped without reaching the goal, or cannot reach it any more")
     }
+
     guard samples.count >= 30, unknown == 0 || question.kind == .sum && samples.allSatisfy({ $0.condition == .reached })
     else {
       return notes.append("a mean needs 30 runs, and all have to come to their end")
     }
-    // The ends of a long run bias it a little, and no number of runs makes up for that.
+
+    // The start and end of a long run bias its mean slightly, and more runs cannot make up for that.
     let weight = question.kind == .longRun ? max(30, depth / 10) : .max
     let (lower, upper) = Statistics.interval(ofMean: samples.map(\.value), countingAtMost: weight)
     let isPositive = samples.allSatisfy { $0.value >= 0 } && (unknown == 0 || !question.mayBeNegative)
@@ -59,6 +64,7 @@ extension Quantity {
       Interval(
         lower: isPositive ? max(0, lower) : unknown > 0 ? -.infinity : lower,
         upper: unknown > 0 ? .infinity : min(ceiling, upper)))
+
     notes[0] += " by the normal law, which overlooks what is too rare for these runs"
     if question.kind == .longRun {
       notes.append("a run has \(grouped(depth)) steps, which may be too few to forget the start; see --depth")

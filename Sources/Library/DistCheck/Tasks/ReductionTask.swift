@@ -5,14 +5,14 @@ import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReductions
 
-/// Analyses the code of a model for a reduced search, or for the sieve.
+/// Analyses the code of a model for a reduced search, or for the guard filter (`--sieve`).
 struct ReductionTask: ModelTask {
   let target: Target
   /// The file with the LLVM IR.
   let code: String
   var timeoutMilliseconds: Int?
 
-  /// Writes the sieve to a file, where a search in another process finds it.
+  /// Writes the guard filter to a file, for a search in another process to read.
   func writeSieve(to path: String) throws(Event.Failure) {
     let system = try target.unlimited.system()
     guard let program = programCode(at: code) else {
@@ -23,8 +23,8 @@ struct ReductionTask: ModelTask {
     }
   }
 
-  /// The system with the results of the analysis, and what the analysis has given up. The search's plan decides which
-  /// of the results are used.
+  /// The system with the results of the analysis, and notes on the parts that the analysis gave up on. The search plan
+  /// decides which results are used.
   func reduced(_ system: TransitionSystem, _ request: Request.Check) throws(Event.Failure) -> (
     TransitionSystem, notes: [String]
   ) {
@@ -43,7 +43,7 @@ struct ReductionTask: ModelTask {
     return (result, analysis.summary.shortfalls)
   }
 
-  /// - Parameter path: A file of the cache.
+  /// - Parameter path: The cache file in which to store the analysis.
   func analyze(keepingIn path: String?) throws(Event.Failure) -> StoredReduction {
     let system = try target.unlimited.system().withoutChance(for: "--reduce")
     let reduction = try reduction(of: system)
@@ -78,7 +78,8 @@ struct ReductionTask: ModelTask {
 }
 
 extension StepRelation {
-  /// The same where faults have a budget: each can be the last that there may be.
+  /// The relation adapted to a fault budget. Faults conflict with each other, because any of them may use up the
+  /// budget.
   fileprivate func sharingBudget(of system: TransitionSystem) -> StepRelation {
     var result = self
     var faults = Steps(of: count)
@@ -86,7 +87,8 @@ extension StepRelation {
       let end = number + 1 < actions.count ? actions[number + 1].first : count
       for step in actions[number].first..<end {
         faults.insert(step)
-        // Whether a time-out is a fault depends on messages that its code does not read. So any step may enable or disable it.
+        // Whether a timeout is a fault depends on messages that its code does not read. So any step may enable or
+        // disable it.
         guard action.isFaulty != nil, action.fault != .duplication else { continue }
         result.enablers[step] = Steps(of: count, all: true)
         result.conflicts[step] = result.enablers[step]

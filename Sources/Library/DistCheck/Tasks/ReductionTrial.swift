@@ -1,12 +1,13 @@
 import DistCheckKernel
 import DistCheckSearch
 
-/// Searches the first levels of a system with and without a reduction, to see whether it is worth a new beginning.
+/// Searches the first levels of a system with and without a reduction, to see whether the reduction is worth restarting
+/// the search.
 struct ReductionTrial {
   private var system: TransitionSystem
   private var bounds = Bounds(maxStates: 200_000)
   private var states = 0
-  /// A reduced search may pass by a container that is full.
+  /// Whether the plain search overflows a container, which a reduced search may avoid.
   private var lacksRoom = false
 
   init(_ whole: TransitionSystem) {
@@ -18,14 +19,16 @@ struct ReductionTrial {
     states = first.isComplete ? first.distinctStates : search(system).distinctStates
   }
 
-  /// To choose steps takes time, and does without the sieve, so it has to save a tenth of the states.
+  /// Whether partial-order reduction saves at least a tenth of the states. It must, because choosing steps takes time
+  /// and rules out the guard filter.
   func pays(_ relation: StepRelation) -> Bool {
     var reduced = system
     reduced.relation = relation
     return lacksRoom || search(reduced).distinctStates * 10 <= states * 9
   }
 
-  /// Values die late, so a small gain in the first levels is enough.
+  /// Whether clearing dead values saves at least 2% of the states. Values tend to die late, so a small gain in the
+  /// first levels is enough.
   func pays(_ values: DeadValues) -> Bool {
     var reduced = system
     reduced.deadValues = values

@@ -3,19 +3,21 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckSearch
 
-/// Shows the execution that a token stands for. It may have been found with more faults than the model allows.
+/// Replays the execution of a token. The execution may have more faults than the model allows.
 struct ReplayTask: ModelTask {
   let target: Target
   let text: String
 
   func run() throws(Event.Failure) {
-    // The start may belong to another model.
+    // The `--from` starting point may belong to another model.
     if target.subject.start != nil, (try? target.system()) == nil {
       return channel.send(.replayed(Event.Replay(trace: nil)))
     }
+
     let system = try target.system()
     let bare = system.faultLimits == nil ? nil : try target.unlimited.system()
     guard let token = ReplayToken(text) else { throw .usage("--replay: \"\(text)\" is no token") }
+
     let replay: Replay
     do throws(ReplayFailure) {
       do throws(ReplayFailure) {
@@ -36,6 +38,7 @@ struct ReplayTask: ModelTask {
         throw .usage("--replay: the token does not lead back to where its loop begins")
       }
     }
+
     channel.send(
       .replayed(
         Event.Replay(

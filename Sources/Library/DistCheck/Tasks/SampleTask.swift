@@ -6,7 +6,8 @@ import DistCheckRuntime
 import DistCheckSearch
 import DistCheckSimulation
 
-/// What a proof for all sizes needs of one size: states with their steps, to compare its formulas with, and a short search.
+/// Provides the data that parameterised verification needs from one size: sample states with their steps, against which
+/// it checks its formulas, and the result of a short search.
 struct SampleTask: ModelTask {
   let target: Target
   let system: TransitionSystem
@@ -24,6 +25,7 @@ struct SampleTask: ModelTask {
     let graph = ReachedStates(system) { isStopped() || .now - start > .seconds(1) }
     graph.explore(atMost: 300)
     graph.walk(steps: 2000)
+
     let (reached, code) = (graph.states, NativeCode(system))
     var (random, entries, steps) = (RandomSource(seed: 0, walk: 0), [JSON](), 0)
     while entries.count < min(60, 4 * reached.count), steps < 3000, entries.count < 8 || .now - start < .seconds(3),
@@ -35,6 +37,7 @@ struct SampleTask: ModelTask {
           isReached ? reached[random.below(reached.count)] : mixture(of: reached, &random), isReached: isReached, code))
       steps += entries.last!["steps"].array.count
     }
+
     let sample: JSON = .object([
       "constants": .object(system.constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
       "properties": .object(claims.map { JSON.Member(key: $0.name, value: .boolean($0.isStrengthening)) }),
@@ -49,7 +52,8 @@ struct SampleTask: ModelTask {
 
   private func json(_ state: [UInt64]) -> JSON { JSON(system.layout.value(at: state)) }
 
-  /// Each field comes from another state. So properties are also compared where they are false.
+  /// Builds a state that takes each field from a random state, so that properties are also compared in states where
+  /// they are false.
   private func mixture(of states: [[UInt64]], _ random: inout RandomSource) -> [UInt64] {
     var mixed = states[0]
     guard case .record(let fields) = system.layout.kind else { return mixed }
@@ -75,30 +79,35 @@ struct SampleTask: ModelTask {
           return JSON.Member(key: claim.name, value: .boolean(holds == true))
         })
     }
+
     var seen: Set<[UInt64]> = []
     let all = code.successors(of: state).filter { seen.insert($1 + [UInt64($0.action)]).inserted }
     let steps: [JSON] = all.prefix(500).map {
       .object(["action": .string(system.actions[$0.action].name), "state": json($1), "holds": truths(then: $1)])
     }
+
     return .object([
       "state": json(state), "isReached": .boolean(isReached), "holds": truths(then: nil), "steps": .array(steps),
       "isWhole": .boolean(steps.count == all.count),
     ])
   }
 
-  /// Sends a line that says whether all properties hold unless the specification fails, and a report only if one is violated.
+  /// Runs a short search. Unless it has an evaluation error, it sends a line that says whether all properties hold. It
+  /// sends a report only if a property is violated.
   private func search(since start: ContinuousClock.Instant) {
     var searched = system
     (searched.properties, searched.mayStop) = (claims.filter { !$0.isStrengthening }, { _ in true })
     let bounds = Bounds(maxStates: searchSeconds > 2 ? 10_000_000 : 100_000, timeout: .seconds(searchSeconds))
     let result = Checker.search(searched, bounds, threads: nil)
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
+
     var found = result.properties.first { $0.verdict == .violated }.map { (name: $0.name, trace: $0.trace) }
-    // With many nodes, a search does not get deep enough for two quorums.
+    // With many nodes, the search does not get deep enough to form two quorums, so try random walks too.
     if found == nil, result.verdict == .inconclusive {
       found = Simulation(searched, SimulationOptions(walks: 20_000, timeout: .seconds(2))).run().properties
         .first { $0.verdict == .violated }.map { ($0.name, $0.trace) }
     }
+
     guard let found, let trace = found.trace else { return }
     var property = ProofReport.Property(
       name: found.name, isStrengthening: false, verdict: trace.path.choices.isEmpty ? .falseInitially : .notInductive)

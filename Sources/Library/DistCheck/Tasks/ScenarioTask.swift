@@ -4,7 +4,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckScenarios
 
-/// Follows a scenario, and reports on it as on a model.
+/// Runs a scenario, and reports on it in the same way as on a model.
 struct ScenarioTask: ModelTask {
   let target: Target
   let script: Script
@@ -21,11 +21,13 @@ struct ScenarioTask: ModelTask {
       throw .specification(
         .inconclusive, "a scenario has no counts and no quantities; expect them of a Model", model: model)
     }
+
     let unchecked =
       system.quantities.map(\.question.name) + system.properties.filter { $0.kind == .possible }.map(\.name)
     if result.holds, let name = unchecked.first(where: model.checked.contains) {
       throw .specification(.inconclusive, "a scenario cannot check \"\(name)\"; give that to a Model", model: model)
     }
+
     let expectation = model.expectation
     var mismatches = expectation.mismatches(result)
     if case .violates = expectation.outcome, mismatches.isEmpty, result.holds {

@@ -4,7 +4,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckSimulation
 
-/// Random walks, as the request says.
+/// Runs random walks through a model, and estimates its quantities.
 struct SimulateTask: ModelTask {
   let target: Target
   let request: Request.Simulation
@@ -21,10 +21,12 @@ struct SimulateTask: ModelTask {
       throw .specification(
         .usage, "simulate follows no scenario; check it, or begin at its end with --from", model: model)
     }
+
     var expectation = model.expectation
     let refuted = system.quantities.map(\.question.name).first { expectation.outcome == .violates($0) }
     if refuted != nil { expectation.outcome = .holds }
     channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
+
     var options = SimulationOptions()
     options.strategy =
       switch request.strategy {
@@ -40,7 +42,7 @@ struct SimulateTask: ModelTask {
     options.timeout = system.quantities.isEmpty ? timeout : timeout.map { $0 / 4 }
     options.threads = request.threads
     options.checksLiveness = request.checksLiveness ?? true
-    // Walks meet violations in any order, so they go on until they meet the expected one.
+    // Walks find violations in any order, so they continue until they find the expected one.
     options.awaited =
       switch expectation.outcome {
       case .holds: nil
@@ -48,12 +50,14 @@ struct SimulateTask: ModelTask {
       case .deadlocks: .deadlock
       case .fails: .fault
       }
+
     let result = DistCheck.simulate(system: system, options) { [channel] walks, steps, elapsed in
       channel.send(
         .walked(
           Event.SimulationProgress(
             walks: walks, steps: steps, seconds: Double(elapsed / .microseconds(1)) / 1e6)))
     }
+
     var report = SimulationReport(
       result, specification: specification, model: model.name,
       expectation: Report.Expectation(
@@ -61,6 +65,7 @@ struct SimulateTask: ModelTask {
     if result.fault == nil {
       report.quantities = try estimates(timeout: timeout.map { $0 * 2 / 3 })
     }
+
     for quantity in report.quantities where (quantity.verdict == .violated) != (quantity.name == refuted) {
       let found = quantity.name == refuted ? "does not contradict" : "contradicts"
       report.expectation.mismatches.append("the estimate \(found) what is claimed of \"\(quantity.name)\"")
@@ -72,6 +77,7 @@ struct SimulateTask: ModelTask {
         report.expectation.mismatches.append("\"\(name)\" was not checked; --safety leaves it out")
       }
     }
+
     channel.send(.simulationReport(report))
   }
 
@@ -84,6 +90,7 @@ struct SimulateTask: ModelTask {
       Estimation.Options(
         seed: request.seed, threads: request.threads, depth: request.runDepth, runs: request.walks, timeout: timeout,
         choosesUniformly: choosesUniformly))
+
     return try system.quantities.map { table throws(Event.Failure) in
       var quantity = Quantity(table.question)
       quantity.verdict = .inconclusive
@@ -114,9 +121,9 @@ struct SimulateTask: ModelTask {
 }
 
 extension Expectation {
-  /// In what way a random search contradicts what is expected; empty when it does not.
+  /// Describes how a simulation contradicts the expectation. The list is empty if it does not.
   ///
-  /// Nothing found does not contradict `holds`, and does not prove it.
+  /// Finding nothing is consistent with `holds`, but does not prove it.
   func mismatches(_ result: SimulationResult) -> [String] {
     let found: Outcome
     switch result.verdict {

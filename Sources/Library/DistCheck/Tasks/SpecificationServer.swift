@@ -5,11 +5,11 @@ import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
 
-/// Answers requests about one run of a specification, so that a program in any language steps it beside its own: JSON-RPC 2.0,
-/// one message a line.
+/// Answers requests about one run of a specification, so that a program in any language can step through the
+/// specification alongside its own run. The protocol is JSON-RPC 2.0, with one message per line.
 ///
-/// Events have the form of `distcheck log`: `{"action": …, "args": […], "changes": {…}}`. What they leave out is unknown, so
-/// there can be several states at a time, as when a log is verified.
+/// Events have the format of `distcheck log`: `{"action": …, "args": […], "changes": {…}}`. Anything that they omit is
+/// unknown, so the run can be in several states at once, as in trace validation.
 final class SpecificationServer {
   private let system: TransitionSystem
   private let log: NativeLog
@@ -22,7 +22,7 @@ final class SpecificationServer {
     log = NativeLog(system)
   }
 
-  /// An error in a request, with its code of JSON-RPC or one of our own.
+  /// An error in a request, with a standard JSON-RPC error code or one of distcheck's own.
   private struct Refusal: Error {
     var code: Int
     var message: String
@@ -41,7 +41,7 @@ final class SpecificationServer {
     } catch { throw .notASpecification("\(error)") }
   }
 
-  /// The answer to a line; nil where none is wanted.
+  /// The response to a line, or nil if the request is a notification.
   private func answer(_ line: String) -> JSON? {
     guard let request = JSON(parsing: line) else {
       return failure(Refusal(code: -32700, message: "it is no JSON"), .null)
@@ -103,7 +103,7 @@ final class SpecificationServer {
     }
   }
 
-  /// The states after an event; an error where it does not fit.
+  /// Applies an event, and returns a summary of the resulting states. It throws if the event does not fit.
   private func follow(_ event: JSON, of follower: LogFollower) throws(Refusal) -> JSON {
     let observation = try observation(event, follower)
     switch follower.tracker.advance(observation) {
@@ -123,7 +123,7 @@ final class SpecificationServer {
     }
   }
 
-  /// The same, but that an event which does not fit is an answer.
+  /// Like `follow`, but an event that does not fit gives an ordinary result instead of an error.
   private func observe(_ event: JSON) throws(Refusal) -> JSON {
     do throws(Refusal) {
       return try follow(event, of: current()).with("fits", true)
@@ -132,7 +132,7 @@ final class SpecificationServer {
     }
   }
 
-  /// The states that an event would lead to; nothing changes.
+  /// Describes the states that an event would lead to, without applying the event.
   private func would(_ event: JSON) throws(Refusal) -> JSON {
     let follower = try current()
     let trial = follower.tracker.copy()
@@ -164,7 +164,7 @@ final class SpecificationServer {
     .object(["states": .integer(follower.tracker.stateCount), "state": state(of: follower.tracker)])
   }
 
-  /// The first of the states, by its parts.
+  /// The first of the possible states, as an object that maps paths to values.
   private func state(of tracker: LogTracker) -> JSON {
     .object((tracker.firstState?.parts() ?? []).map { JSON.Member(key: $0.path, value: .string($0.value.description)) })
   }

@@ -4,8 +4,8 @@ import DistCheckMessages
 import DistCheckRuntime
 import DistCheckSystem
 
-/// The analysis for a reduced search, as the cache keeps it: a line of JSON for the command, one for the search, and a
-/// checksum. Only the build that wrote it reads it.
+/// The cached analysis for a reduced search. The file has one line of JSON for the command, one for the search, and a
+/// checksum. Only the build that wrote the file reads it.
 struct StoredReduction {
   var summary: ReductionSummary
   var relation: StepRelation
@@ -20,7 +20,7 @@ struct StoredReduction {
     "\(lines.reduce(system.behaviour, mix))"
   }
 
-  /// A command that looks for the file meanwhile finds all of it or nothing.
+  /// Writes the file atomically, so that a concurrent command finds either all of it or nothing.
   func write(to path: String, for system: TransitionSystem) throws {
     let content = Content(relation: StepRelation.Stored(relation), deadValues: deadValues)
     let lines = try [JSON(encoding: summary), JSON(encoding: content)].map(\.description)
@@ -32,7 +32,7 @@ struct StoredReduction {
 }
 
 extension StoredReduction {
-  /// Nil where there is no such file, or it is damaged, or it is about another system.
+  /// Returns nil if the file is missing or damaged, or belongs to another system.
   init?(contentsOf path: String, for system: TransitionSystem) {
     let lines = (WholeFile.read(path) ?? []).split(separator: UInt8(ascii: "\n")).map {
       String(decoding: $0, as: UTF8.self)

@@ -4,7 +4,8 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckStateSpace
 
-/// Sends what another version of the specification is compared with; or the path to one of the states.
+/// Sends a summary of the state graph for comparison with another version of the specification, or the path to one of
+/// its states.
 struct SummaryTask: ModelTask {
   let target: Target
   let request: Request.Summary
@@ -12,10 +13,12 @@ struct SummaryTask: ModelTask {
   func run() throws(Event.Failure) {
     let system = try target.system()
     channel.beginSearch()
+
     if let state = request.state {
       guard let trace = StateSummary.trace(to: state, of: system) else { return }
       return channel.send(.replayed(Event.Replay(trace: Report.Trace(trace))))
     }
+
     let graph: StateGraph
     do throws(StateGraph.Obstacle) {
       graph = try StateGraph(system.withShortPrefixes, limit: request.maxStates) { ce_interrupted() }
@@ -29,6 +32,7 @@ struct SummaryTask: ModelTask {
       case .fault, .stopped: throw .inconclusive("interrupted")
       }
     }
+
     let summary = StateSummary(of: graph, fields: request.fields.map { Set($0) })
     var answer = Event.Summary(fields: summary.fields, states: summary.states, transitions: summary.transitions)
     answer.initialCount = summary.initialCount

@@ -2,12 +2,12 @@ import DistCheckKernel
 import DistCheckLanguage
 import DistCheckReporting
 
-/// Finds the faults that a budget allows, and that a verdict would seem to cover although none happens.
+/// Finds faults that the budget allows but that never happen. A verdict would wrongly seem to cover them.
 struct UnusedBudget {
   let budget: FaultBudget
   let system: TransitionSystem
   let result: CheckResult
-  /// A checkpoint does not say which faults have happened before it.
+  /// Whether the search was resumed. A checkpoint does not record which faults happened before it was written.
   let isResumed: Bool
 
   func remarks(on model: String) -> [String] {
@@ -21,7 +21,7 @@ struct UnusedBudget {
   }
 
   private func happens(_ kind: FaultKind) -> Bool {
-    // A search for the fewest faults has budgets of its own.
+    // A search for the fewest faults sets its own budgets.
     guard let limits = system.faultLimits else { return result.faults?.occurring.contains(kind) ?? false }
     return limits.hasHappened(kind)
       || isResumed

@@ -6,7 +6,8 @@ import DistCheckLogs
 import DistCheckMessages
 import DistCheckReporting
 
-/// Verifies a log by the mapping that was compiled with the specification, or else as a log that distcheck has written.
+/// Runs trace validation on a log. It uses the mapping that was compiled with the specification, or distcheck's own log
+/// format if there is none.
 struct VerifyTask: ModelTask {
   let target: Target
   let request: Request.Verification
@@ -21,6 +22,7 @@ struct VerifyTask: ModelTask {
   func run() throws(Event.Failure) {
     let entry = target.program.logEntry
     if let guards = request.guards { return explain(guards) }
+
     var hasBegun = false
     do {
       let report = try LogVerification.report(
@@ -50,7 +52,7 @@ struct VerifyTask: ModelTask {
     }
   }
 
-  /// Answers for each instance with the condition of its guard that is false; with nil where that cannot be told.
+  /// For each instance, sends the condition of its guard that is false, or nil if that cannot be determined.
   private func explain(_ guards: Request.Verification.Guards) {
     channel.beginSearch()
     let names = LogNameTables()
@@ -68,12 +70,13 @@ struct VerifyTask: ModelTask {
 }
 
 extension SpecificationProgram.LogEntry {
-  /// The sizes that a log calls for.
+  /// The sizes that the mapping derives from a log.
   func sizes(for log: Request.Log) throws(Event.Failure) -> [Int] {
     let preview = try log.preview(pattern: pattern(), context: LogContext())
     let sizes = try evaluate("the sizes that \(name) gives fail") { try self.sizes(preview) }.mapError(
       Event.Failure.reading
     ).get()
+
     guard sizes.count == sizeNames.count else {
       let names = sizeNames.joined(separator: ", ")
       throw .specification(
@@ -82,6 +85,7 @@ extension SpecificationProgram.LogEntry {
           ? "\(name) has the sizes \(names): give them in sizes(_:), or with -D"
           : "\(name) has the sizes \(names), and sizes(_:) gives \(sizes.count)")
     }
+
     for (sizeName, size) in zip(sizeNames, sizes) where size < 1 {
       throw .specification(
         .notASpecification, "sizes(_:) of \(name) gives \(sizeName) = \(size); it must be at least 1")
@@ -123,7 +127,7 @@ extension Request.Log {
 }
 
 extension LogConfiguration {
-  /// A configuration is JSON throughout, so a line that is not is an error.
+  /// Reads a configuration file. It must contain only JSON, so any other line is an error.
   fileprivate static func records(of path: String, in log: Request.Log, _ context: LogContext) throws(LogError)
     -> [LogRecord]
   {
