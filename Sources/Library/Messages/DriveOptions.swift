@@ -1,21 +1,22 @@
 import DistCheckReporting
 
-/// How much a specification asks of the code that it drives.
+/// The options for model-based testing, such as the number and length of the runs.
 public struct DriveOptions: ReflectedCodable, Sendable {
   public var seed: Int
-  /// How many random walks there are. By default they go on until the time is up, or else there are 1,000.
+  /// The number of random walks. By default, walks continue until the timeout, or there are 1,000 if no timeout is set.
   public var walks: Int?
-  /// The most steps of a walk.
+  /// The maximum number of steps in a walk.
   public var depth: Int = 100
-  /// A model with more states gets no tour.
+  /// The largest number of states for which a tour of the model's transitions is made.
   public var maxStates: Int = 2_000_000
   public var timeoutMilliseconds: Int?
-  /// Actions that the code takes by itself, and how many such steps can come before a step, and after it.
+  /// The actions that the code takes on its own. `hiddenSteps` is the number of such steps that can come before a step,
+  /// and after it.
   public var hidden: [String] = []
   public var hiddenSteps: Int = 3
-  /// The weights of actions in walks. Each walk draws the weights of the other actions, from 1 down.
+  /// The weights of actions in walks. For the other actions, each walk draws random weights of at most 1.
   public var weights: [String: Double] = [:]
-  /// The text of a saved failure. If it is set, only that is run.
+  /// The text of a saved failure. If it is set, only that failure is replayed.
   public var replay: String?
 
   public init(seed: Int = 0, walks: Int? = nil) { (self.seed, self.walks) = (seed, walks) }

@@ -1,13 +1,13 @@
 import DistCheckReporting
 
-/// The result of letting a specification drive real code.
+/// The result of model-based testing, in which a specification drives real code.
 public struct DriveReport: ReflectedCodable, Sendable {
   package enum Verdict: String, Codable, Sendable {
     case agrees, differs, inconclusive
     case nothingCompared = "nothing-compared"
   }
 
-  /// A part of the state in which the two disagree.
+  /// A part of the state in which the specification and the code disagree.
   package struct Difference: ReflectedCodable, Sendable {
     package var path: String
     package var specification: String
@@ -30,10 +30,11 @@ public struct DriveReport: ReflectedCodable, Sendable {
     /// Further lines of explanation.
     package var details: [String] = []
     package var trace: Report.Trace?
-    /// The lines that the driver was sent, from `reset` on; none if no single run is to blame.
+    /// The lines that were sent to the driver, starting with `reset`. The list is empty if no single run caused the
+    /// finding.
     package var requests: [String] = []
     package var originalSteps: Int = 0
-    /// The part of the work that has found it: `the tour`.
+    /// The phase of testing that produced the finding, such as `the tour`.
     package var origin: String = ""
     package var standardError: [String] = []
 
@@ -42,7 +43,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
 
   package struct Action: ReflectedCodable, Sendable {
     package var name: String
-    /// How often the code has taken it, and how often it has rightly refused it.
+    /// How often the code has taken the action, and how often it has correctly refused it.
     package var taken: Int = 0
     package var refused: Int = 0
 
@@ -54,13 +55,13 @@ public struct DriveReport: ReflectedCodable, Sendable {
   package var model: String = ""
   package var seed: Int
   package var isThin: Bool = false
-  /// The numbers of runs and steps, without those of shrinking.
+  /// The numbers of runs and steps, not counting those made while shrinking.
   package var scenarios: Int = 0
   package var counterexamples: Int = 0
   package var tourRuns: Int = 0
   package var walks: Int = 0
   package var steps: Int = 0
-  /// Nil if the model's graph is not known.
+  /// The number of transitions in the model, or nil if its state graph is not known.
   package var transitions: Int?
   package var transitionsTaken: Int = 0
   package var actions: [Action] = []
@@ -69,7 +70,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
   /// The leaves of the state are its parts that are neither structs nor maps.
   package var leaves: Int = 0
   package var leavesCompared: Int = 0
-  /// The largest parts of which no leaf was compared: `node[*].vote`.
+  /// The largest parts in which no leaf was compared, such as `node[*].vote`.
   package var partsNotCompared: [String] = []
   package var resultsCompared: Int = 0
   package var finding: Finding?
@@ -78,7 +79,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
   package var stopReason: String?
   package var notes: [String] = []
   package var seconds: Double = 0
-  /// The processor time of distcheck's side.
+  /// The processor time that distcheck itself used.
   package var ownSeconds: Double = 0
 
   package init(seed: Int) { self.seed = seed }
@@ -111,6 +112,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
         "standardError": all(finding.standardError), "trace": finding.trace?.published.json ?? .null,
       ])
     }
+
     return .object([
       "schema": 1, "spec": .string(specification), "model": .string(model), "verdict": .string(verdict.rawValue),
       "seed": .integer(seed), "thin": .boolean(isThin),
@@ -140,7 +142,7 @@ extension DriveReport: CustomStringConvertible {
     }
   }
 
-  /// What was run, and what was not.
+  /// Report lines that say what was tested, and what was not.
   package var remarks: [String] {
     var work: [String] = [(scenarios, "scenario"), (counterexamples, "counterexample")].filter { $0.0 > 0 }.map {
       counted($0, $1)
@@ -155,15 +157,18 @@ extension DriveReport: CustomStringConvertible {
           + (count < finding.originalSteps ? ", shrunk from \(grouped(finding.originalSteps))" : ""),
       ]
     }
+
     var lines = [(work + ["seed \(seed)", formatted(seconds: seconds)]).joined(separator: ", ")]
     if let nondeterminism { lines.append("the code is nondeterministic: \(nondeterminism)") }
     guard finding == nil else { return lines }
+
     let share =
       transitions.map { "\(grouped(transitionsTaken)) of \(grouped($0))" }
       ?? "at least \(grouped(transitionsTaken)) different ones"
     lines += ["transitions: \(share)", "actions: \(actions.count { $0.taken > 0 }) of \(actions.count)"]
     let refusals = actions.map(\.refused).reduce(0, +)
     if refusals > 0 { lines[lines.count - 1] += "; \(counted(refusals, "step")) rightly refused" }
+
     let verb = isThin ? "read" : "compared"
     let counts = leaves > 0 ? " \(grouped(leavesCompared)) of \(counted(leaves, "leaf", "leaves"))" : ""
     let lists = [
@@ -187,7 +192,7 @@ extension DriveReport: CustomStringConvertible {
 }
 
 extension DriveReport.Finding {
-  /// The two values side by side, with a heading.
+  /// Table rows with the specification's and the code's values side by side, starting with a heading.
   package var rows: [[String]] {
     differences.isEmpty
       ? [] : [["", "specification", "code"]] + differences.map { [$0.path, $0.specification, $0.code] }

@@ -1,7 +1,7 @@
 import DistCheckReporting
 
-/// A message of a compiled specification to the command, in frames on its standard output. The last event is `done` or
-/// `unending`. If it is missing, the process ended abnormally.
+/// A message from a compiled specification to the command, sent in frames on standard output. The last event is `done`
+/// or `unending`. If neither arrives, the process ended abnormally.
 public enum Event: ReflectedCodable, Sendable {
   case began(Phase)
   case model(ModelDescription)
@@ -18,20 +18,21 @@ public enum Event: ReflectedCodable, Sendable {
   case outcomes(OutcomesReport)
   case proved(ProofReport)
   case agreement(AgreementReport)
-  /// Nil if the token belongs to another model.
+  /// An explanation, or nil if the token belongs to another model or no explanation is available.
   case explained(ExplanationReport?)
   case explored(ExplorationReport)
   /// Text for Graphviz.
   case drawn(String)
-  /// Nil where there are too many states.
+  /// A summary of the state graph, or nil if there are too many states.
   case summary(Summary?)
   /// A line for standard output.
   case line(String)
   case failed(Failure)
-  /// In a distributed search: all ranks have met; a rank other than the first has done its part of a search.
+  /// In a distributed search, `joined` means that all ranks have connected. `followed` means that a rank other than the
+  /// first has finished its part of a search.
   case joined(rank: Int)
   case followed
-  /// The ranks cannot go on together. There is no failure where another rank says what has happened.
+  /// The ranks cannot continue together. The failure is nil if another rank reports what happened.
   case abandoned(Failure?, isJoined: Bool, isKnownToAll: Bool = false)
   /// A signal or the time limit asked the process to stop, but the specification's code does not return.
   case unending
@@ -39,15 +40,15 @@ public enum Event: ReflectedCodable, Sendable {
 
   /// The phase that the process enters. If the process has to be killed, this is the phase that did not terminate.
   public enum Phase: String, Codable, Sendable {
-    /// The list of models, or the constants of one.
+    /// Evaluating the list of models, or the constants of a model.
     case models
-    /// Assumptions, initial states, and what else is evaluated before the search.
+    /// Evaluating the assumptions, the initial states and everything else that precedes the search.
     case start
     case search
   }
 
   public struct ModelDescription: ReflectedCodable, Sendable {
-    /// The number that requests name it by.
+    /// The index by which requests refer to the model.
     public var index: Int
     public var name: String
     public var specification: String
@@ -56,15 +57,15 @@ public enum Event: ReflectedCodable, Sendable {
     public var constants: JSON
     public var expectation: String
     public var isSymmetric: Bool
-    /// Whether it is checked only where it is asked for.
+    /// Whether the model is checked only on request.
     public var isNightly: Bool
-    /// Whether it is a scenario, which needs no search.
+    /// Whether the model is a scenario, which needs no search.
     package var isScenario: Bool?
     package var isOnlyProved: Bool?
     /// False for a model that another specification lists.
     package var isResizable: Bool?
     package var traits: ModelTraits?
-    /// Why its constants are not known.
+    /// The failure that prevented the model's constants from being read.
     public var failure: Failure?
 
     public init(
@@ -89,7 +90,7 @@ public enum Event: ReflectedCodable, Sendable {
     public var depth: Int
     public var queued: Int
     public var seconds: Double
-    /// Bytes.
+    /// The memory in use, in bytes.
     public var memory: Int
     /// The temporal property that is being checked.
     public var property: String?
@@ -97,7 +98,7 @@ public enum Event: ReflectedCodable, Sendable {
     public var activity: String?
     /// In a distributed search, the distinct states of each rank.
     package var statesOfRanks: [Int] = []
-    /// Whether successors come from tables, so that a sieve would be of no use.
+    /// Whether successors come from the transition cache, which makes a guard filter useless.
     package var usesTables = false
 
     public init(
@@ -127,13 +128,13 @@ public enum Event: ReflectedCodable, Sendable {
     }
   }
 
-  /// As `StateSummary` has them.
+  /// The contents of a `StateSummary`.
   public struct Summary: ReflectedCodable, Sendable {
     public var fields: [String]
     public var states: [UInt64]
     public var transitions: [UInt64]
     package var initialCount = 0
-    /// The evaluation error that has kept the states from being collected.
+    /// The evaluation error that prevented the states from being collected.
     package var failure: String?
 
     public init(fields: [String], states: [UInt64], transitions: [UInt64]) {
@@ -144,7 +145,7 @@ public enum Event: ReflectedCodable, Sendable {
   }
 
   public struct Replay: ReflectedCodable, Sendable {
-    /// Nil where the token belongs to another model, or to another specification.
+    /// The replayed trace, or nil if the token belongs to another model or specification.
     public var trace: Report.Trace?
     public var violated: [String] = []
     public var fault: String?
@@ -188,7 +189,7 @@ public enum Event: ReflectedCodable, Sendable {
       public var state: String
       /// The results of that part, each with a title.
       public var results: [Result]
-      /// Nil if the evaluation does not terminate.
+      /// The time that the evaluation took, or nil if it does not terminate.
       public var seconds: Double?
 
       public struct Result: ReflectedCodable, Sendable {
@@ -211,16 +212,16 @@ public enum Event: ReflectedCodable, Sendable {
     }
   }
 
-  /// Why a request cannot be answered, and the exit code that this calls for.
+  /// The reason why a request cannot be answered, and the corresponding exit code.
   public struct Failure: ReflectedCodable, Error, Sendable {
     public var code: Int
     public var message: String
-    /// The model that it is about, if it is about one; the message does not name it.
+    /// The model that the failure concerns, if any. The message does not name it.
     public var model: String?
     /// Whether the specification is at fault, instead of the command line. The command then adds the source location.
     public var isInSpecification: Bool
     public var line: Int?
-    /// The name of the file that has the line, if that is not the specification's own file.
+    /// The name of the file that contains `line`, if that is not the specification's own file.
     package var file: String?
     /// The text of an evaluation error, which continues the message.
     public var fault: String?

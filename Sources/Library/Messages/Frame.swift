@@ -1,10 +1,10 @@
-// Programs reach the coding of JSON through this module, too.
+// Re-exported so that programs can also use JSON coding through this module.
 @_exported import DistCheckJSON
 import DistCheckReporting
 
-/// How requests and events travel: a magic number, the length of what follows and a seal, then the message as JSON. All
-/// numbers are little-endian; the header has 16 bytes. The long arrays of a message travel ahead of it in
-/// pieces, which are frames with another magic number.
+/// The wire format of requests and events. A frame has a 16-byte header, followed by the message as JSON. The header
+/// holds a magic number, the length of the JSON and a seal, all little-endian. Long arrays are sent ahead of their
+/// message in pieces, which are frames with a different magic number.
 ///
 /// The seal is a hash of the key, the number of the message and the text. Only the request contains the key, so the
 /// output of a specification is never mistaken for an event. This guards against accidents and against output that
@@ -13,17 +13,17 @@ public enum Frame {
   static let headerBytes = 16
   static let magic: UInt32 = 0x6B63_6864  // "dhck"
   static let pieceMagic: UInt32 = 0x7063_6864  // "dhcp"
-  /// The greatest length of a frame.
+  /// The maximum length of a frame.
   static let lengthLimit = 1 << 30
 
-  /// - Parameter number: How many messages came before it.
+  /// - Parameter number: The number of messages that were sent before this one.
   public static func bytes(of message: some Encodable, number: UInt64, key: UInt64) throws -> [UInt8] {
     var bytes: [UInt8] = []
     try write(message, number: number, key: key) { bytes += $0 }
     return bytes
   }
 
-  /// The same a frame at a time, so that the text of a long message is never in memory as a whole.
+  /// Encodes a message one frame at a time, so that the whole text of a long message is never in memory.
   package static func write(_ message: some Encodable, number: UInt64, key: UInt64, to output: ([UInt8]) -> Void) throws
   {
     func write(_ json: JSON, _ magic: UInt32) {
@@ -68,7 +68,7 @@ public struct FrameReader {
   private var number: UInt64 = 0
   private var bytes: [UInt8] = []
   private var first = 0
-  /// Those of the next message.
+  /// The long arrays that have arrived for the next message.
   private var arrays: [LongArray] = []
 
   /// The bytes are not a frame: something else has written to the stream.
@@ -89,7 +89,7 @@ public struct FrameReader {
 
   /// The next message, or nil if it is still incomplete.
   ///
-  /// - Throws: `ForeignBytes`; nothing more can be read then.
+  /// - Throws: `ForeignBytes`, after which nothing more can be read.
   public mutating func next<Message: Decodable>(_ type: Message.Type) throws(ForeignBytes) -> Message? {
     while let (json, isPiece) = try nextFrame() {
       if isPiece {

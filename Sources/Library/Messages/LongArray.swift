@@ -1,16 +1,16 @@
 import DistCheckJSON
 
-/// A long array in a message, such as the steps of a trace. It travels in frames of its own, because the length of a
-/// frame and of a JSON text is limited.
+/// A long array in a message, such as the steps of a trace. It is sent in separate frames, because frames and JSON
+/// texts have a limited length.
 struct LongArray {
-  /// Where it belongs: the index of a member or an element, for each level of the message.
+  /// The array's position in the message, as the index of a member or an element at each level.
   var path: [Int]
   var elements: [JSON]
 
-  /// The most elements in a frame.
+  /// The maximum number of elements in a frame.
   private static let pieceLength = 256
 
-  /// The message with each long array emptied, and these arrays.
+  /// Splits a message into its long arrays and the rest, in which those arrays are empty.
   static func split(_ message: JSON) -> (rest: JSON, arrays: [LongArray]) {
     var arrays: [LongArray] = []
     func emptied(_ json: JSON, at path: [Int]) -> JSON {
@@ -46,7 +46,7 @@ struct LongArray {
     }
   }
 
-  /// The message with the array in its place again.
+  /// Puts the array back into its place in the message.
   func inserted(into json: JSON, depth: Int = 0) -> JSON {
     guard depth < path.count else { return .array(elements) }
     let index = path[depth]

@@ -1,11 +1,12 @@
 /// The summary of the analysis for a reduced search, for the command. It is the first line of the analysis's file.
 package struct ReductionSummary: ReflectedCodable, Sendable {
-  /// Whether a trial has shown that steps can wait, and that fields or messages are dead.
+  /// Whether a trial has shown that it pays to postpone steps. `leavesOutValues` says the same about clearing dead
+  /// fields and messages.
   package var leavesOutSteps: Bool
   package var leavesOutValues: Bool
-  /// The parts that the analysis has given up, each as a sentence for the report.
+  /// The parts that the analysis gave up on, each as a sentence for the report.
   package var shortfalls: [String]
-  /// False if Z3 was missing. A later command may have it, and so makes the analysis again.
+  /// False if Z3 was missing. A later command then repeats the analysis, because Z3 may be available by then.
   package var isFinal: Bool
 
   package init(leavesOutSteps: Bool, leavesOutValues: Bool, shortfalls: [String], isFinal: Bool) {

@@ -2,7 +2,8 @@ import DistCheckCluster
 import DistCheckKernel
 import DistCheckReporting
 
-/// A request of the command to a compiled specification. A process gets one, written to its standard input as a frame.
+/// A request from the command to a compiled specification. Each process gets one request, as a frame on its standard
+/// input.
 ///
 /// Both sides come from one build, because the cache key of a program includes the build of distcheck. The version
 /// detects the case that they do not.
@@ -12,7 +13,7 @@ public struct Request: ReflectedCodable, Sendable {
   public var version = Self.currentVersion
   /// The key that seals the events; see `Frame`.
   public var key: UInt64
-  /// The path of the specification, as it stands in reports.
+  /// The path of the specification, as it appears in reports.
   public var path: String
   public var task: Task
 
@@ -23,20 +24,20 @@ public struct Request: ReflectedCodable, Sendable {
   }
 
   public enum Task: ReflectedCodable, Sendable {
-    /// An `Event.model` for each model.
+    /// Sends an `Event.model` for each model.
     case list
     case check(Subject, Check)
-    /// The execution that a token stands for.
+    /// Replays the execution of a token.
     case replay(Subject, token: String)
     case simulate(Subject, Simulation)
     case compare(Subject, Comparison)
-    /// The sizes that a log calls for, as the mapping that was compiled with the specification says.
+    /// Derives the sizes from a log, using the mapping that was compiled with the specification.
     case sizes(Log)
     case verify(Subject, Verification)
     case drive(Subject, Driving)
-    /// Logs that the specification would write, each line an `Event.line`.
+    /// Generates logs from the specification, and sends their lines as `Event.line`.
     case write(Subject, LogWriting)
-    /// Which of these goals the states can reach, or which of all goals.
+    /// Finds out which of these goals each state can reach. An empty list means all goals.
     case outcomes(Subject, goals: [String], maxStates: Int?, timeoutMilliseconds: Int?)
     /// Proofs of invariants, from a file with the LLVM IR of the specification.
     case prove(Subject, Proving)
@@ -48,18 +49,18 @@ public struct Request: ReflectedCodable, Sendable {
     case draw(Subject, Drawing)
     /// The reachable states, for a comparison with another version.
     case summarize(Subject, Summary)
-    /// Answers to the requests in a named pipe, each an `Event.line`.
+    /// Answers the requests in a named pipe, each with an `Event.line`.
     case serve(Subject, path: String)
-    /// Writes the sieve to a path, from a file with the LLVM IR of the specification.
+    /// Writes the guard filter to `path`. `code` is the file with the LLVM IR of the specification.
     case sieve(Subject, code: String, path: String)
-    /// The same for the analysis that a reduced search needs.
+    /// Writes the analysis for a reduced search to `path`. `code` is the file with the LLVM IR of the specification.
     case analyze(Subject, code: String, path: String)
     /// Searches as one of several ranks.
     case distribute(Distribution)
   }
 
   public struct Distribution: ReflectedCodable, Sendable {
-    /// MPI, as `MPILibrary` loads it.
+    /// The MPI library for `MPILibrary` to load.
     package var library: String
     package var traits: [Introduction.Trait]
     package var searches: [Search]
@@ -87,17 +88,17 @@ public struct Request: ReflectedCodable, Sendable {
     public var questions: String?
     /// If set, formulas and compiled code are compared in this many states, and nothing is proved.
     public var comparedStates: Int?
-    /// Whether to look for missing invariants, and with which ones to begin.
+    /// Whether to infer missing invariants. `knownLemmas` are the ones to start from.
     package var infers = true
     package var knownLemmas: [String] = []
-    /// Set if the lemmas are meant for all sizes: those that are known to fail at some size.
+    /// The lemmas that are known to fail at some size. It is set only if the lemmas are meant for all sizes.
     package var rejectedLemmas: [String]?
     package var hasRing: Bool = false
-    /// Whether such lemmas are wanted without a proof.
+    /// Whether to suggest lemmas for all sizes without proving them.
     package var onlySuggests: Bool = false
     /// Whether only a short search and samples of the behaviour are wanted, for a proof for all sizes.
     package var onlySamples: Bool = false
-    /// The limit on that search.
+    /// The time limit of that short search.
     package var searchSeconds: Int = 2
     public var timeoutMilliseconds: Int?
 
@@ -132,7 +133,7 @@ public struct Request: ReflectedCodable, Sendable {
     public var property: String?
     /// A condition to search for, in the syntax of `FieldCondition`.
     public var condition: String?
-    /// The limit of that search.
+    /// The time limit of the search for `property` or `condition`.
     public var timeoutMilliseconds = 10_000
 
     public init(token: String? = nil) { self.token = token }
@@ -188,7 +189,7 @@ public struct Request: ReflectedCodable, Sendable {
     }
   }
 
-  /// The files of a log. Paths are what is opened, names what errors call it.
+  /// The files of a log. `paths` are used to open them, and `names` appear in error messages.
   public struct Log: ReflectedCodable, Sendable {
     public var paths: [String]
     public var names: [String]
@@ -197,7 +198,7 @@ public struct Request: ReflectedCodable, Sendable {
     public var pattern: String?
     /// The first line of a log that can be read only once.
     public var firstLine: String?
-    /// For each path that is a pipe, a file that keeps what has been read of it.
+    /// For each path that is a pipe, a spool file with the data that has been read from it.
     package var spools: [String: String] = [:]
     /// Whether files are different logs even if their names say that one log was rotated.
     package var separatesFiles = false
@@ -213,7 +214,7 @@ public struct Request: ReflectedCodable, Sendable {
     }
   }
 
-  /// The verification of a log.
+  /// The options for trace validation of a log.
   public struct Verification: ReflectedCodable, Sendable {
     public enum Strategy: String, Codable, Sendable { case automatic, breadth, depth }
 
@@ -228,7 +229,7 @@ public struct Request: ReflectedCodable, Sendable {
     /// Whether the report has the whole of the longest behaviour that fits, instead of only its last step and its
     /// token.
     public var wantsTrace = false
-    /// Whether orders are followed that differ only in events which have commuted in trials.
+    /// Whether to also try orders that differ only by swapping events which commuted in trials.
     package var triesAllOrders = false
     package var wantsTimeline = false
     package var memory: Int?
@@ -236,7 +237,7 @@ public struct Request: ReflectedCodable, Sendable {
     /// If set, no log is read. The answer says why these instances are not enabled.
     package var guards: Guards?
 
-    /// What can keep a part of an accepted log from being checked.
+    /// A reason why part of an accepted log may not have been checked.
     package enum Gap: String, Codable, CaseIterable, Sendable {
       case cutOff = "cut-off"
       case missingLines = "missing-lines"
@@ -308,26 +309,28 @@ public struct Request: ReflectedCodable, Sendable {
     public var maxDepth: Int?
     public var maxStates: Int?
     public var timeoutMilliseconds: Int?
-    /// Bytes.
+    /// The memory limit, in bytes.
     public var memory: Int?
     /// The folder of the checkpoint to resume from.
     public var resumeFolder: String?
     public var usesSymmetry = false
     /// The file with the LLVM IR of the specification, if partial-order reduction is wanted.
     public var reductionCode: String?
-    /// Where the cache keeps the analysis for it. Without `reductionCode` the search is plain, but refuses what a reduced one does.
+    /// The cache file of the analysis for the reduction. If `reductionCode` is nil, the search is not reduced, but
+    /// still rejects the options that a reduced search would.
     package var reductionFile: String?
-    /// Whether to take all steps of each state unless a trial has shown that some can wait.
+    /// Whether to use a reduction only if a trial has shown that it pays.
     package var reducesOnlyForGain: Bool = false
     /// The file with the LLVM IR of the specification, if the conditions of guards and properties are to be measured.
     public var coverageCode: String?
     /// The most faults to try, in a search for the fewest faults that violate a property.
     public var fewestFaults: Int?
-    /// Whether the budget of that search may name kinds of faults that the specification does not have, as a fallacy's does.
+    /// Whether the budget of a search for the fewest faults may name kinds that the specification does not have, as the
+    /// budget of a fallacy can.
     package var allowsUnknownFaults = false
-    /// `Sometimes` properties of which a path is wanted.
+    /// The `Sometimes` properties for which a witness path is wanted.
     public var witnesses: [String] = []
-    /// Whether only the ends of long traces are wanted, as text shows them.
+    /// Whether to send only the ends of long traces, as the text report shows them.
     package var abridgesTraces: Bool = false
     /// Whether to look into what makes the state space large, even if the search is not stopped.
     package var analyzesSize: Bool = false
@@ -335,7 +338,8 @@ public struct Request: ReflectedCodable, Sendable {
     package var markovFile: String?
     /// Whether the user has named a strategy or a storage. Exploring the Markov model then never replaces the search.
     package var demandsSearch: Bool = false
-    /// If set, nothing is checked. The answer says what these numbers of a Markov model stand for.
+    /// If set, nothing is checked. The answer translates these state and choice numbers of a Markov model into states
+    /// and steps.
     package var schedules: Schedules?
 
     // Released spellings of `options`, which `Check.normalized` translates. The command sets none of them.
@@ -353,7 +357,7 @@ public struct Request: ReflectedCodable, Sendable {
 
     package struct Schedules: ReflectedCodable, Sendable {
       package struct Schedule: ReflectedCodable, Sendable {
-        /// Each is a state and one of its choices.
+        /// Each decision is a state and one of its choices.
         package var decisions: [MarkovPath] = []
         package var paths: [MarkovPath] = []
         package var probabilities: [Double] = []
@@ -429,7 +433,7 @@ public struct Request: ReflectedCodable, Sendable {
 }
 
 extension Request.Task {
-  /// The model that it is about, if it is about one.
+  /// The model that the task refers to, if any.
   public var subject: Request.Subject? {
     switch self {
     case .list, .sizes, .distribute: nil
