@@ -7,7 +7,7 @@ import DistCheckSearch
 extension Prover {
   /// Proves the invariants of a system.
   ///
-  /// - Parameter isStopped: Asked all the time.
+  /// - Parameter isStopped: Polled frequently. Return true to stop the proof.
   public static func prove(
     _ system: TransitionSystem, _ program: ProgramCode, _ options: Options = Options(),
     isStopped: @escaping () -> Bool
