@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The abstractions of a system, applied one after another with what they know at present.
+/// The abstractions of a system, applied in order, each with the knowledge that it has learned so far.
 struct AbstractionStack {
   private let abstractions: [any Abstraction]
   /// The whole system, and then the result of each abstraction.
@@ -54,9 +54,9 @@ struct AbstractionStack {
     return result
   }
 
-  /// The trace with whole states, or with erased ones if a ghost field overflows on the way.
+  /// Converts an abstract trace to one with whole states, or with erased states if a ghost field overflows along it.
   ///
-  /// - Returns: Nil if a view has made the trace up, or if it needs a dropped request.
+  /// - Returns: Nil if the trace is an artefact of a view, or if it needs a dropped request.
   func lift(_ trace: Trace, isDeadlock: Bool = false) -> Trace? {
     var path = trace.path
     for index in abstractions.indices.reversed() {
@@ -73,7 +73,8 @@ struct AbstractionStack {
     return partial
   }
 
-  /// Looks for an abstraction that may have caused an evaluation error. A misuse of a ghost field gets its proper message.
+  /// Refines an abstraction that may have caused an evaluation error. If the error is a misuse of a ghost field,
+  /// replaces its message with one that says so.
   ///
   /// - Returns: Whether the search has to start again.
   private func refine(after fault: inout CheckResult.Fault) -> Bool {

@@ -1,15 +1,16 @@
 import DistCheckKernel
 import DistCheckStateSpace
 
-// Searches among smaller states: without what is erased (`Erasure`) or dead, and by the representatives of a view.
+// Searches on smaller states, which omit erased values (`Erasure`) or dead values, or are representatives of a view.
 extension Checker {
   /// The prefix of a checkpoint's note about the erasure.
   private static let erasureNote = "erasure="
-  /// The words that end that note. The checkpoints of 4f62dfaa lack all, those of c4f61c70 the last two,
-  /// and those of aa9174d5 the last.
+  /// The markers at the end of the erasure note. Checkpoints written by 4f62dfaa lack all of them, those written by
+  /// c4f61c70 lack the last two, and those written by aa9174d5 lack the last.
   private static let marks: [String] = ["calls", "services", "handlers"]
 
-  /// Whether a checkpoint is of a search that left out behaviour of programs, such as orders of requests or crashes before replies.
+  /// Whether a checkpoint comes from a release whose search missed some behaviour of programs, such as certain orders
+  /// of requests, or crashes before replies.
   func lacksSteps(_ notes: [String]) -> Bool {
     guard let note = notes.last(where: { $0.hasPrefix(Self.erasureNote) }) else { return false }
     let limitsTimeouts =
@@ -24,7 +25,7 @@ extension Checker {
       && system.actions.contains { $0.fairness.strength != nil }
   }
 
-  /// The system in which lassos are looked for.
+  /// The system to search for lassos.
   private func forLassos(_ stack: AbstractionStack) -> TransitionSystem {
     let hidesChanges = system.abstractView != nil || system.actions.contains { $0.unnumbered != nil }
     return dependsOnFairness && hidesChanges ? stack.searched.withPulse(stack.erased.actions) : stack.searched
@@ -38,7 +39,7 @@ extension Checker {
     return checker
   }
 
-  /// The checker that `abstractly` hands to its search on the leading rank, whose abstractions have this knowledge.
+  /// Rebuilds the checker that `abstractly` uses on the leading rank, given the knowledge of that rank's abstractions.
   func abstracted(knowing knowledge: [UInt64]) -> Checker {
     system.knowledge = knowledge
     let stack = AbstractionStack(of: system)
@@ -70,7 +71,7 @@ extension Checker {
     }
   }
 
-  /// Teaches the abstractions what can be known before a search, which saves restarts.
+  /// Lets the abstractions learn as much as possible before the search, which avoids restarts.
   ///
   /// - Returns: The misuse of a ghost field, if a random walk finds one.
   private func prepareAbstractions() -> CheckResult.Fault? {
@@ -89,14 +90,14 @@ extension Checker {
     return nil
   }
 
-  /// Lets the erasure go on with what it knew when a checkpoint was written.
+  /// Restores the knowledge that the erasure had when a checkpoint was written.
   func restoreErasure(from notes: [String]) {
     guard let note = notes.last(where: { $0.hasPrefix(Self.erasureNote) }) else { return }
     system.knowledge = note.dropFirst(Self.erasureNote.count).split(separator: ",").compactMap { UInt64($0) }
   }
 
-  /// Replays what was found among smaller states, and is no execution of the whole ones: a lasso, or a path on which a
-  /// ghost field overflows.
+  /// Replays a counterexample that was found on abstract states and is not an execution of the whole system. This is
+  /// either a lasso, or a path on which a ghost field overflows.
   func replayAbstractly(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
     if dependsOnFairness { system.erasure?.keepForFairness(of: system.actions) }
     while true {
@@ -106,6 +107,7 @@ extension Checker {
       } catch {
         if case .learned? = system.erasure?.learn(from: error, isOfAction: false) { continue }
       }
+
       let replayed = forLassos(stack)
       var replay = try Checker(replayed).replayExactly(token.forSystem(replayed))
       replay.trace = stack.lift(replay.trace) ?? replay.trace
@@ -127,7 +129,7 @@ extension Checker {
     }
   }
 
-  /// Which fields make the state space large, among its first states.
+  /// Samples the first states to find out which fields make the state space large.
   package func analyzeSize(states limit: Int, within time: Duration) -> SizeAnalysis {
     let searched = AbstractionStack(of: plan.restricting(system)).searched
     return SizeSurvey(searched, limit: limit, deadline: .now + time).analysis

@@ -3,17 +3,18 @@ import DistCheckKernel
 extension Checker {
   /// Looks for the smallest numbers of faults that break a property.
   ///
-  /// Searches with no fault, then with one of each kind that there would have been, and so on. What breaks with some
-  /// faults breaks with more, so these are left out; and a kind of which there would have been no more is not tried
-  /// again. Each search is a whole one, so each verdict is exact, and each counterexample is shortest for its numbers.
+  /// The first search allows no faults. Each later search allows one more fault of a kind that an earlier search had to
+  /// suppress. A violation with some faults is also a violation with more, so larger budgets are skipped once a smaller
+  /// one has failed. Every search runs in full, so each verdict is exact, and each counterexample is the shortest for
+  /// its fault budget.
   ///
-  /// `Sometimes` properties are left out: fewer faults can only take witnesses away.
+  /// `Sometimes` properties are skipped, because allowing fewer faults can only remove witnesses.
   ///
   /// - Parameters:
-  ///   - limit: How many faults there are at most, all kinds together.
+  ///   - limit: The maximum number of faults of all kinds together.
   ///   - budget: Further bounds, for example on each kind.
-  /// - Returns: The first result that is violated, else the last. Its `faults` name each bound that has kept a fault
-  ///   from happening.
+  /// - Returns: The first result with a violation, or the last result if there is none. Its `faults` property names
+  ///   each bound that prevented a fault.
   public func checkWithFewestFaults(limit: Int, within budget: FaultBudget = .unlimited) -> CheckResult {
     let start = ContinuousClock.now
     let kinds = system.faultKinds
@@ -47,7 +48,8 @@ extension Checker {
           isTotalLimited = true
           break search
         case .holds:
-          // The verdict is about all searches, so it has to name a state constraint that only one of them has met.
+          // The verdict covers all searches, so it must mention the state constraint even if only one of them reached
+          // it.
           result.statesOutsideConstraint = max(result.statesOutsideConstraint, last?.statesOutsideConstraint ?? 0)
           if let last {
             result.facts.mayStopEverywhere = result.facts.mayStopEverywhere && last.facts.mayStopEverywhere

@@ -3,22 +3,22 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
 
-/// Searches on several ranks.
+/// Distributed search.
 ///
-/// Rank 0 runs the checker as one machine does, and orders the other ranks to take part in each of its searches. There
-/// can be several, since a search begins again when it has read an erased value.
+/// Rank 0 runs the checker as a single machine would, and tells the other ranks to join each of its searches. There can
+/// be several searches, because a search restarts when it reads an erased value.
 extension Checker {
-  /// On rank 0.
+  /// Starts a search on all ranks. Only rank 0 calls this.
   ///
   /// - Parameters:
-  ///   - resumes: Whether to go on from the checkpoint in the folder of the schedule.
-  ///   - taken: The schedule, if the folder is taken already.
+  ///   - resumes: Whether to resume from the checkpoint in the schedule's folder.
+  ///   - taken: The checkpoint schedule, if its folder is already locked.
   func lead(_ world: Communicator, resumes: Bool, taking taken: CheckpointSchedule?) -> CheckResult {
     world.broadcast([resumes ? 1 : 0] + system.knowledge)
     return search(in: world, resumes: resumes, taking: taken)
   }
 
-  /// On the other ranks: takes part in the searches of rank 0, until that calls `dismiss`.
+  /// Joins each search of rank 0, until rank 0 calls `dismiss`. All other ranks call this.
   package func follow(_ world: Communicator) {
     SystemThread.withLargeStack {
       var follower = self
@@ -30,7 +30,8 @@ extension Checker {
     }
   }
 
-  /// In place of `follow`, on a rank that has no system to search.
+  /// Makes each search of rank 0 fail with the given reason. A rank that has no system to search calls this instead of
+  /// `follow`.
   package static func decline(_ world: Communicator, because reason: String) {
     while !world.broadcast([]).isEmpty {
       try? world.together { () throws(FileError) in
@@ -39,7 +40,7 @@ extension Checker {
     }
   }
 
-  /// On rank 0, after its checker has returned.
+  /// Tells the other ranks that no more searches follow. Rank 0 calls this after its checker has returned.
   package static func dismiss(_ world: Communicator) { world.broadcast([]) }
 
   private func search(in world: Communicator, resumes: Bool, taking taken: CheckpointSchedule?) -> CheckResult {
@@ -52,6 +53,7 @@ extension Checker {
     if bounds == Bounds(maxDepth: bounds.maxDepth, maxStates: bounds.maxStates, timeout: bounds.timeout) {
       checker.bounds.memory /= world.neighbours
     }
+
     let workers = checker.workers
     checker.bounds.memory -= checker.options.searchThresholds.fitBatches(
       into: checker.bounds.memory / 8, workers: workers, ranks: world.size, width: system.packing.width)
@@ -59,6 +61,7 @@ extension Checker {
       let total = progress.summed(over: world)
       if world.rank == 0 { onProgress?(total) }
     }
+
     let spillFolder = options.spillFolder.map { "\($0)/rank-\(world.rank)" }
     defer { if let spillFolder { rmdir(spillFolder) } }
     do {
@@ -74,24 +77,26 @@ extension Checker {
     var restoration: CheckpointRestoration?
   }
 
-  /// A collective.
+  /// Opens the spill and checkpoint files. This is a collective operation, so all ranks must call it.
   private func files(
     _ world: Communicator, _ spillFolder: String?, resumes: Bool, taking taken: CheckpointSchedule?
   ) throws(FileError) -> Files {
     var files = Files()
     var schedule = taken
     try world.together { () throws(FileError) in
-      // A checkpoint has all states, so spilled ones need not outlive the process.
+      // A checkpoint contains all states, so the spill files need not outlive the process.
       if let spillFolder { files.spill = try Spill(folder: spillFolder, isNameless: true) }
       files.spill?.frontierShare = options.thresholds.itemShare
       guard let checkpoint = options.checkpoint, world.rank == 0 else { return }
       if schedule == nil { schedule = try CheckpointSchedule(checkpoint, resumes: false) }
       schedule?.options.notes = checkpoint.notes
     }
+
     let identities = world.allGather(system.checkpointIdentity)
     if let other = identities.firstIndex(where: { $0 != identities[0] }) {
       throw FileError("rank \(other)", reason: "has other constants or initial states than rank 0", isRefusal: true)
     }
+
     guard let folder = options.checkpoint?.folder else { return files }
     try world.together { () throws(FileError) in
       guard resumes else { return }
@@ -115,7 +120,7 @@ extension Checker {
     }
 
     if plan.isOn(.fullStorage) { return run(fullStore()) }
-    // Trees that were asked for give way to uncompressed states only when the numbers of their nodes run out.
+    // If compact storage was requested, switch to uncompressed states only when the trees run out of node numbers.
     var checker = self
     if options.storage == .compact { checker.options.thresholds.firstReview = .max }
     return run(checker.compactStore(isReviewed: files.spill == nil))

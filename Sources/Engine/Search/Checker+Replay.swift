@@ -3,9 +3,9 @@ import DistCheckKernel
 extension Checker {
   /// Replays a token.
   ///
-  /// - Returns: The trace, and the names of the properties that its last state or step violates; or the evaluation
-  ///   error that ended it.
-  /// - Throws: `ReplayFailure` when the token does not fit the system.
+  /// - Returns: The trace and the names of the properties that its last state or step violates, or the evaluation error
+  ///   that ended it.
+  /// - Throws: `ReplayFailure` if the token does not fit the system.
   public func replay(_ token: ReplayToken) throws(ReplayFailure) -> Replay {
     guard system.accepts(token) else { throw .otherSystem }
     guard system.erasure != nil || system.abstractView != nil else { return try replayExactly(token) }
@@ -22,7 +22,7 @@ extension Checker {
       trace.addReasons(against: violated, of: system)
       return Replay(trace: trace, violated: violated, fault: nil)
     case .failure(let fault):
-      // The last step is the one that fails, or the token is of another build of the specification.
+      // Either the last step fails, or the token comes from another build of the specification.
       guard let last = path.choices.popLast() else { throw .notEnabled(step: 1) }
       let failing = try attempt { [path] () throws(ReplayFailure) in try Trace(path, of: system, failing: last) }
       guard case .success(let trace) = failing else { throw .notEnabled(step: path.choices.count + 1) }
@@ -30,7 +30,8 @@ extension Checker {
     }
   }
 
-  /// Replays a lasso: which temporal properties does it violate? The fingerprint of its token says that it is fair.
+  /// Replays a lasso and finds the temporal properties that it violates. The token's fingerprint guarantees that the
+  /// lasso is fair.
   private func replay(_ lasso: Lasso) throws(ReplayFailure) -> Replay {
     let outcome = try attempt { () throws(ReplayFailure) -> Replay in
       let check = try LassoCheck(lasso, of: system, FairnessConditions(system))
@@ -43,7 +44,7 @@ extension Checker {
     return replayed
   }
 
-  /// The value of a replay, or the evaluation error that ends it.
+  /// Runs a replay, and returns its value or the evaluation error that ended it.
   private func attempt<Value>(
     _ body: @escaping () throws(ReplayFailure) -> Value
   ) throws(ReplayFailure) -> Result<Value, EvaluationError> {
@@ -70,6 +71,7 @@ extension Checker {
       } catch { holds = false }
       if !holds { violated.append(property.name) }
     }
+
     guard violated.isEmpty else { return violated }
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
@@ -79,8 +81,8 @@ extension Checker {
 
 public struct Replay {
   public var trace: Trace
-  /// Invariants that are false in the last state, and step properties that its last step breaks; where there are none,
-  /// `deadlock`, if the last state is one.
+  /// The invariants that are false in the last state, and the step properties that the last step violates. If there are
+  /// none and the last state is a deadlock, this contains only "deadlock".
   public var violated: [String]
   public var fault: EvaluationError?
 }

@@ -3,12 +3,12 @@ import DistCheckKernel
 import DistCheckRuntime
 
 extension Checker {
-  /// Goes on with a search that was checkpointed, to the same counts as if it had never been interrupted.
+  /// Resumes a search from its checkpoint. The final counts are the same as if the search had never been interrupted.
   ///
-  /// A checkpoint of format 1 can lack findings, so its states are rebuilt by a search from the initial states. So
-  /// are those of a search that left out steps of programs.
+  /// A checkpoint in format 1 may lack findings, so the search restarts from the initial states. It also restarts if
+  /// the checkpoint comes from a release that missed some steps of programs.
   ///
-  /// - Throws: `FileError` when the checkpoint is torn, or does not belong to this system.
+  /// - Throws: `FileError` if the checkpoint is incomplete or belongs to another system.
   public func resume(from folder: String) throws(FileError) -> CheckResult {
     guard CheckpointFile.isOurs(CheckpointFile.path(in: folder)) != nil else {
       throw FileError(folder, reason: "there is no checkpoint here")
@@ -46,7 +46,7 @@ extension Checker {
       return checker.runPlan { checker, isFirst in checker.lead(world, resumes: isFirst, taking: checkpoints) }
     }
     return try checker.runPlan { checker, isFirst throws(FileError) in
-      // Once more is kept of each state, the stored ones are of no use.
+      // After a refinement, states hold more information, so the states in the checkpoint cannot be reused.
       isFirst ? try checker.continueSearch(&reader, notes: notes, checkpoints) : checker.explore(taking: checkpoints)
     }
   }

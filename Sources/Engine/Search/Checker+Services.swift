@@ -3,12 +3,12 @@ import DistCheckStateSpace
 
 // Searches on behalf of other modules.
 extension Checker {
-  /// The `SearchFunction` that other modules are given.
+  /// The `SearchFunction` that is passed to other modules.
   package static func search(_ system: TransitionSystem, _ bounds: Bounds, threads: Int?) -> CheckResult {
     Checker(system, bounds: bounds, options: SearchOptions(threads: threads)).check()
   }
 
-  /// Looks for fair lassos that violate temporal properties, and for nothing else. Random walks are given this.
+  /// Searches only for fair lassos that violate temporal properties. Simulation uses this function.
   package static func lassos(in system: TransitionSystem, _ bounds: Bounds, threads: Int?) -> CheckResult {
     var options = SearchOptions(threads: threads, storage: .full)
     options.seeksLassosOnly = true
@@ -16,11 +16,11 @@ extension Checker {
     return Checker(system, bounds: bounds, options: options).check()
   }
 
-  /// Explores all states and says what can become of them.
+  /// Explores all states, and works out which outcomes can be reached from them.
   ///
-  /// - Parameter names: The properties that are goals: `sometimes`, and `temporal` ones that say that something comes
-  ///   true. Where there are none, all of them; but the latter are then no outcomes that others could take the place
-  ///   of.
+  /// - Parameter names: The properties to treat as goals. These can be `sometimes` properties, or `temporal` properties
+  ///   that say that something eventually becomes true. If the list is empty, all such properties are used, but the
+  ///   temporal ones do not count as competing outcomes.
   /// - Throws: `OutcomesFailure`.
   public func outcomes(of names: [String], isStopped: () -> Bool) throws(OutcomesFailure) -> Outcomes {
     let analysis = OutcomeAnalysis(system, bounds: bounds) { system in
@@ -33,20 +33,21 @@ extension Checker {
 }
 
 extension TransitionSystem {
-  /// Whether some run violates a property; nil where a search of this size does not tell.
+  /// Returns whether some execution violates the named property, or nil if a search within these limits cannot tell.
   public func isViolated(_ name: String, maxStates: Int, timeout: Duration) -> Bool? {
     isViolated(name, maxStates: maxStates, timeout: timeout, search: Checker.search)
   }
 }
 
 extension GuidedExecution {
-  /// Searches from here for a violation of a property, or for a witness of a `sometimes` or `possible` one.
+  /// Searches from the current state for a violation of a property, or for a witness of a `sometimes` or `possible`
+  /// property.
   public func search(for predicate: PropertyTable.Predicate, bounds: Bounds) -> Search {
     var fault: CheckResult.Fault?
     return search(for: predicate, bounds: bounds, fault: &fault)
   }
 
-  /// - Parameter fault: Gets the evaluation error that ends the search, if one does.
+  /// - Parameter fault: Receives the evaluation error that ended the search, if any.
   package func search(for predicate: PropertyTable.Predicate, bounds: Bounds, fault: inout CheckResult.Fault?) -> Search
   {
     var system = system
@@ -57,10 +58,12 @@ extension GuidedExecution {
     case .sometimes(let holds), .possible(let holds): wanted = .always { !holds($0) }
     case .temporal: return .undecided
     }
+
     system.properties = [
       PropertyTable(name: "", location: SourceLocation(file: "", line: 0), predicate: wanted)
     ]
     system.mayStop = { _ in true }
+
     let result = Checker(system, bounds: bounds).check()
     fault = result.fault
     guard let trace = result.properties.first?.trace else { return result.isComplete ? .impossible : .undecided }

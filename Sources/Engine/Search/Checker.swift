@@ -4,20 +4,21 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
 
-/// Explores a transition system and says what holds.
+/// Explores the states of a transition system and checks its properties.
 public struct Checker {
   public var system: TransitionSystem
   public var bounds: Bounds
   public var options: SearchOptions
-  /// The `sometimes` properties whose shortest witness is wanted.
+  /// The names of the `sometimes` properties for which the result should include a shortest witness.
   public var wantedWitnesses: Set<String>
   /// Called about twice a second.
   public var onProgress: ((Progress) -> Void)?
-  /// The ranks that search together, of which this is rank 0. The others call `follow`.
+  /// The ranks of a distributed search. This checker runs on rank 0, and the other ranks call `follow`.
   package var world: Communicator?
-  /// The `behaviour` of the system that a sieve is made of, if that is not the one that is searched.
+  /// Computes the `behaviour` of the system that the guard filter was built from, if that differs from the searched
+  /// system.
   package var behaviourOfSieve: (() -> UInt64)?
-  /// Whether the caller has more to check where the search holds. The caller then removes the checkpoint.
+  /// Whether the caller runs more checks after a successful search. If so, the caller removes the checkpoint.
   package var leavesCheckpoint = false
   /// The facts about the run that neither the options nor the system show.
   package var circumstances: Set<SearchCircumstance> = []
@@ -27,7 +28,7 @@ public struct Checker {
   var choosesLateRequests: Bool = true
   /// The actions before an abstraction has changed their successors; nil if none has.
   var writtenActions: [ActionTable]?
-  /// Is told how to remove the checkpoint of a search that is over.
+  /// Receives a closure that removes the checkpoint of a finished search.
   private var onRemovable: ((@escaping () -> Void) -> Void)?
 
   public init(
@@ -54,14 +55,15 @@ public struct Checker {
   /// Decides which features the search uses. If two options conflict, the search goes without one of them.
   package var plan: SearchPlan { SearchPlan(wishes) }
 
-  /// Searches from the initial states; breadth-first, unless the options say otherwise.
+  /// Searches from the initial states. The search is breadth-first unless the options say otherwise.
   ///
-  /// Exact: no state is taken for another. Counterexamples are shortest, and are replayed through the specification
-  /// before they are returned. An evaluation error in the specification is part of the result, not thrown. The result
-  /// is the same for any number of threads, unless a bound on states or time, or the memory, ends the search.
+  /// The search is exact: it never confuses two states. Counterexamples are as short as possible, and are replayed
+  /// through the specification before they are returned. An evaluation error in the specification is reported in the
+  /// result, not thrown. The result is the same for any number of threads, unless a limit on states, time or memory
+  /// stops the search.
   ///
-  /// With `options.lossy` states may be omitted: the verdict is never `holds`, counterexamples are real but perhaps not
-  /// shortest, and with several threads counts can differ from run to run.
+  /// With `options.lossy`, the search may miss states. The verdict is then never `holds`, counterexamples are real but
+  /// may not be the shortest, and counts can vary between runs with several threads.
   public func check() -> CheckResult { SystemThread.withLargeStack { check(taking: nil) } }
 
   /// - Parameter checkpoints: The schedule of a checkpoint folder that is locked already.
@@ -94,7 +96,7 @@ public struct Checker {
     return result
   }
 
-  /// The same checker, without the parts of its system and of its wishes that a plan has turned off.
+  /// Returns a copy of this checker without the features that the plan has turned off.
   func following(_ plan: SearchPlan) -> Checker {
     var checker = self
     checker.system = plan.restricting(system)
@@ -102,7 +104,7 @@ public struct Checker {
     return checker
   }
 
-  /// Runs a search and the checks that follow it. The checkpoint stays until these have their verdicts too.
+  /// Runs a search and the checks that follow it. The checkpoint is kept until those checks have finished too.
   private func completed<Failure>(_ search: (Checker) throws(Failure) -> CheckResult) throws(Failure) -> CheckResult {
     var checker = self
     var removeCheckpoint: (() -> Void)?
@@ -113,7 +115,7 @@ public struct Checker {
     checkPossibilities(&result)
     let isOpen = result.verdict == .holds ? leavesCheckpoint : hasHeld && result.verdict == .inconclusive
     if !isOpen { removeCheckpoint?() }
-    // That releases the folder's lock.
+    // Dropping the closure releases the lock on the checkpoint folder.
     removeCheckpoint = nil
 
     minimizeWithoutSymmetry(&result)
@@ -204,7 +206,7 @@ public struct Checker {
     return result
   }
 
-  /// Searches once more for what a search under symmetry has found, to choose among the executions themselves.
+  /// Repeats a symmetry-reduced search without symmetry, so that minimisation can choose among real executions.
   private func minimizeWithoutSymmetry(_ result: inout CheckResult) {
     guard plan.isOn(.minimization), system.isSymmetric else { return }
     for (index, property) in result.properties.enumerated() where property.verdict == .violated {

@@ -2,9 +2,10 @@ import DistCheckKernel
 import DistCheckRuntime
 
 extension BreadthFirstSearch {
-  /// Writes a checkpoint in the midst of a level, when it is time for one.
+  /// Writes a checkpoint in the middle of a level, if one is due.
   ///
-  /// None is written after a finding that ends the search: only the rest of the level is explored then.
+  /// No checkpoint is written after a finding that ends the search, because only the rest of the level remains to be
+  /// explored.
   func writeCheckpointIfDue() {
     guard let checkpointer, !isAnyWorkerBusy,
       thresholds.rendezvousPerCheckpoint.map({ rendezvousCount % $0 == 0 }) ?? checkpointer.schedule.isDue
@@ -13,7 +14,7 @@ extension BreadthFirstSearch {
     if !hasFinalFinding { writeCheckpoint() }
   }
 
-  /// Writes a checkpoint, if the search has checkpoints. No worker is at work, and none has a block.
+  /// Writes a checkpoint, if checkpoints are enabled. All workers must be idle and have no unfinished block.
   func writeCheckpoint() {
     guard let checkpointer else { return }
     checkpointer.schedule.write { options throws(FileError) in
@@ -23,9 +24,9 @@ extension BreadthFirstSearch {
     }
   }
 
-  /// Moves what the workers have found to `next`.
+  /// Moves the states that the workers have found to `next`.
   ///
-  /// - Throws: `FileError` when the disk fails, and when states are left over that a resumed search would miss.
+  /// - Throws: `FileError` if the disk fails, or if a resumed search would miss some states.
   private func prepareForCheckpoint(in folder: String) throws(FileError) {
     guard spiller?.failure == nil, !isAnyWorkerBusy, workerStates.allSatisfy({ !$0.pointee.hasOmitted }),
       settleNextLevel()
@@ -45,9 +46,9 @@ extension BreadthFirstSearch {
 }
 
 extension BreadthFirstSearch where Store: SavedStore {
-  /// Takes up what a checkpoint holds. The search has not begun, and its store is empty.
+  /// Restores the search from a checkpoint. The search must not have started, and its store must be empty.
   ///
-  /// - Throws: `FileError` where the checkpoint is damaged.
+  /// - Throws: `FileError` if the checkpoint is damaged.
   func readCheckpoint(_ reader: inout CheckpointReader, notes: [String]) throws(FileError) {
     let loader = CheckpointLoader(system, store, arena, spill: spiller?.spill)
     let saved = try loader.load(&reader, hasLiveness: liveness != nil)
@@ -60,7 +61,7 @@ extension BreadthFirstSearch where Store: SavedStore {
     next = saved.next
     kept = saved.kept
     spiller?.copies = loader.copies
-    // A checkpoint does not say how the steps before it have changed bits.
+    // A checkpoint does not record which bits the earlier steps changed.
     for worker in workers { worker.cycleHints.pointee.changes = nil }
     beginWriting(depth: depth + 1)
     refreshProbes()

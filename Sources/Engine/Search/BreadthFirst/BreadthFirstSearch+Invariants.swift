@@ -1,14 +1,14 @@
 import DistCheckKernel
 
 extension BreadthFirstSearch {
-  /// Between two levels: checks that the frontier, the store and the counters agree. A release build does nothing here.
+  /// Checks between two levels that the frontier, the store and the counters agree. Does nothing in a release build.
   func checkInvariants() {
     #if DEBUG
       guard !isStopped else { return }
       assert(!isAnyWorkerBusy, "a worker has a block of the last level")
       arena.checkInvariants(inUse: frontier.runs)
       assert(frontier.runs.allSatisfy { $0.depth == depth }, "the frontier has states of another level")
-      // These searches count states that are elsewhere, or forget the states themselves.
+      // A spilling search counts states that are on disk, and a lossy search forgets the states themselves.
       guard spiller == nil, !Store.isLossy else { return }
       let waiting = frontier.runs.reduce(0) { $0 + $1.count }
       assert(

@@ -1,12 +1,13 @@
 extension BreadthFirstSearch where Store == CompactStore {
-  /// The same search, with uncompressed states in place of trees, which do not pay; nil where there is no memory for
-  /// both at once, or where it was stopped meanwhile. This one is as it was then.
+  /// Converts this search to one that stores uncompressed states, for when tree compression does not pay off. Returns
+  /// nil, and leaves this search unchanged, if both stores do not fit in memory or the search is stopped meanwhile.
   ///
-  /// Workers may be in the midst of a block: it is taken over with them.
+  /// The new search takes over the workers, including any unfinished blocks.
   func withUncompressedStates() -> BreadthFirstSearch<FullStore>? {
     let rest = frontier.runs
     let found = next.runs + writtenRuns
     let move = StateMove(store, depth: depth, rest: rest, next: found, kept: kept.map(\.runs))
+
     guard byteCount + move.bytes <= bounds.memory,
       let arena = try? FrontierArena(entryWords: packing.width, store.thresholds)
     else { return nil }
@@ -15,6 +16,7 @@ extension BreadthFirstSearch where Store == CompactStore {
       arena.deallocate()
       return nil
     }
+
     guard let moved = during(.goingOver, { move.run(to: uncompressed, arena, $0) }) else {
       uncompressed.deallocate()
       arena.deallocate()

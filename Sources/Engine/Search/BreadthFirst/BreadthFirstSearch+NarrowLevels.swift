@@ -1,12 +1,12 @@
-/// Deep and narrow graphs. The work between two levels takes as long as to explore dozens of states, and to wake the
-/// other workers as long as hundreds.
+/// Optimisations for deep and narrow state graphs. The bookkeeping between two levels takes as long as exploring dozens
+/// of states, and waking the other workers takes as long as exploring hundreds.
 extension BreadthFirstSearch {
   /// Each multiple of this depth, and so each power of two, is explored in the ordinary way, which checks the bounds.
   private static var levelsAtOnce: Int { DepthLabel.exact + 1 }
 
-  /// Has the first worker explore one narrow level after another, as long as nothing else is to be done between them.
+  /// Lets the first worker explore consecutive narrow levels, as long as there is no other work to do between them.
   ///
-  /// The last of these levels is explored but not ended: whatever has happened in it is left to `endLevel`.
+  /// The last of these levels is explored but not finished. `endLevel` handles whatever happened in it.
   func passNarrowLevels() {
     let (expander, workerState) = (expanders[0], workerStates[0])
     let most = min(thresholds.narrowLevel, thresholds.sources)
@@ -14,16 +14,19 @@ extension BreadthFirstSearch {
       keeps(depth), spiller == nil, workers[0].samples.sums == nil, !plan.isOn(.partialOrder), next.isEmpty,
       !isAnyWorkerBusy, writtenRuns.isEmpty
     else { return }
+
     let lastDepth = min(depth | (Self.levelsAtOnce - 1), (bounds.maxDepth ?? .max) - 1)
     let (findingCount, nextPeriodicCheck) = (workerState.pointee.findings.count, liveness?.nextPeriodicCheck ?? .max)
     var stored = storedStates
     frontier = Frontier()
+
     while true {
       expander.takeUp(level.entries, count: level.count, depth: depth)
       expander.advanceGuarded()
       guard depth < lastDepth, !expander.isBusy, !isStopped, workerState.pointee.findings.count == findingCount,
         let found = workerState.pointee.cursor.onlyRun, found.count <= most, stored + found.count < nextPeriodicCheck
       else { break }
+
       level = found
       depth += 1
       stored += level.count
@@ -32,10 +35,11 @@ extension BreadthFirstSearch {
       workerState.pointee.cursor = FrontierCursor(
         after: workerState.pointee.cursor, depth: depth + 1, sharesChunks: true)
     }
+
     while rendezvous() { expander.advanceGuarded() }
   }
 
-  /// Whether the first worker is to explore a level, or a part of one, without the others.
+  /// Whether the first worker should explore these blocks alone.
   func isForOneWorker(_ blocks: FrontierBlocks) -> Bool {
     if isAnyWorkerBusy { return false }
     return blocks.count < 4 || depth > DepthLabel.exact && workPerState * blocks.states < thresholds.leastSharedWork

@@ -3,17 +3,19 @@ import DistCheckRuntime
 
 /// While all workers wait, the search decides whether the store grows, spills or is rebuilt.
 extension BreadthFirstSearch {
-  /// Does what can only be done while no worker is at work: makes room, moves to disk, writes a checkpoint.
+  /// Does the work that requires all workers to be paused: making room, spilling to disk and writing a checkpoint.
   ///
-  /// - Returns: Whether there was a rendezvous, and the workers are to go on.
+  /// - Returns: Whether a rendezvous took place and the workers should continue.
   func rendezvous() -> Bool {
     guard control.pointee.wantsRendezvous || wantsRoom else { return false }
-    // Cleared last, because this work may ask for another rendezvous, and the workers would never take a block again.
+    // Clear the flag last. This work may request another rendezvous, and the workers would then never take a block
+    // again.
     defer { control.pointee.rendezvous = 0 }
+
     tableSupervisor?.maintain()
     if wantsRoom {
       guard makeRoom() || tableSupervisor?.makeRoom() ?? false else {
-        // In the midst of the initial states there is no level to go on with.
+        // Migration needs a level to continue from, so it is impossible while the initial states are being stored.
         if let rebuilder, rebuilder.store.mayNeedMigration, depth > 0, !isStopped {
           rebuilder.needsMigration = true
         } else {
@@ -23,6 +25,7 @@ extension BreadthFirstSearch {
       }
       for workerState in workerStates { workerState.pointee.wantsRoom = false }
     }
+
     if depth > 0, let rebuilder {
       if rebuilder.store.needsMigration(frontierBytes: arena.byteCount) {
         rebuilder.needsMigration = true
@@ -30,6 +33,7 @@ extension BreadthFirstSearch {
       }
       if rebuilder.isDue, !isAnyWorkerBusy, settleNextLevel() { rebuild() }
     }
+
     if spiller?.isNextLevelTooLarge ?? false { moveNextToDisk() }
     rendezvousCount += 1
     writeCheckpointIfDue()
@@ -37,13 +41,14 @@ extension BreadthFirstSearch {
       isAbandoned = true
       control.pointee.request(.interrupt)
     }
+
     refreshProbes()
     return !isStopped || isAnyWorkerBusy
   }
 
   func makeRoom() -> Bool {
     let frontierRuns = store.keepsFrontiers ? kept.flatMap(\.runs) + next.runs + writtenRuns : []
-    // A search with files needs a whole store even when it is stopped.
+    // A search that spills or writes checkpoints needs a complete store even after it is stopped.
     if grow(frontierRuns, mayGiveUp: spiller == nil && checkpointer == nil) { return true }
     guard let spiller, settleNextLevel() else { return false }
     do throws(FileError) {
@@ -59,11 +64,10 @@ extension BreadthFirstSearch {
     during(.growing, mayGiveUp: mayGiveUp) { work in (try? store.grow(frontierRuns: runs, work)) != nil }
   }
 
-  /// Tells which states of the next level are new, and drops the others: those that are on disk. What is left is in
-  /// `next`, and is not looked at again: a state of it can be found once more in this level, and only that one is
-  /// dropped.
+  /// Moves the newly found states to `next`, and drops those that are already on disk. States in `next` are not checked
+  /// again. If one of them is found again in this level, only the second copy is dropped.
   ///
-  /// - Returns: False when the disk fails; the search is over then.
+  /// - Returns: False if the disk fails, which ends the search.
   func settleNextLevel() -> Bool {
     var runs = writtenRuns
     beginWriting(depth: depth + 1)
@@ -90,14 +94,15 @@ extension BreadthFirstSearch {
     } catch { giveUp(error) }
   }
 
-  /// Rebuilds the store. No worker has a block, and what they have found is in `next`.
+  /// Rebuilds the store. No worker may have a block, and the states that the workers found must be in `next`.
   func rebuild() {
     guard let rebuilder, rebuilder.isPossible else { return }
     during(.choosingTrees) { rebuilder.store.rebuild(frontierRuns: neededRuns, $0) }
     refreshProbes()
   }
 
-  /// The frontier entries that get new keys together with the store, but for those that the workers are writing.
+  /// The frontier entries that need new keys when the store's keys change, except those that the workers are still
+  /// writing.
   var neededRuns: [FrontierRun] {
     kept.flatMap(\.runs) + (isFrontierKept ? [] : frontier.segment + frontier.runs) + next.runs
   }

@@ -4,7 +4,7 @@ import DistCheckRuntime
 extension BreadthFirstSearch {
   /// The result of the search, with every counterexample replayed.
   ///
-  /// - Parameter comparedStates: As in `SearchOptions`; nil where any shortest counterexample will do.
+  /// - Parameter comparedStates: See `SearchOptions`. Nil if any shortest counterexample will do.
   func result(wantedWitnesses: Set<String>, comparedStates: Int?) -> CheckResult {
     var total = totals
     if let peers { total.add(peers.countersOfOthers) }
@@ -14,6 +14,7 @@ extension BreadthFirstSearch {
     result.unfinished = workerStates.compactMap { $0.pointee.unfinished }.first
     result.isAbandoned = isAbandoned
     if isAbandoned { return result }
+
     result.distinctStates = total.storedStates
     result.generatedStates = total.generatedStates
     result.depth = depth
@@ -32,6 +33,7 @@ extension BreadthFirstSearch {
     result.loss = lossy?.loss
     result.sums = sums
     if let failure = lossy?.log.failure { result.diskFailure = failure }
+
     var finder = PathFinder(system: system, pool: pool, control: control) { [self] in
       guard let tableSupervisor else { return forEachState(depth: $1, part: $2, of: pool.count, $3) }
       tableSupervisor.forEachCandidate(before: $0, depth: $1, part: $2, $3)
@@ -51,6 +53,7 @@ extension BreadthFirstSearch {
     result.noteWhetherAnythingWasChecked()
     if result.isComplete { for k in result.properties.indices { result.properties[k].verdict = .holds } }
     liveness?.add(to: &result, system, control)
+
     let simplest = comparedStates.map {
       SimplestPathFinder(system: system, pool: pool, control: control, mostStates: $0) { [self] in
         forEachState(depth: $0, part: $1, of: $2, $3)
@@ -66,15 +69,16 @@ extension BreadthFirstSearch {
     if liveness?.outcomes.values.contains(where: \.isNoExecution) ?? false {
       report.refuse(report.noExecution, at: nil, in: &result)
     }
+
     if let failure = peers?.readFailure ?? spiller?.readFailure { result.noteNoTraces(failure, findings) }
     total.stopping.add(to: &result, system)
-    // A signal can come when nothing is left to do.
+    // A signal can arrive after all the work is done.
     if result.verdict == .holds { result.stopReason = nil }
     result.peakMemory = result.ranks.dropFirst().reduce(MachineMemory.peak) { $0 + $1.peakMemoryBytes }
     return result
   }
 
-  /// Removes the checkpoint. Nil unless the search is done, or has found what it was to find.
+  /// Returns a closure that removes the checkpoint, or nil unless the search has finished or has a final finding.
   func checkpointRemoval(after result: CheckResult) -> (() -> Void)? {
     guard result.checkpoint != nil, result.diskFailure == nil,
       result.stopReason == nil || !isStopped || hasFinalFinding

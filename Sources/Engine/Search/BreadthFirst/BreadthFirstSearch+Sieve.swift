@@ -1,15 +1,15 @@
 import DistCheckKernel
 
 extension BreadthFirstSearch {
-  /// Gives the workers the sieve, if another process has written it meanwhile.
+  /// Gives the workers the guard filter, if another process has finished writing it.
   ///
-  /// - Returns: How many states a block may have.
+  /// - Returns: The maximum number of source states in a block.
   func lookForSieve(levelSize: Int) -> Int {
     if let (path, behaviour) = sieveFile, levelSize >= thresholds.leastSieved,
       var sieve = Sieve(contentsOf: path, behaviour: behaviour)
     {
       sieveFile = nil
-      // Whether a fault is a step at all depends on what is left of the budget.
+      // Whether a fault action is enabled depends on the remaining fault budget, so such actions are not filtered.
       if system.faultLimits != nil {
         for index in sieve.actions.indices where system.actions[index].fault != nil { sieve.leaveOut(action: index) }
       }

@@ -3,16 +3,15 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckTables
 
-/// Breadth-first search, level by level, by all workers at once: every counterexample is as short as any, unless the
-/// store is lossy.
+/// A parallel breadth-first search that explores one level at a time. Counterexamples are as short as possible, unless
+/// the store is lossy.
 ///
-/// The workers take blocks of the level from a common counter and share the store; between levels they wait for each
-/// other. A level is explored to its end even when something is wrong in it. So which states there are at which depth,
-/// what is counted, and what is reported depend on the specification alone.
+/// The workers take blocks of the level from a shared counter, use the same store, and wait for each other between
+/// levels. A level is explored to its end even after a violation. So the states at each depth, the counts and the
+/// reported findings depend only on the specification.
 ///
-/// Nothing is stored to find the path back to a state; its predecessors are recomputed, level by level, when a trace is
-/// asked for. With a lossy store, which of two states that it cannot tell apart is kept depends on which came first,
-/// and a log on disk records the path.
+/// There are no parent pointers. To build a trace, the search recomputes predecessors level by level. A lossy store is
+/// different: if it cannot tell two states apart, it keeps whichever came first, and a log on disk records the path.
 final class BreadthFirstSearch<Store: StateStore> {
   let system: TransitionSystem
   let plan: SearchPlan
@@ -25,52 +24,52 @@ final class BreadthFirstSearch<Store: StateStore> {
   let workerStates: [UnsafeMutablePointer<WorkerState>]
   let control: UnsafeMutablePointer<SearchControl>
   let bounds: Bounds
-  /// Nil where the search stops when memory is full.
+  /// Nil if the search stops when memory is full, instead of spilling to disk.
   let spiller: Spiller?
-  /// Nil where no checkpoints are written.
+  /// Nil if no checkpoints are written.
   let checkpointer: Checkpointer?
-  /// Nil where the store does not adapt to its states.
+  /// Nil if the store does not adapt to its states.
   let rebuilder: Rebuilder?
   private let start: ContinuousClock.Instant
   let thresholds: SearchThresholds
-  /// The time that a state of the last level took.
+  /// The average time spent on one state of the previous level.
   private(set) var workPerState = Duration.zero
   /// How many rendezvous there have been.
   var rendezvousCount = 0
-  /// Whether the search was given up, and nothing is to be done any more.
+  /// Whether the search was abandoned, in which case it does no further work.
   var isAbandoned = false
-  /// Says when a signal or the limit of time ends the search.
+  /// Stops the search after a signal or a timeout.
   let watchdog: Watchdog
   private let report: ((Progress) -> Void)?
   private var nextReport: ContinuousClock.Instant
   /// The temporal properties, if there are any.
   let liveness: Liveness?
-  /// Where to look for a sieve; nil once there is one, or if none is wanted.
+  /// The file to check for a guard filter. Nil once the filter is loaded, or if none is wanted.
   var sieveFile: (path: String, behaviour: () -> UInt64)?
-  /// Nil unless the plan has tables. Only the initialiser sets it.
+  /// Nil unless the plan uses the transition cache. Only the initialiser sets it.
   private(set) var tableSupervisor: TableSupervisor?
   /// Whether verdicts follow the search, so that a complete one needs a checkpoint too.
   let isFollowedByChecks: Bool
   /// Nil unless the search is distributed.
   let peers: (any SearchPeers)?
 
-  /// The states to explore next, those found for the level after, and for each depth, from 1 on, the frontier entries
-  /// that are kept.
+  /// `frontier` holds the states to explore next, and `next` holds the states found for the level after that. `kept`
+  /// holds the retained frontier entries of each depth, starting at depth 1.
   var frontier = Frontier()
   var next = Frontier()
   var kept: KeptLevels
-  /// Whether the entries of `frontier` are those in `kept`. Otherwise `kept` has copies of them, or nothing.
+  /// Whether `frontier` shares its entries with `kept`. Otherwise `kept` has copies of them, or nothing.
   var isFrontierKept = false
-  /// States on the longest shortest path, the initial state being 1; 0 before there is any state.
+  /// The current depth. Initial states are at depth 1, and the depth is 0 until they are stored.
   var depth = 0
   var findings: Findings
   /// The `sometimes` properties that have no witness yet.
   private(set) var goals: [PropertyChecks.StateCheck] = []
   /// The counters of the checkpoint that the search was resumed from.
   var earlier = SearchCounters()
-  /// Whether every state was explored. Temporal properties are checked after that, and that can be stopped by itself.
+  /// Whether every state has been explored. The liveness check runs afterwards, and can still be stopped.
   var isExplored = false
-  /// Whether another search goes on with the workers of this one.
+  /// Whether another search has taken over this search's workers.
   private var isTakenOver = false
   /// The work of the current rendezvous, for progress reports.
   private var activity: Progress.Activity?
@@ -128,7 +127,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  /// Continues another search in the midst of a level, with its workers and in another store.
+  /// Continues another search in the middle of a level, with the same workers but a different store.
   init(
     takingOver other: BreadthFirstSearch<CompactStore>, _ store: FullStore, _ arena: FrontierArena, kept: KeptLevels,
     frontier: Frontier, next: Frontier
@@ -142,6 +141,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     spiller = nil
     checkpointer = nil
     rebuilder = nil
+
     thresholds = other.thresholds
     rendezvousCount = other.rendezvousCount
     watchdog = other.watchdog
@@ -157,6 +157,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     sieveFile = other.sieveFile
     peers = other.peers
     isFollowedByChecks = other.isFollowedByChecks
+
     self.kept = kept
     isFrontierKept = true
     self.frontier = frontier
@@ -165,6 +166,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     findings = other.findings
     earlier = other.earlier
     sums = other.sums
+
     other.isTakenOver = true
     for workerState in workerStates {
       workerState.pointee.cursor = FrontierCursor(arena, depth: depth + 1)
@@ -186,9 +188,9 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Whether every step so far has led to the next level, or changed nothing.
   var isAcyclicSoFar: Bool { earlier.isAcyclicSoFar && workers.allSatisfy { $0.cycleHints.pointee.isAcyclicSoFar } }
 
-  /// Whether no behaviour comes to a state twice.
+  /// Whether no behaviour returns to a state that it has left.
   var isAcyclic: Bool {
-    // Beyond that depth, a label stands for several levels.
+    // Beyond `DepthLabel.exact`, a label stands for several levels.
     isExplored && isAcyclicSoFar && counters.statesOutsideConstraint == 0 && depth < DepthLabel.exact
   }
 
@@ -214,8 +216,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   func exploreLevels() {
     setGoals()
     control.pointee.takenStates = UInt64(storedStates)
-    // A search that was stopped at the very end of a level has only the next one left; one that was taken over there
-    // may have nothing but the last blocks of its workers.
+    // A search that was stopped at the very end of a level has only the next level left. A search that was taken over
+    // at that point may have only the last blocks of its workers left.
     while !isOver && !(frontier.isEmpty && next.isEmpty && !isAnyWorkerBusy) {
       if depth >= bounds.maxDepth ?? Int.max {
         control.pointee.request(.maxDepth)
@@ -228,10 +230,12 @@ final class BreadthFirstSearch<Store: StateStore> {
       endLevel()
       checkLivenessPeriodically()
     }
+
     if isAbandoned { return }
     checkDeterminismAgain()
     isExplored = !isStopped
     if isStopped { endEarly() }
+
     // Safety comes first. Liveness is checked under a bound too, since the stored states may hold a lasso.
     if hasFinalFinding || liveness?.isViolated ?? false || stopReason == .disk { return }
     checkLiveness(isFinal: isExplored)
@@ -242,7 +246,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if isStopped || isFollowedByChecks { writeCheckpoint() }
   }
 
-  /// Cancels a migration, because there is no memory to hold uncompressed states beside the trees.
+  /// Cancels a migration, because there is not enough memory for both the uncompressed states and the trees.
   func stayWithTrees() where Store == CompactStore {
     rebuilder?.needsMigration = false
     store.endReview()
@@ -276,7 +280,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   private var tables: TransitionTables? { tableSupervisor?.tables }
   var isStopped: Bool { control.pointee.isStopped }
   var stopReason: StopReason? { control.pointee.stopReason }
-  /// Whether a store of uncompressed states is to replace this one, see `BreadthFirstSearch+Migration`.
+  /// Whether a store of uncompressed states should replace this one. See `BreadthFirstSearch+Migration`.
   var needsMigration: Bool { rebuilder?.needsMigration ?? false }
 
   func exploreLevel() {
@@ -285,6 +289,7 @@ final class BreadthFirstSearch<Store: StateStore> {
       tableSupervisor?.beginLevel(size: size)
       let most = tables == nil ? lookForSieve(levelSize: size) : min(4 * thresholds.sources, Int(CE_DESCENT_SOURCES))
       let blocks = FrontierBlocks(segment, workers: pool.count, most: most)
+
       control.pointee.nextBlock = 0
       let isSmall = isForOneWorker(blocks)
       let before = workTime
@@ -293,6 +298,7 @@ final class BreadthFirstSearch<Store: StateStore> {
         // A checkpoint has to hold the blocks that no worker has taken yet.
         frontier.segment = blocks.rest(after: Int(control.pointee.nextBlock), entryWords: arena.entryWords)
       } while rendezvous()
+
       workPerState = (workTime - before) / max(1, blocks.states)
       tableSupervisor?.endLevel()
       if needsMigration { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
@@ -302,7 +308,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  /// The next states of the level, as many as there is memory for.
+  /// Returns the next segment of the level, with as many states as fit in memory.
   private func loadSegment() -> [FrontierRun]? {
     let found = next.runs + writtenRuns
     defer { spiller?.noteNextLevel(found) }
@@ -323,7 +329,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     return frontier.segment
   }
 
-  /// Has a worker explore blocks of a level, until none is left or a rendezvous is due.
+  /// Lets a worker explore blocks of a level, until none is left or a rendezvous is due.
   func work(_ expander: Expander<Store>, _ blocks: FrontierBlocks) {
     while true {
       if expander.isBusy {
@@ -347,6 +353,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     beginWriting(depth: depth + 2)
     noteSums()
     if depth & (depth - 1) == 0 { checkDeterminismAgain() }
+
     frontier = next
     next = Frontier()
     if !frontier.isEmpty { depth += 1 }
@@ -358,7 +365,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     setGoals()
   }
 
-  /// Ends the reduction if it has left out steps of only a few states.
+  /// Turns off partial-order reduction if it has skipped steps in only a few states.
   private func reviewReduction() {
     guard plan.isOn(.partialOrder), counters.exploredStates > thresholds.reductionTrial else { return }
     let statuses = workers.compactMap { $0.selection?.status }
@@ -368,7 +375,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// Runs long work on the store at a rendezvous. Progress is still reported, and the search can still be stopped.
   ///
-  /// - Parameter mayGiveUp: Whether it is to be given up when the search is to end.
+  /// - Parameter mayGiveUp: Whether the work may be abandoned when the search is stopped.
   func during<Result, Failure>(
     _ activity: Progress.Activity, mayGiveUp: Bool = true, _ body: (StoreWork) throws(Failure) -> Result
   ) throws(Failure) -> Result {
@@ -411,9 +418,9 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  /// While temporal properties are checked: whether to give that up, for lack of time or memory.
+  /// Returns whether the liveness check should give up, because it has been interrupted or is out of time or memory.
   ///
-  /// - Parameter reports: Of the first worker only.
+  /// - Parameter reports: Whether to report progress. Only the first worker does.
   func livenessPause(_ bytes: Int, reports: Bool) -> Bool {
     if reports { pause() }
     if byteCount + bytes > bounds.memory { return true }
@@ -428,7 +435,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   }
 
   func setGoals() {
-    // In the level that a witness was found in, one that comes first by content may still be found.
+    // Keep a goal until its witness's level is finished, because that level may still contain a smaller witness.
     goals = PropertyChecks(system).goals.filter { findings.properties[$0.index].map { $0.length > depth } ?? true }
     tables?.keep(goals: goals.map(\.index))
     let storedStates = peers?.totalStoredStates ?? storedStates
@@ -449,7 +456,8 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   // MARK: Bounds and progress
 
-  /// Now and then, by the first worker: has a bound been reached, is it time to report?
+  /// Checks the bounds, requests a rendezvous if one is due, and reports progress. The first worker calls this
+  /// regularly.
   func pause() {
     let now = ContinuousClock.now
     if spiller == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
@@ -459,6 +467,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     {
       ce_store(&control.pointee.rendezvous, 1)
     }
+
     if now >= nextReport, let report {
       nextReport = now + .milliseconds(500)
       var progress = Progress(
@@ -476,10 +485,10 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   var elapsed: Duration { earlier.elapsed + (ContinuousClock.now - start) }
 
-  /// How long the workers of this process have been at work, all added up.
+  /// The total working time of all workers in this process.
   var workTime: Duration { ContinuousClock.now - start + pool.gainedTime }
 
-  /// Nil with one worker.
+  /// Measures how long the workers waited for each other. Nil if there is only one worker.
   var contention: Contention? {
     guard pool.count > 1 else { return nil }
     let idle = (ContinuousClock.now - start) * pool.count - workTime
@@ -490,11 +499,11 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   var storedStates: Int { counters.storedStates - (spiller?.duplicates ?? 0) }
 
-  /// All that was counted, before a resumption and since.
+  /// The combined counters of the workers, and of the checkpoint that the search was resumed from.
   var counters: SearchCounters {
     var counters = earlier
     for workerState in workerStates {
-      // Field by field: the others change while the first worker looks.
+      // Read only these fields, because the workers may be changing the others while the first worker reads.
       counters.storedStates += workerState.pointee.storedStates
       counters.exploredStates += workerState.pointee.exploredStates
       counters.generatedStates += workerState.pointee.generatedStates
@@ -503,7 +512,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     return counters
   }
 
-  /// What all workers and ranks have learned about `mayStop`. No worker may be at work.
+  /// The facts that all workers and ranks have learned about `mayStop`. All workers must be idle.
   private var stoppingFacts: StoppingFacts {
     var facts = earlier.stopping
     if let peers { facts.add(peers.countersOfOthers.stopping) }
@@ -511,7 +520,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     return facts
   }
 
-  /// The counters without duplicates on disk, and with coverage and time. No worker is at work.
+  /// The counters, including coverage and time, and excluding duplicates found on disk. All workers must be idle.
   var totals: SearchCounters {
     var totals = counters
     totals.storedStates = storedStates
@@ -526,7 +535,8 @@ final class BreadthFirstSearch<Store: StateStore> {
     return totals
   }
 
-  /// In the self-check, or where steps are summed: for each depth that was explored the sums over it and all before it.
+  /// For each explored depth, the checksums of all evaluations up to that depth. They are computed only in the
+  /// self-check, or with `sumsSteps`.
   private(set) var sums: [[UInt64]] = []
 
   private func noteSums() {
@@ -536,7 +546,8 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   // MARK: States of a level
 
-  /// Whether the frontier entries of a level are needed after it is explored: as the states, or for traces.
+  /// Whether a level's frontier entries are needed after it is explored, either because they hold the states or to
+  /// build traces.
   func keeps(_ depth: Int) -> Bool {
     store.keepsFrontiers || depth > DepthLabel.exact && !Store.isLossy
   }
@@ -553,8 +564,8 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  /// Calls the body with the packed form of every state of a level, or of one part of it; with none where the store is
-  /// lossy, which has forgotten them.
+  /// Calls the body with the packed form of each state in one part of a level. A lossy store has forgotten its states,
+  /// so the body is then never called.
   func forEachState(depth: Int, part: Int, of parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
     if !keeps(depth), let store = store as? any RestorableStore {
       let label = DepthLabel.label(depth: depth)
@@ -565,7 +576,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if depth < kept.count { forEachState(of: kept[depth], part: part, of: parts, body) }
   }
 
-  /// The same for the frontier entries of a level.
+  /// Calls the body with the packed form of each state in one part of a frontier.
   func forEachState(of level: Frontier, part: Int, of parts: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
     let probe = store.probe(worker: part)
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: packing.width) { packed in

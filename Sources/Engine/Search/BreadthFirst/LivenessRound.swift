@@ -15,21 +15,21 @@ final class LivenessRound<Store: NumberedStore> {
   /// The numbers of the initial states that are stored.
   private let initial: [Int]
   private let frontierRuns: [FrontierRun]
-  /// One for each worker.
+  /// One expansion for each worker.
   private let expansions: [NumberedExpansion<Store>]
   private var entries: [EntryStates] = []
-  /// By property, whether an `EndSearch` has shown that it holds; empty without one.
+  /// For each property, whether an `EndSearch` has shown that it holds. Empty if no `EndSearch` ran.
   private var holdByEnds: [Bool] = []
-  /// How many properties the workers have taken, and the results by property.
+  /// The number of properties that the workers have claimed, and the results for each property.
   private let taken: UnsafeMutablePointer<UInt64> = .filled(with: 0)
   private let outcomes: UnsafeMutablePointer<LivenessOutcome>
   private let evaluationErrors: UnsafeMutablePointer<(fault: EvaluationError, state: [UInt64])?>
-  /// The memory in use: by each worker, by `entries`, and in all.
+  /// The memory used by each worker, by `entries`, and in total.
   private let bytes: UnsafeMutablePointer<UInt64>
   private var entryBytes: Int = 0
   private var ownBytes: Int { (0..<search.pool.count).reduce(entryBytes) { $0 + Int(ce_load(bytes + $1)) } }
 
-  /// Leaves the outcomes in `liveness`, and evaluation errors among the findings of the search.
+  /// Runs one round. Stores the outcomes in `liveness`, and adds any evaluation errors to the search's findings.
   static func check(_ search: BreadthFirstSearch<Store>, _ liveness: Liveness, _ isFinal: Bool, _ mostVisits: Int?) {
     if search.spiller?.spill.hasStates ?? false { return liveness.refuse(.disk) }
     let round = LivenessRound(search, liveness, isFinal: isFinal)
@@ -44,6 +44,7 @@ final class LivenessRound<Store: NumberedStore> {
     self.search = search
     self.liveness = liveness
     self.isFinal = isFinal
+
     let counters = search.counters
     let numbers = Self.initialNumbers(search)
     let initialOutside = numbers.count { $0 < 0 }
@@ -52,23 +53,26 @@ final class LivenessRound<Store: NumberedStore> {
     frontierRuns = search.store.keepsFrontiers ? search.kept.flatMap(\.runs) + search.next.runs : []
     let excludesMany = SearchCounters.excludesMany(counters.statesOutsideConstraint, of: counters.generatedStates)
     self.excludesMany = excludesMany
+
     let oneWayBits = isFinal ? BitChanges.oneWayBits(search.workers.map { $0.cycleHints.pointee.changes }) : []
     let seeksCycles = isFinal && search.isExplored && !search.isAcyclic && liveness.entersCycles
     let shortcuts = CycleShortcuts(
       isAcyclic: search.isAcyclic, oneWayBits: oneWayBits,
       partComponents: seeksCycles ? search.tableSupervisor?.findPartComponents() : nil)
     self.shortcuts = shortcuts
+
     expansions = (0..<min(search.pool.count, NodeOrder.mostSearches)).map { worker in
       NumberedExpansion(
         search.system.copy(), search.packing, search.store, worker: worker, excludesMany: excludesMany,
         shortcuts: shortcuts)
     }
+
     outcomes = .filled(with: LivenessOutcome(obstacle: .stopped), count: liveness.properties.count)
     evaluationErrors = .filled(with: nil, count: liveness.properties.count)
     bytes = .filled(with: 0, count: search.pool.count)
   }
 
-  /// The number of each initial state; -1 if it is not stored.
+  /// The number of each initial state in the store, or -1 if it is not stored.
   private static func initialNumbers(_ search: BreadthFirstSearch<Store>) -> [Int] {
     let expansion = NumberedExpansion(search.system, search.packing, search.store)
     let packer = StatePacker(search.packing, search.system.symmetry)
@@ -81,14 +85,17 @@ final class LivenessRound<Store: NumberedStore> {
       search.findings.note(flaw, at: .state(state, depth: depth(of: state), nil))
       return liveness.refuse(.stopped)
     }
+
     if isFinal && !search.isAcyclic && !search.system.hasFairnessWithinOrbits {
       let automata = liveness.properties.map { $0.beginsWithEnding(isClosed: isClosed) ? $0.ending! : $0.automaton }
       entries = EntryStates.find(for: automata, by: makePool())
       entryBytes = entries.reduce(0) { $0 + $1.byteCount }
     }
+
     let rest = isFinal ? checkTogether() : Array(liveness.properties.indices)
     checkSideBySide(rest, mostVisits)
     liveness.current = nil
+
     for (number, property) in liveness.properties.enumerated() {
       liveness.outcomes[property.index] = outcomes[number]
       guard let (fault, state) = evaluationErrors[number] else { continue }
@@ -108,7 +115,7 @@ final class LivenessRound<Store: NumberedStore> {
 
   private var sharesProperties: Bool { search.pool.count > 1 && search.storedStates >= search.thresholds.leastShared }
 
-  /// All workers, or the first one where there are few states.
+  /// Creates a pool of all workers, or of only the first worker if there are few states.
   private func makePool() -> LivenessWorkerPool<Store> {
     let helpers = sharesProperties ? expansions : [expansions[0]]
     return LivenessWorkerPool(
@@ -116,9 +123,9 @@ final class LivenessRound<Store: NumberedStore> {
       shouldStop: { self.shouldGiveUp($0, $1) })
   }
 
-  /// One property after another, each by all workers.
+  /// Checks the properties one at a time, each with all workers.
   ///
-  /// - Returns: The numbers of those that are left, as one thread can do as much for them.
+  /// - Returns: The indices of the remaining properties, which would gain nothing from several threads.
   private func checkTogether() -> [Int] {
     let properties = liveness.properties
     let livenessPool = sharesProperties ? makePool() : nil
@@ -131,11 +138,12 @@ final class LivenessRound<Store: NumberedStore> {
           expansion: expansions[0], frontierRuns: frontierRuns, conditions: conditions,
           shouldStop: { [self] in shouldGiveUp(0, $0) }, livenessPool: livenessPool)
         ends = endSearch
-        // The check of one of the properties meets an evaluation error again, and reports it.
+        // Ignore an evaluation error here. The check of one of the properties will hit it again and report it.
         ignoringTraps { [self] in
           holdByEnds = endSearch.holding(properties.map(\.automaton), conditions.assumptions.map(\.strength))
         }
       }
+
       for (number, property) in properties.enumerated() {
         let canShare =
           (property.automaton.automaton.pairsAll || isClosed && property.ending != nil)
@@ -151,7 +159,8 @@ final class LivenessRound<Store: NumberedStore> {
     return rest
   }
 
-  /// Each property by one thread, and several at once as long as they take no more memory than the states.
+  /// Checks each property on a single thread. Several checks run in parallel, as long as they need no more memory than
+  /// the states.
   private func checkSideBySide(_ numbers: [Int], _ mostVisits: Int?) {
     let properties = liveness.properties
     let arrayBytes = (numbers.map { properties[$0].automaton.stateCount }.max() ?? 0) * search.store.numberLimit * 4
@@ -181,6 +190,7 @@ final class LivenessRound<Store: NumberedStore> {
       initial: initial, frontierRuns: frontierRuns, entries: entries, livenessPool: livenessPool,
       shouldStop: { [self] in shouldGiveUp(worker, $0) },
       obstacle: { [self] _ in search.byteCount + ownBytes > search.bounds.memory ? .memory : .stopped })
+
     do throws(EvaluationError) {
       try catchingEvaluationErrors { [self] in
         outcomes[number] = check.check(isFinal: isFinal && !liveness.seeksLassosOnly, periodicCheck: periodicCheck)
@@ -196,24 +206,26 @@ final class LivenessRound<Store: NumberedStore> {
     return search.livenessPause(ownBytes, reports: worker == 0)
   }
 
-  /// Where every fair behaviour leaves the state constraint, all temporal properties are true of those that stay, and
-  /// none of them was checked.
+  /// Withdraws the temporal verdicts if every fair behaviour leaves the state constraint. In that case the properties
+  /// hold only vacuously, and none of them was really checked.
   ///
-  /// Looks for one fair behaviour, once for all properties. That ends with the first one that is met; only if there is
-  /// none it goes through all states.
+  /// One search for a fair behaviour serves all properties. It stops at the first behaviour that it finds, so it visits
+  /// every state only if there is none.
   private func takeBackWithoutBehaviour() {
     guard search.counters.statesOutsideConstraint > 0, liveness.isAnythingHeld, !liveness.isViolated else { return }
-    // Every behaviour violates it.
+    // Every behaviour violates the property `false`.
     guard let automaton = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
     else {
       return liveness.takeBack(because: .stopped)
     }
+
     let expansion = NumberedExpansion(search.system, search.packing, search.store, excludesMany: excludesMany)
     let check = LivenessCheck(
       property: Liveness.Property(index: 0, automaton: automaton, conditions: FairnessConditions(search.system)),
       explains: false, expansion: expansion, ends: nil, holdsByEnds: false, stateCount: search.storedStates,
       isClosed: false, initial: initial, frontierRuns: frontierRuns,
       shouldStop: { [self] in search.livenessPause($0, reports: true) }, obstacle: { _ in .stopped })
+
     var obstacle: LivenessOutcome.Obstacle? = .stopped
     ignoringTraps {
       do throws(LivenessOutcome.Obstacle) { obstacle = try check.isViolable() ? nil : .noBehaviour } catch {
@@ -223,7 +235,7 @@ final class LivenessRound<Store: NumberedStore> {
     if let obstacle { liveness.takeBack(because: obstacle) }
   }
 
-  /// The depth at which a state was met.
+  /// The depth at which a state was first reached.
   private func depth(of state: [UInt64]) -> Int {
     for depth in 1...max(1, search.depth + 1) {
       var isThere = false

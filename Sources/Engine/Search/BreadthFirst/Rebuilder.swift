@@ -3,7 +3,7 @@
 final class Rebuilder {
   let store: any AdaptableStore
   private let spill: Spill?
-  /// Whether a store of uncompressed states is to replace this one.
+  /// Whether a store of uncompressed states should replace this one.
   var needsMigration = false
 
   /// Nil for a store that does not adapt.
@@ -14,7 +14,7 @@ final class Rebuilder {
   }
 
   var isDue: Bool { store.wantsRebuild }
-  /// False once anything is on disk: what is there would have to get its new form, too.
+  /// False once anything has been spilled, because the data on disk would have to be converted too.
   var isPossible: Bool { spill?.isEmpty ?? true }
   /// Whether a rebuild is worth interrupting a level for.
   var wantsRendezvous: Bool { isDue && isPossible }

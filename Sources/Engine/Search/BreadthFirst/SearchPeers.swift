@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The other ranks of a distributed search, as far as the search of one rank has to know them.
+/// The interface through which one rank's search talks to the other ranks of a distributed search.
 ///
 /// The methods are not generic in the store, so a call through this protocol loses no specialisation.
 protocol SearchPeers: AnyObject {
@@ -22,15 +22,15 @@ protocol SearchPeers: AnyObject {
   /// - Returns: False if the worker should take a block of the frontier instead.
   func receive(_ worker: SearchWorker, depth: Int, pause: () -> Void) -> Bool
 
-  /// A collective: adds the measurements of all ranks to a result.
+  /// Adds the measurements of all ranks to a result. This is a collective operation, so all ranks must call it.
   func gatherStatistics(states: Int, into result: inout CheckResult)
 
-  /// On the leader: the least predecessor of each target among the states of all ranks.
+  /// Finds the smallest predecessor of each target among the states of all ranks. Only the leader calls this.
   func predecessors(of targets: [[UInt64]], depth: Int, _ finder: PathFinder, _ spiller: Spiller?) -> [[UInt64]?]
 
-  /// On the other ranks: looks for predecessors for the leader, until the leader calls `endTraces`.
+  /// Finds predecessors on behalf of the leader, until the leader calls `endTraces`. All other ranks call this.
   func servePredecessors(_ finder: PathFinder, _ spiller: Spiller?)
 
-  /// On the leader: tells the other ranks that no more predecessors are needed.
+  /// Tells the other ranks that no more predecessors are needed. Only the leader calls this.
   func endTraces()
 }

@@ -8,15 +8,15 @@ final class Spiller {
   private let arena: FrontierArena
   /// The bound on the memory of the search, in bytes.
   private let memory: Int
-  /// States that were taken for new until they were found on disk.
+  /// The number of states that seemed new, but were later found on disk.
   private(set) var duplicates = 0
-  /// Bytes of the arena that are not for the next level.
+  /// The number of bytes in the arena that do not belong to the next level.
   private var otherFrontierBytes = 0
   /// Where the next copy of a kept level goes, and how many frontier entries these copies have in memory.
   var copies: (cursor: FrontierCursor, count: Int)
-  /// Why the disk was given up.
+  /// The first disk error, after which the search stopped using the disk.
   private(set) var failure: FileError?
-  /// Several threads read states back when they look for paths.
+  /// Protected by a mutex, because several threads read states back while they look for paths.
   private let firstReadFailure = Mutex<FileError?>(nil)
 
   /// Nil without a spill.
@@ -85,7 +85,7 @@ final class Spiller {
 
   // MARK: Reading back for traces
 
-  /// Why `forEachState` or `forEachFrontierEntry` has left something out.
+  /// The read error that made `forEachState` or `forEachFrontierEntry` skip some states, if any.
   var readFailure: FileError? { firstReadFailure.withLock { $0 } }
 
   /// Calls the body with the packed form of every state on disk that has a label, or with one part of these states.
@@ -107,9 +107,9 @@ final class Spiller {
 
   /// Appends the frontier to the kept levels, unless the disk fails.
   ///
-  /// With a disk, each level has chunks of its own, so that it can go there by itself. These chunks may be nearly
-  /// empty. So copies of the levels are kept side by side instead, until they take a quarter of the memory for frontier
-  /// entries.
+  /// In a spilling search, each level has its own chunks, so that it can be moved to disk separately. Those chunks may
+  /// be nearly empty, so tightly packed copies of the levels are kept instead. The copies move to disk once they take a
+  /// quarter of the frontier memory.
   func keep(_ frontier: Frontier, depth: Int, in kept: inout KeptLevels) throws(FileError) {
     copies.count += frontier.runs.reduce(0) { $0 + $1.count }
     if copies.count * 8 <= frontierMemory / 4, let level = copy(of: frontier, depth: depth) {
@@ -118,7 +118,7 @@ final class Spiller {
     try moveKeptLevels(&kept, and: frontier)
   }
 
-  /// Nil where the arena is used up.
+  /// Copies a frontier into shared chunks. Returns nil if the arena is full.
   private func copy(of frontier: Frontier, depth: Int) -> Frontier? {
     var cursor = FrontierCursor(after: copies.cursor, depth: depth, sharesChunks: true)
     for run in frontier.runs {
@@ -132,7 +132,8 @@ final class Spiller {
     return Frontier(runs: cursor.runs, spilled: frontier.spilled)
   }
 
-  /// Writes all copies and the frontier to disk, and keeps where they are. Changes nothing if the disk fails.
+  /// Writes all copies and the frontier to disk, and records their locations in `kept`. Changes nothing if the disk
+  /// fails.
   private func moveKeptLevels(_ kept: inout KeptLevels, and frontier: Frontier) throws(FileError) {
     var moved = KeptLevels([], entryWords: arena.entryWords)
     var chunks: [FrontierRun] = []

@@ -3,7 +3,7 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckTables
 
-/// Decides when a search takes up tables of transitions and when it gives them up, while no worker is at work.
+/// Decides when a search turns the transition cache on and off. Such changes happen while all workers are idle.
 final class TableSupervisor {
   let trial: TableTrial
   /// The statistics of tables that the search has given up or replaced.
@@ -19,10 +19,11 @@ final class TableSupervisor {
 
   var tables: TransitionTables? { store.shared.pointee.tables }
 
-  /// The memory for rows: no more than the states, unless these are few.
+  /// The memory budget for rows. Rows may use no more memory than the states, unless there are few states.
   private var rowBytes: Int { min(search.bounds.memory / 16, max(48 << 20, store.table.byteCount)) }
 
-  /// Tables must not be why a search runs out of memory. To give them up, it needs room for the states in both forms.
+  /// The transition cache must never make a search run out of memory, and turning it off needs room for the states in
+  /// both forms.
   private var isMemoryScarce: Bool { search.byteCount > search.bounds.memory / 3 }
   private var lacksMemory: Bool { tables != nil && earlierStatistics?.givenUp == nil && isMemoryScarce }
 
@@ -54,8 +55,8 @@ final class TableSupervisor {
     guard trial.beginLevel(size: size, storedStates: search.storedStates, work: workDone, isTypical: isTypical) else {
       return maintain()
     }
-    // A search for cycles visits states in an order in which few rows are in the processor's cache, so it is faster
-    // without tables.
+    // A search for cycles visits states in an order that keeps few rows in the processor's cache, so it is faster
+    // without the transition cache.
     let seeksCycles = search.liveness.map { $0.isWanted && $0.entersCycles } ?? false && !search.isAcyclicSoFar
     if trial.thresholds.use == .auto && (seeksCycles || isMemoryScarce) { return }
     do { try beginTables() } catch {
@@ -83,7 +84,7 @@ final class TableSupervisor {
     trial.end(work: workDone, lookups: earlierStatistics?.lookups ?? 0, rows: earlierStatistics?.rows ?? 0)
   }
 
-  /// All states have to be stored.
+  /// Computes the `PartComponents`, or returns nil if the transition cache is off. All states must already be stored.
   func findPartComponents() -> PartComponents? {
     guard tables != nil else { return nil }
     return PartComponents(store, search.pool) { worker in
@@ -108,7 +109,8 @@ final class TableSupervisor {
     return sample
   }
 
-  /// Numbers all states by some tables, or by their replacement if the states have elements that they do not know.
+  /// Re-keys all states for the given tables, or for their replacement if the states have elements that the tables do
+  /// not know.
   private func adopt(_ tables: TransitionTables?) -> Bool {
     guard let tables else { return false }
     guard changeKeys(to: tables) else { return tables.isExhausted && adopt(tables.replacement()) }
@@ -127,7 +129,8 @@ final class TableSupervisor {
       trial.isLost(work: workDone, lookups: statistics.lookups, rows: statistics.rows)
       && !trial.restart(after: tables.dropWastefulActions)
     scheduleReview()
-    // The search tries only once to give up its tables. If memory for the conversion is lacking, the states keep their keys.
+    // The search tries only once to turn off the cache. If the conversion runs out of memory, the states keep their
+    // keys.
     if tables.isGivenUp || isLost || lacksMemory, earlierStatistics?.givenUp == nil {
       for expander in search.expanders { expander.worker.tabled.handOver(to: expander) }
       if tables.isGivenUp && !isLost && adopt(tables.replacement()) { return earlierStatistics = statistics }
@@ -140,12 +143,14 @@ final class TableSupervisor {
   func forEachCandidate(before targets: [[UInt64]], depth: Int, part: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
     guard let keys = store.probe(worker: part).partKeys, !search.keeps(depth), store.shared.pointee.unmoved == nil
     else { return search.forEachState(depth: depth, part: part, of: search.pool.count, body) }
-    // A target that is not stored lies outside the constraint, or a bound has kept it out.
+    // If a target is not stored, it is outside the state constraint, or a bound kept it out.
     let numbered = targets.compactMap { keys.worker.numbers(of: $0) }
     let storedCount = numbered.count { keys.table.find(keys.key(of: $0, adds: false)).label != 0 }
+
     var packed = [UInt64](repeating: 0, count: search.packing.width)
     let stripe = 1 << 14
     let most = Int(CE_DESCENT_SOURCES)
+
     for start in stride(from: part * stripe, to: keys.table.count, by: search.pool.count * stripe) {
       let slots = start..<min(start + stripe, keys.table.count)
       let level = keys.table.keys(in: slots, label: DepthLabel.label(depth: depth))
@@ -188,6 +193,7 @@ final class TableSupervisor {
     guard tables != nil else { return try body() }
     defer { trial.skipTime() }
     trial.note(work: workDone)
+
     let start = ContinuousClock.now
     let conversion = search.during(.choosingTrees, mayGiveUp: false) { work in
       if let conversion = store.convertKeys(to: nil, frontierRuns: search.neededRuns, work) {
@@ -200,6 +206,7 @@ final class TableSupervisor {
       throw FileError(
         checkpoint.folder, reason: "there is no memory to convert the states; use more --memory, or --tables never")
     }
+
     trial.noteConversion(taking: .now - start, every: checkpoint.interval)
     conversion.exchange()
     defer {
@@ -212,7 +219,8 @@ final class TableSupervisor {
   private func changeKeys(to tables: TransitionTables?) -> Bool {
     let runs = search.neededRuns + search.writtenRuns
     let states = search.storedStates
-    // A stopped search may need other keys to finish its blocks, without which it can write no checkpoint.
+    // A stopped search may need new keys to finish its blocks, and it cannot write a checkpoint until they are
+    // finished.
     let isChanged = search.during(.choosingTrees, mayGiveUp: search.checkpointer == nil || self.tables == nil) { work in
       let watched = StoreWork(pool: work.pool, mostBytes: work.mostBytes, elapsed: work.elapsed) { [trial] in
         work.isToStop() || trial.areTooMany(values: tables?.valueCount ?? 0, states: states)

@@ -1,27 +1,26 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Exact depth-first search under a bound on the length of paths, and iterative deepening: the same under a bound of 1,
-/// 2, 3 and so on. One thread.
+/// An exact, single-threaded depth-first search with a bound on the path length. Iterative deepening repeats it with
+/// the bounds 1, 2, 3 and so on.
 ///
-/// Complete within the bound: every state that some path of at most so many states reaches is visited, and every one
-/// that a shorter path reaches is expanded. A state remembers the least depth at which it was met, and is explored
-/// again when it is met at a smaller one. So, when the stack is empty, every state below the bound was expanded at the
-/// depth that is stored of it; its successors were met at one more, and are stored with no more than that. By induction
-/// along a shortest path, no state is stored with more than the length of its shortest path. What is left is the states
-/// that are stored with the bound itself, and whose successors nobody looked at: if there is none, everything was
-/// explored.
+/// The search is complete within the bound: it visits every state that a path of at most `bound` states reaches, and
+/// expands every state that a shorter path reaches. Each state records the smallest depth at which it was reached, and
+/// is explored again if it is later reached at a smaller depth. So when the stack is empty, every state below the bound
+/// has been expanded at its recorded depth, and the recorded depths of its successors are at most one greater. By
+/// induction along a shortest path, no state's recorded depth exceeds the length of its shortest path. Only the states
+/// recorded at the bound itself remain unexpanded. If there are none, everything has been explored.
 ///
-/// Where the bound is never reached there is no need to explore anything twice. So depth-first begins with a pass that
-/// does not, and is over with it unless a state is met at the bound; then it begins anew. A state can be expanded as
-/// many times as there are depths to meet it at.
+/// If the bound is never reached, nothing needs to be explored twice. So the first pass of a depth-first search does
+/// not re-explore states. Only if that pass reaches the bound does the search start again with re-exploration, which
+/// can expand a state once for each depth at which it is reached.
 ///
-/// The search ends with the first state in which something is wrong. The path to it is the one that was taken, and is
-/// in general not shortest; with iterative deepening it is, because all shorter ones were explored under the bound
-/// before. (For each property: a deadlock shows only when its state is expanded, under a bound of one more than its
-/// length.)
+/// The search ends at the first violation. The reported path is the one that the search took, which is usually not the
+/// shortest. With iterative deepening it is the shortest, because all shorter paths were explored under the previous
+/// bound. (This holds separately for each property. A deadlock is found only when its state is expanded, which needs a
+/// bound of one more than the length of its path.)
 final class DepthFirstSearch {
-  /// The bound where none is given.
+  /// The bound to use if none is given.
   static let defaultBound = 10_000
 
   let system: TransitionSystem
@@ -32,7 +31,7 @@ final class DepthFirstSearch {
   private let pool = WorkerPool(count: 1)
   private let expander: Expander<DepthStore>
   let control: UnsafeMutablePointer<SearchControl>
-  /// Says when a signal or the limit of time ends the search.
+  /// Stops the search after a signal or a timeout.
   let watchdog: Watchdog
   private let bounds: Bounds
   private let start = ContinuousClock.now
@@ -42,11 +41,11 @@ final class DepthFirstSearch {
 
   /// The unexplored successors of states on the path. The last one is explored next.
   private var stack: [Entry] = []
-  /// The states that lead to the one that is explored, which is the last.
+  /// The path to the state that is being explored, including that state.
   private var path: [UInt64] = []
-  /// The cursor as it is before anything is written: at the beginning of a chunk.
+  /// A cursor at the start of a chunk, before anything has been written.
   private let emptyCursor: FrontierCursor
-  /// The properties of which a violation ends the search.
+  /// The properties whose violation ends the search.
   private let violable: [Int]
   /// The `sometimes` properties that have no witness yet, and the states that lead to the witnesses of the others.
   private var goals: [PropertyChecks.StateCheck] = []
@@ -65,15 +64,18 @@ final class DepthFirstSearch {
     bounds = setup.bounds
     report = setup.onProgress
     nextReport = start + .milliseconds(500)
+
     control = .filled(with: SearchControl())
     watchdog = Watchdog(control, deadline: bounds.timeout.map { [start] in start + $0 })
     pool.identity = watchdog.identity
     let worker = SearchWorker(number: 0, WorkerBlock(setup, store, arena, control), setup)
     expander = Expander(worker, store, arena)
+
     var cursor = FrontierCursor(arena)
     if !cursor.ensureRoom(arena) { control.pointee.request(.memory) }
     emptyCursor = cursor
     expander.workerState.pointee.cursor = cursor
+
     let checks = PropertyChecks(system)
     goals = checks.goals
     violable = (checks.invariants.map(\.index) + checks.steps.map(\.index)).sorted()
@@ -112,7 +114,7 @@ final class DepthFirstSearch {
   var isOver: Bool { isStopped || isFound }
   private var isStopped: Bool { control.pointee.isStopped }
 
-  /// Whether something was found after which there is no use in going on.
+  /// Whether a finding ends the search.
   private var isFound: Bool {
     let workerState = expander.workerState
     if workerState.pointee.findings.deadlock != nil || workerState.pointee.findings.evaluationError != nil {
@@ -125,22 +127,24 @@ final class DepthFirstSearch {
 
   /// One pass over all paths of at most `bound` states.
   ///
-  /// - Parameter reexplores: Whether a state that is met at a smaller depth than before is explored again. Otherwise
-  ///   the pass ends with the first state that is met at the bound.
+  /// - Parameter reexplores: Whether to explore a state again if it is reached at a smaller depth than before. If
+  ///   false, the pass ends as soon as a state is reached at the bound.
   private func explore(bound: Int, reexplores: Bool) {
     store.begin(bound: bound, reexplores: reexplores)
     stack.removeAll(keepingCapacity: true)
     path.removeAll(keepingCapacity: true)
     store.setCurrentDepth(1)
+
     var first = 0
     while first < system.initialStates.count && !isStopped {
       first += expander.beginInitial(from: first)
       advance()
       push(depth: 1, bound: bound)
     }
+
     while !isOver, reexplores || store.cutOffCount == 0, let next = stack.popLast() {
       pause()
-      // Met again at a smaller depth, and explored there by now.
+      // Skip a state that has since been reached at a smaller depth, and explored there.
       if isStopped || store.depth(of: next.number) < next.depth { continue }
       expand(next)
       push(depth: next.depth + 1, bound: bound)
@@ -161,7 +165,7 @@ final class DepthFirstSearch {
     advance()
   }
 
-  /// Expands what the expander has taken up.
+  /// Expands the expander's current block, growing the store if necessary.
   private func advance() {
     while expander.isBusy && !isStopped {
       expander.advanceGuarded()
@@ -183,7 +187,7 @@ final class DepthFirstSearch {
     if !goals.isEmpty { keepWitnesses() }
   }
 
-  /// Puts what was found last onto the stack, the first on top; at the bound it stays where it is.
+  /// Pushes the newly found states onto the stack, with the first one on top. States at the bound are not pushed.
   private func push(depth: UInt32, bound: Int) {
     let first = emptyCursor.address
     let count = expander.workerState.pointee.cursor.address - first
@@ -206,7 +210,7 @@ final class DepthFirstSearch {
     }
   }
 
-  /// Keeps the first path to what a `sometimes` property asks for.
+  /// Keeps the first path to a witness of each `sometimes` property.
   private func keepWitnesses() {
     let workerState = expander.workerState
     for goal in goals {
@@ -219,7 +223,8 @@ final class DepthFirstSearch {
     }
   }
 
-  /// Now and then: has a bound been reached, is it time to report?
+  /// Checks the memory limit and reports progress if a report is due. Unless `atOnce` is true, only every 64th call
+  /// does so.
   private func pause(atOnce: Bool = false) {
     steps &+= 1
     if steps & 63 != 1 && !atOnce { return }
@@ -236,7 +241,8 @@ final class DepthFirstSearch {
 
   // MARK: Paths
 
-  /// Paths to positions: the witnesses' as they were kept, the others' are where the search has ended.
+  /// Returns a path to each position. Witnesses use their saved paths, and other findings use the path on which the
+  /// search ended.
   func paths(to positions: [Position]) -> [Path?] {
     positions.map { position in
       let chain = witnesses.first { $0.position == position }?.chain ?? chain(to: position)
@@ -261,7 +267,7 @@ final class DepthFirstSearch {
 
   /// The result of the search, with every counterexample replayed.
   ///
-  /// States are those of the last pass; whatever was done again counts again.
+  /// The state counts come from the last pass. The other counts include repeated work.
   func result(wantedWitnesses: Set<String>) -> CheckResult {
     let counted = expander.workerState.pointee
     var result = CheckResult(system, system.actions.indices.map { counted.coverage[$0] })
@@ -270,6 +276,7 @@ final class DepthFirstSearch {
     result.elapsed = elapsed
     result.unfinished = counted.unfinished
     result.facts.statistics = counted.statistics
+
     result.distinctStates = store.count
     result.generatedStates = counted.generatedStates
     result.depth = options.strategy == .iterativeDeepening ? store.greatestDepthNow : store.deepest
@@ -277,11 +284,13 @@ final class DepthFirstSearch {
     result.statesOutsideConstraint = counted.statesOutsideConstraint
     result.stateBits = system.packing.bits
     result.searchMemory = byteCount
+
     result.isComplete = !isOver
     result.stopReason = counted.findings.endSearch(system) ? nil : control.pointee.stopReason
     result.noteWhetherAnythingWasChecked()
     if result.isComplete { for k in result.properties.indices { result.properties[k].verdict = .holds } }
     Liveness(setup)?.add(to: &result, system, control)
+
     let report = FindingsReport(
       system: system, findings: counted.findings, wantedWitnesses: wantedWitnesses, control: control, paths: paths(to:))
     report.add(to: &result)

@@ -2,16 +2,18 @@ import DistCheckCluster
 import DistCheckKernel
 import DistCheckRuntime
 
-/// A specification can read a variable or a file that differs from machine to machine. Each state is explored by one
-/// rank only, so the search would be that of no specification. Therefore all ranks evaluate the same sample of each
+/// Checks that the specification behaves the same on all ranks, by having every rank evaluate the same sample of each
 /// level.
+///
+/// A specification could read an environment variable or a file that differs between machines. Each state is explored
+/// by only one rank, so the search would then mix the behaviours of different specifications.
 final class BehaviourComparison {
   private let system: TransitionSystem
   private let evaluation: StateEvaluation
   private let scan: SuccessorScan
-  /// By part of the specification, a hash of its declaration.
+  /// A hash of the declaration of each part of the specification.
   private let forms: [UInt64]
-  /// Some packed states of the level in work, side by side.
+  /// A sample of packed states from the current level, stored contiguously.
   private var sample: [UInt64] = []
 
   init(_ system: TransitionSystem) {
@@ -23,7 +25,8 @@ final class BehaviourComparison {
 
   deinit { scan.deallocate() }
 
-  /// Call it before the level is explored, which recycles its frontier.
+  /// Takes this rank's sample of the level. Call this before the level is explored, because exploring recycles the
+  /// frontier.
   func sampleLevel(_ search: BreadthFirstSearch<some StateStore>, _ world: Communicator) {
     let count = max(1, search.thresholds.statesOnAllRanks / world.size)
     let level = search.frontier.sample(count, entryWords: search.arena.entryWords)
@@ -33,9 +36,11 @@ final class BehaviourComparison {
     }
   }
 
-  /// A collective. Returns the refusal to report if the ranks disagree about the level that they have explored.
+  /// Returns the error to report if the ranks disagree about the level that they have explored. This is a collective
+  /// operation.
   func disagreement(_ search: BreadthFirstSearch<some StateStore>, _ world: Communicator) -> FileError? {
     guard world.size > 1 else { return nil }
+
     let words = Array(world.allGather(sample).joined())
     var sums = forms
     for first in stride(from: 0, to: words.count, by: system.packing.width) where !search.isStopped {
@@ -44,7 +49,8 @@ final class BehaviourComparison {
       for action in system.actions.indices { sums[action] &+= fairInstances(of: action, in: state) }
       for part in sums.indices { sums[part] = mix(sums[part] &+ 1, evaluation.hashes[part]) }
     }
-    // A specification that is not deterministic has a message of its own.
+
+    // A nondeterministic specification gets its own error message.
     let hasFlaw = search.workerStates.contains { $0.pointee.findings.flaw != nil }
     let all = world.allGather(search.isStopped || hasFlaw ? [] : sums)
     guard !all.contains([]), let other = all.firstIndex(where: { $0 != all[0] }) else { return nil }
@@ -68,7 +74,7 @@ final class BehaviourComparison {
 }
 
 extension PropertyTable {
-  /// A hash of its temporal formula, or else of its kind.
+  /// A hash of the property's temporal formula, or of its kind if it is not temporal.
   fileprivate var form: UInt64 {
     if case .temporal(let property) = predicate { mix(0, "\(property.formula)") } else { mix(0, kind.rawValue) }
   }

@@ -8,13 +8,14 @@ struct CheckpointTotals {
   var refusedFaults: UInt64
 }
 
-/// The file `checkpoint` of a distributed search, format 4. It names the parts that hold the states.
+/// The `checkpoint` file of a distributed search (format 4). It lists the part files that hold the states.
 ///
-/// It begins as format 3 does, up to the coverage, so that `CheckpointHead` reads both.
+/// Up to the coverage, its layout is the same as format 3, so `CheckpointHead` can read both.
 struct CheckpointManifest {
-  /// A file to which one rank of one run has appended the states of each level, and how much of it counts.
+  /// A file to which one rank of one run has appended the states of each level, and the length of its valid content.
   ///
-  /// It consists of records: the number of a level, a number of states, and these states in their packed form.
+  /// The file is a sequence of records. Each record holds a level number, a number of states, and those states in
+  /// packed form.
   struct Part {
     var run: UInt64
     var ownership: Ownership
@@ -24,7 +25,7 @@ struct CheckpointManifest {
     var name: String { CheckpointFile.partName(run: run, rank: ownership.rank) }
   }
 
-  /// How many levels have ended. The last one is the frontier; it is empty if all states are explored.
+  /// The number of stored levels. The last level is the frontier, which is empty if all states have been explored.
   var levels: Int
   var totals: CheckpointTotals
   var parts: [Part]
@@ -46,7 +47,7 @@ struct CheckpointManifest {
 }
 
 extension CheckpointManifest {
-  /// - Throws: `FileError` if it is damaged, or of another system.
+  /// - Throws: `FileError` if the manifest is damaged or belongs to another system.
   init(folder: String, _ system: TransitionSystem) throws(FileError) {
     var reader = try CheckpointReader(folder: folder)
     let notes = try reader.readNotes()
@@ -54,6 +55,7 @@ extension CheckpointManifest {
       throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
     }
     guard try reader.openSpill(orIn: nil) == nil else { throw reader.damaged("it names spilled files") }
+
     levels = try reader.readNumber("the number of levels", atMost: 1 << 48)
     var counters = try reader.readCounters(of: system, mostStates: 1 << 56)
     counters.stopping = StoppingFacts(notes: notes, of: system)
@@ -61,6 +63,7 @@ extension CheckpointManifest {
     totals = CheckpointTotals(
       counters: counters, witnesses: try reader.readWitnesses(of: system, depth: levels),
       refusedFaults: try reader.read())
+
     parts = []
     for _ in 0..<(try reader.readCount("the number of parts", words: 5)) {
       let (run, rank) = (try reader.read(), try reader.readNumber("a rank", atMost: 1 << 24))

@@ -1,14 +1,15 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Reads the states of one rank from a checkpoint, level by level. The checkpoint may be of any number of ranks.
+/// Reads one rank's states from a checkpoint, level by level. The checkpoint may have been written by any number of
+/// ranks.
 final class CheckpointRestoration {
   /// A part, and how far it has been read.
   private final class Cursor {
     private let file: WordFile
     private var buffer: ArraySlice<UInt64> = []
     private var next = 0
-    /// Of the record that is being read.
+    /// The level of the current record, and the number of its states that have not been read yet.
     var level = 0
     var statesLeft = 0
 
@@ -16,7 +17,7 @@ final class CheckpointRestoration {
 
     var wordsLeft: Int { file.count - next + buffer.count }
 
-    /// There have to be that many.
+    /// Reads the next `count` words. At least that many must be left.
     func read(_ count: Int) throws(FileError) -> ArraySlice<UInt64> {
       if buffer.count < count {
         var more = [UInt64](repeating: 0, count: min(max(count, 1 << 16), file.count - next))
@@ -34,10 +35,10 @@ final class CheckpointRestoration {
   private let ownership: Ownership
   private let width: Int
   private var cursors: [Cursor] = []
-  /// The level that is being read, from 1 on.
+  /// The level that is being read, starting at 1.
   private var level = 1
 
-  /// Opens the parts that can have states of this rank, and reads them once to see whether they are whole.
+  /// Opens the parts that may contain this rank's states, and reads them once to verify their checksums.
   init(folder: String, _ system: TransitionSystem, _ ownership: Ownership) throws(FileError) {
     manifest = try CheckpointManifest(folder: folder, system)
     (self.folder, self.ownership, width) = (folder, ownership, system.packing.width)
@@ -56,7 +57,7 @@ final class CheckpointRestoration {
     FileError(checkpointPath(in: folder), reason: "the checkpoint is damaged: \(what)")
   }
 
-  /// The next states of the level, in the form that `BatchExchange` has; none at its end.
+  /// Returns the next states of the level as batches for `BatchExchange`, or an empty array at the end of the level.
   func batches(count: Int, states: Int) throws(FileError) -> [[UInt64]] {
     var batches: [[UInt64]] = []
     for cursor in cursors {
@@ -87,7 +88,8 @@ final class CheckpointRestoration {
     return cursor.statesLeft > 0 && cursor.level == level
   }
 
-  /// - Returns: Whether that was the last one.
+  /// Moves to the next level.
+  /// - Returns: Whether the level that just ended was the last.
   func endLevel() -> Bool {
     level += 1
     return level > manifest.levels

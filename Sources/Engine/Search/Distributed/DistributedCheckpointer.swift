@@ -5,31 +5,32 @@ import DistCheckSystem
 
 /// Writes the checkpoints of a distributed search, on one rank.
 ///
-/// Each rank appends the states of each level to a part of its own. A checkpoint is a manifest that names a length for
-/// each part. Rank 0 replaces it once all ranks have their parts on disk, so a checkpoint is whole or absent.
+/// Each rank appends the states of each level to its own part file. A checkpoint is a manifest that records the length
+/// of each part. Rank 0 replaces the manifest once all ranks have their parts on disk, so a checkpoint is never
+/// incomplete.
 final class DistributedCheckpointer {
   private let world: Communicator
   private let identity: [UInt64]
   private let width: Int
-  /// Only rank 0 has one.
+  /// Only rank 0 has a schedule.
   let schedule: CheckpointSchedule?
   private let run: UInt64
   private let file: WordFile
   private let lock = ConditionVariable()
-  /// Of earlier runs.
+  /// The parts that earlier runs wrote.
   private let earlierParts: [CheckpointManifest.Part]
   private var levels: Int
-  /// Of the last level that was appended; nil if the manifest has it.
+  /// The totals at the last appended level, or nil if the manifest already has them.
   private var totals: CheckpointTotals?
-  /// Why this rank's part is of no use any more.
+  /// The error that made this rank's part unusable, if any.
   private(set) var failure: FileError?
   private(set) var isWritten: Bool
   private static let recordWords = 1 << 17
 
-  /// A collective.
+  /// Creates each rank's part file. This is a collective operation.
   ///
-  /// - Parameter resumed: The checkpoint that the search goes on from.
-  /// - Throws: `FileError`, on all ranks, if one cannot write there or does not see the same folder.
+  /// - Parameter resumed: The checkpoint that the search resumes from.
+  /// - Throws: `FileError` on all ranks, if any rank cannot write to the folder or sees a different folder.
   init(
     _ world: Communicator, folder: String, _ schedule: CheckpointSchedule?, _ system: TransitionSystem,
     resumed: CheckpointManifest?
@@ -37,6 +38,7 @@ final class DistributedCheckpointer {
     (self.world, self.schedule, width) = (world, schedule, system.packing.width)
     identity = system.checkpointIdentity
     (earlierParts, levels, isWritten) = (resumed?.parts ?? [], resumed?.levels ?? 0, resumed != nil)
+
     if world.rank == 0 { CheckpointFile.removeParts(in: folder, except: earlierParts.map(\.name)) }
     let run = world.broadcast([.random(in: .min ... .max)])[0]
     func path(_ rank: Int) -> String { "\(folder)/\(CheckpointFile.partName(run: run, rank: rank))" }
@@ -57,13 +59,14 @@ final class DistributedCheckpointer {
       made?.unlinkName()
       throw error
     }
+
     (self.run, file) = (run, made!)
   }
 
   var isDue: Bool { schedule?.isDue ?? false }
   func fail(_ error: FileError) { failure = failure ?? error }
 
-  /// Appends a level, by all workers.
+  /// Appends a level, using all workers.
   ///
   /// - Parameter forEachState: Calls a body with each state of one worker's share.
   func append(
@@ -91,7 +94,7 @@ final class DistributedCheckpointer {
     states.removeAll(keepingCapacity: true)
   }
 
-  /// A collective: makes the last level that was appended the checkpoint.
+  /// Makes the last appended level the checkpoint. This is a collective operation.
   func commit() throws(FileError) {
     guard let totals else { return }
     try world.together { () throws(FileError) in
@@ -101,6 +104,7 @@ final class DistributedCheckpointer {
         throw error
       }
     }
+
     let parts = world.allGather([UInt64(file.count), file.checksum]).enumerated().map { rank, words in
       CheckpointManifest.Part(
         run: run, ownership: Ownership(rank: rank, size: world.size), words: Int(words[0]), checksum: words[1])

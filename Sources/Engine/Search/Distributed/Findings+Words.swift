@@ -2,7 +2,7 @@ import DistCheckCluster
 import DistCheckKernel
 import DistCheckRuntime
 
-// Findings as they travel between ranks.
+// Encodes and decodes findings for messages between ranks.
 extension Findings {
   init(_ reader: inout WordReader) {
     self.init(propertyCount: reader.number())
@@ -72,12 +72,13 @@ extension Findings.FailedEvaluation {
     writer.put(fault.isTrap)
   }
 
-  /// Has the error happen in this process. The message with which an erased value is read holds an address, which means
-  /// nothing on another rank.
+  /// Reproduces the error in this process. The error message for reading an erased value contains an address, which is
+  /// meaningless on another rank.
   mutating func reproduce(in system: TransitionSystem) {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     let (state, choice) = (system.packing.unpack(at.source.state), at.choice)
+
     do {
       try catchingEvaluationErrors { [part] in
         switch part {
@@ -102,7 +103,7 @@ extension Findings.FailedEvaluation {
 extension FileError {
   init(_ reader: inout WordReader) { self.init(reader.text(), reason: reader.text(), isRefusal: reader.flag()) }
 
-  /// It gets the number of the rank, unless that is the only one.
+  /// Encodes the error. Prefixes its path with the rank, unless there is only one rank or the error is a refusal.
   func write(to writer: inout WordWriter, in world: Communicator) {
     writer.put(world.size > 1 && !isRefusal ? "rank \(world.rank): \(path)" : path)
     writer.put(reason)
@@ -111,7 +112,7 @@ extension FileError {
 }
 
 extension Communicator {
-  /// A collective: has all ranks do something, and all fail if one does.
+  /// Runs the body on every rank, and throws on all ranks if it throws on any. This is a collective operation.
   func together(_ body: () throws(FileError) -> Void) throws(FileError) {
     var writer = WordWriter()
     do { try body() } catch { error.write(to: &writer, in: self) }

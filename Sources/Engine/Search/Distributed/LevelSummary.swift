@@ -1,13 +1,13 @@
 import DistCheckCluster
 import DistCheckKernel
 
-/// The message of a rank to all others at the end of a level; or the sum over all ranks.
+/// The message that a rank sends to all others at the end of a level, or the sum of those messages.
 struct LevelSummary {
-  /// Since the search began.
+  /// The totals since the search began.
   var counters: SearchCounters
   var hasNextLevel = false
   var findings: Findings
-  /// The kinds of faults that the budget has refused, a bit each.
+  /// A bit for each kind of fault that the fault budget has prevented.
   var refusedFaults: UInt64 = 0
   var stopReason: StopReason?
   var isCheckpointDue = false

@@ -2,9 +2,9 @@ import DistCheckCluster
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The search of one rank: it explores the states that it owns, and all ranks end each level together.
+/// The search on one rank. Each rank explores the states that it owns, and all ranks finish each level together.
 ///
-/// So the levels are those of one machine, and with them the counts and the findings.
+/// The levels, counts and findings are therefore the same as on a single machine.
 extension Rank {
   /// Stores the initial states that this rank owns, unless the search continues from a checkpoint.
   func begin(_ search: BreadthFirstSearch<some StateStore>) {
@@ -37,7 +37,8 @@ extension Rank {
     finish(search)
   }
 
-  /// Has all workers store what has arrived; after `announceEnd`, until the level is over.
+  /// Lets all workers store the batches that have arrived. After `announceEnd`, they keep doing so until the level is
+  /// over.
   private func storeBatches(_ search: BreadthFirstSearch<some StateStore>) {
     let nothing = FrontierBlocks([], workers: 1, most: 1)
     repeat { search.pool.run { search.work(search.expanders[$0], nothing) } } while search.rendezvous()
@@ -45,25 +46,29 @@ extension Rank {
 
   // MARK: The end of a level
 
-  /// - Returns: Whether there is another level to explore. All ranks decide the same.
+  /// - Returns: Whether there is another level to explore. All ranks reach the same decision.
   private func endLevel(_ search: BreadthFirstSearch<some StateStore>) -> Bool {
     if let reason = search.stopReason {
       for expander in search.expanders where expander.isBusy { expander.worker.workspace.leaveBlock() }
       exchange.abandonLevel(reason, unfinished: search.workers.compactMap { $0.courier?.batch })
     }
+
     let isCut = search.isStopped
     exchange.endLevel()
     if search.stopReason != .disk && search.spiller?.failure == nil { _ = search.settleNextLevel() }
     if !isCut && search.depth & (search.depth - 1) == 0 { search.checkDeterminismAgain() }
+
     if let refusal = behaviour.disagreement(search, world) {
       diskFailure = refusal
       search.control.pointee.request(.disk)
     }
+
     let total = exchangeSummaries(search)
     if total.stopReason != nil {
       if total.hasNextLevel && !search.hasFinalFinding { search.depth += 1 }
       return false
     }
+
     search.beginWriting(depth: search.depth + 2)
     search.frontier = search.next
     search.next = Frontier()
@@ -72,6 +77,7 @@ extension Rank {
     behaviour.sampleLevel(search, world)
     search.keepFrontier()
     if search.rebuilder?.isDue ?? false { search.rebuild() }
+
     if let restoration {
       guard restoration.endLevel() else { return true }
       return endRestoration(restoration, search)
@@ -81,7 +87,7 @@ extension Rank {
     return goesOn(search, after: total)
   }
 
-  /// A collective.
+  /// Exchanges the summaries of a level, and adopts the combined findings. This is a collective operation.
   private func exchangeSummaries(_ search: BreadthFirstSearch<some StateStore>) -> LevelSummary {
     search.gatherFindings()
     let total = summarize(
@@ -111,12 +117,13 @@ extension Rank {
       search.checkDeterminismAgain()
       _ = exchangeSummaries(search)
     }
-    // Within a bound there may be a lasso all the same.
+    // Even a search that stopped at a bound may contain a lasso.
     if (search.isExplored || isAtBound) && !search.hasFinalFinding { checkLiveness(search) }
     if search.system.erasure != nil { search.findings.evaluationError?.reproduce(in: search.system) }
+
     if search.hasFinalFinding || search.liveness?.isViolated ?? false { return }
     let obstacles = search.liveness?.outcomes.values.compactMap(\.obstacle) ?? []
-    // More ranks can check what has not fitted, and need not explore again for that.
+    // If liveness ran out of memory, keep a checkpoint, so that more ranks can check it without exploring again.
     if search.isExplored && obstacles.contains(.memory) && checkpoints != nil {
       search.control.pointee.request(.memory)
     }
@@ -152,7 +159,8 @@ extension Rank {
     if total.isCheckpointDue && total.hasNextLevel { writeCheckpoint(search) }
   }
 
-  /// A collective. A search that cannot be saved is stopped: on many machines, it would not last long enough.
+  /// Commits a checkpoint. This is a collective operation. If saving fails, the search is stopped, because a run on
+  /// many machines is unlikely to survive to its end without checkpoints.
   private func writeCheckpoint(_ search: BreadthFirstSearch<some StateStore>) {
     do { try checkpoints?.commit() } catch {
       diskFailure = diskFailure ?? error
@@ -179,7 +187,7 @@ extension Rank {
     }
   }
 
-  /// - Returns: As `endLevel`.
+  /// - Returns: Whether there is another level to explore, as for `endLevel`.
   private func endRestoration(_ restoration: CheckpointRestoration, _ search: BreadthFirstSearch<some StateStore>)
     -> Bool
   {
@@ -191,6 +199,7 @@ extension Rank {
       search.control.pointee.request(.disk)
       return false
     }
+
     if world.rank == 0 { search.earlier = saved.counters }
     search.earlier.storedStates = 0
     search.earlier.elapsed = saved.counters.elapsed
@@ -198,6 +207,7 @@ extension Rank {
       search.findings.note(property: property, position)
     }
     search.system.faultLimits?.refuse(bits: saved.refusedFaults)
+
     var total = exchangeSummaries(search)
     total.hasNextLevel = hasNextLevel
     search.setGoals()

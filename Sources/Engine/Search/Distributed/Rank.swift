@@ -2,19 +2,20 @@ import DistCheckCluster
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Leads the search of one rank through the levels, in step with the other ranks. It outlives a change of the store.
+/// Drives one rank's search through the levels, in step with the other ranks. It survives a migration to another store.
 final class Rank: SearchPeers {
   let world: Communicator
   let exchange: BatchExchange
   let behaviour: BehaviourComparison
   let checkpoints: DistributedCheckpointer?
-  /// While the levels of a checkpoint are read.
+  /// The checkpoint that is being restored. Nil once all of its levels have been read.
   var restoration: CheckpointRestoration?
-  /// Of all ranks, at the end of the last level.
+  /// The combined summary of all ranks at the end of the last level.
   var total: LevelSummary?
-  /// Of all other ranks, then.
+  /// The combined counters of all other ranks at the end of the last level.
   var countersOfOthers = SearchCounters()
-  /// Why checkpoints have failed, which all ranks know; and why some rank could not read its states back for a trace.
+  /// `diskFailure` is the checkpoint failure that all ranks know about. `readFailure` says why some rank could not read
+  /// its states back for a trace.
   var diskFailure: FileError?
   var readFailure: FileError?
   /// Whether a bound on depth or states has ended the search. Unlike `stopReason`, it is the same on all ranks.
@@ -63,12 +64,12 @@ final class Rank: SearchPeers {
       if worker.number == 0 { pause() }
       return !control.pointee.wantsRendezvous && !control.pointee.isStopped
     }
-    // A pause can ask for a rendezvous again and again, so a worker that is done makes none.
+    // A pause can request a rendezvous again and again, so a worker that has finished does not pause.
     if continues && worker.number == 0 { pause() }
     return continues
   }
 
-  /// A collective: adds up what the ranks have come to.
+  /// Adds up the summaries of all ranks. This is a collective operation.
   func summarize(_ own: LevelSummary) -> LevelSummary {
     let all = world.allGather(own.words).map { LevelSummary($0) }
     countersOfOthers = world.others.reduce(into: SearchCounters()) { $0.add(all[$1].counters) }
@@ -79,10 +80,11 @@ final class Rank: SearchPeers {
     return total
   }
 
-  /// A collective: adds what the other ranks have measured to a result.
+  /// Adds the measurements of all ranks to a result. This is a collective operation.
   func gatherStatistics(states: Int, into result: inout CheckResult) {
     if result.diskFailure == nil && diskFailure == nil { result.diskFailure = checkpoints?.failure }
     result.checkpoint = checkpoints.map { .init(isWritten: $0.isWritten) }
+
     var writer = WordWriter()
     let numbers = [
       states, world.bytesSent - start.bytesSent, Int((world.timeWaited - start.timeWaited) / .microseconds(1)),
@@ -91,6 +93,7 @@ final class Rank: SearchPeers {
     for number in numbers + result.facts.statistics.words { writer.put(number) }
     writer.put(result.unfinished) { $0.put($1) }
     writer.put(result.diskFailure) { $1.write(to: &$0, in: world) }
+
     result.searchMemory = 0
     result.spilledBytes = 0
     result.facts.statistics = SearchStatistics()
@@ -110,16 +113,17 @@ final class Rank: SearchPeers {
       result.unfinished = result.unfinished ?? unfinished
       result.diskFailure = result.diskFailure ?? failure
     }
+
     result.threads = result.ranks.reduce(0) { $0 + $1.threads }
   }
 
-  /// On rank 0: the least predecessor of each target among the states of all ranks.
+  /// Finds the smallest predecessor of each target among the states of all ranks. Only rank 0 calls this.
   func predecessors(of targets: [[UInt64]], depth: Int, _ finder: PathFinder, _ spiller: Spiller?) -> [[UInt64]?] {
     world.broadcast([UInt64(depth)] + targets.joined())
     return sharePredecessors(of: targets, depth: depth, finder, spiller)
   }
 
-  /// On the other ranks: looks for predecessors for rank 0, until that broadcasts an empty message.
+  /// Finds predecessors on behalf of rank 0, until rank 0 broadcasts an empty message. All other ranks call this.
   func servePredecessors(_ finder: PathFinder, _ spiller: Spiller?) {
     let width = finder.system.packing.width
     while case let words = world.broadcast([]), let depth = words.first {
@@ -137,6 +141,7 @@ final class Rank: SearchPeers {
     for found in finder.predecessors(of: targets, depth: depth) { writer.put(found) { $0.put($1) } }
     writer.put(spiller?.readFailure) { $1.write(to: &$0, in: world) }
     writer.put(finder.control.pointee.isLeft)
+
     var least = [[UInt64]?](repeating: nil, count: targets.count)
     for var reader in world.allGather(writer.words).map({ WordReader($0) }) {
       for target in targets.indices {
@@ -144,7 +149,7 @@ final class Rank: SearchPeers {
         if least[target].map({ found.lexicographicallyPrecedes($0) }) ?? true { least[target] = found }
       }
       if let failure = reader.optional({ FileError(&$0) }) { readFailure = failure }
-      // A predecessor that is missing then says nothing against the specification.
+      // If a rank was stopped, a missing predecessor is not evidence of an error in the specification.
       if reader.flag() { finder.control.pointee.leave() }
     }
     return least
@@ -152,7 +157,7 @@ final class Rank: SearchPeers {
 }
 
 extension Progress {
-  /// Of all ranks, as far as rank 0 has heard from them.
+  /// The combined progress of all ranks, based on the latest status that rank 0 has received from each.
   func summed(over world: Communicator) -> Progress {
     let own = [distinctStates, generatedStates, queued, memory].map { UInt64(truncatingIfNeeded: $0) }
     let all = world.publish(status: own).filter { !$0.isEmpty }.map { $0.map { Int(truncatingIfNeeded: $0) } }

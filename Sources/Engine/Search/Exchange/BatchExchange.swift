@@ -2,34 +2,36 @@ import DistCheckCluster
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The protocol of a level, for all workers of a rank. `Specs/distributed-search.swift` is its specification.
+/// The protocol by which ranks exchange states during a level. All workers of a rank share one instance.
+/// `Specs/distributed-search.swift` specifies the protocol.
 ///
-/// A batch of states takes a credit for its destination, and the answer to the batch gives the credit back (Bingham et
-/// al., "Industrial Strength Distributed Explicit State Model Checking", 2010). So a rank holds a bounded number of
-/// batches from each other one. A rank that has explored its part of the level tells each other rank how many batches
-/// it has made for it.
+/// Sending a batch of states uses up a credit for its destination, and the answer to the batch returns the credit
+/// (Bingham et al., "Industrial Strength Distributed Explicit State Model Checking", 2010). So each rank holds a
+/// bounded number of batches from each other rank. When a rank has explored its part of the level, it tells every other
+/// rank how many batches it has made for that rank.
 final class BatchExchange {
   /// The first word of a message.
   enum Kind: UInt64 { case batch, answer, end, stop }
-  /// A batch and its answer begin with their kind, the worker that has made the batch, and its number for the batch.
+  /// The length of the header of a batch or an answer. The header holds the message kind, the worker that made the
+  /// batch, and that worker's number for the batch.
   static var headerWords: Int { 3 }
 
   private struct Peer {
     var credits: Int
     /// Batches that wait for a credit.
     var backlog: [[UInt64]] = []
-    /// Numbers of batches in this level.
+    /// Counts of batches in the current level.
     var made = 0
     var answered = 0
     var stored = 0
     var announced: Int?
   }
 
-  /// The messages that a worker is to handle next.
+  /// The messages that a worker should handle next.
   struct Work {
     var answers: [[UInt64]]
     var batch: RankMessage?
-    /// Whether it is to take no block of the frontier, and not to return either.
+    /// Whether the worker must wait, instead of taking a block of the frontier or returning.
     var waits: Bool
   }
 
@@ -38,11 +40,11 @@ final class BatchExchange {
   private let lock = ConditionVariable()
   private var peers: [Peer]
   private var inbox: ArraySlice<RankMessage> = []
-  /// By worker.
+  /// The pending answers for each worker.
   private var answers: [[[UInt64]]]
   private var backlogCount = 0
   private var hasAnnouncedEnd = false
-  /// The most batches that have waited to be stored.
+  /// The largest number of batches that have been waiting to be stored at one time.
   private(set) var largestInbox = 0
 
   init(_ world: Communicator, workers: Int, credits: Int, _ control: UnsafeMutablePointer<SearchControl>) {
@@ -62,14 +64,14 @@ final class BatchExchange {
     }
   }
 
-  /// Adds states of this rank that come from a checkpoint.
+  /// Queues a batch of this rank's own states, read from a checkpoint.
   func deliver(_ batch: [UInt64]) {
     lock.withLock { inbox.append(RankMessage(words: batch, source: world.rank, tag: 0)) }
   }
 
-  /// Says that a batch is stored.
+  /// Tells the sender that a batch has been stored.
   ///
-  /// - Parameter bits: For each of its states, whether it belongs to the next level.
+  /// - Parameter bits: One bit for each state in the batch, which is set if the state belongs to the next level.
   func answer(_ batch: RankMessage, bits: [UInt64]) {
     guard batch.source != world.rank else { return }
     world.send([Kind.answer.rawValue] + batch.words[1..<Self.headerWords] + bits, to: batch.source)
@@ -130,7 +132,8 @@ final class BatchExchange {
     }
   }
 
-  /// Ends the level of a search that is stopped: has the other ranks stop too, and drops what they still send.
+  /// Ends the level after the search has been stopped. Tells the other ranks to stop too, and discards any batches that
+  /// they still send.
   ///
   /// - Parameter unfinished: The batches that workers have begun to store.
   func abandonLevel(_ reason: StopReason, unfinished: [RankMessage]) {
@@ -143,7 +146,7 @@ final class BatchExchange {
     }
   }
 
-  /// The level is over on this rank.
+  /// Resets the counts of batches once the level is over on this rank.
   func endLevel() {
     lock.withLock {
       assert(isLevelOver && inbox.isEmpty && backlogCount == 0, "a batch is left over")

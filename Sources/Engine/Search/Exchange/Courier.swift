@@ -1,15 +1,16 @@
 import DistCheckCluster
 import DistCheckKernel
 
-/// Connects one worker with the other ranks: takes up the batches of states that they send, and answers them.
+/// Connects one worker with the other ranks. It receives the batches of states that they send, and answers them.
 final class Courier: WorkerFeature {
   let workspace: WorkerBlock
   let router: Router
-  /// The batch that it is storing, how many states of it were taken up, and how many of those the block has.
+  /// The batch that the worker is storing, the number of its states that are done, and the number that are in the
+  /// current block.
   private(set) var batch: RankMessage?
   private var taken = 0
   private var inBlock = 0
-  /// The answer so far.
+  /// The bits of the answer to the current batch, so far.
   private var bits: [UInt64] = []
 
   init(_ workspace: WorkerBlock, _ router: Router) {
@@ -17,13 +18,13 @@ final class Courier: WorkerFeature {
     self.router = router
   }
 
-  /// Whether the states of the block have come from another rank. If not, the router marks those that others own.
+  /// Whether the block's states came from another rank. If not, the router marks the states that other ranks own.
   var isReceiving: Bool { inBlock > 0 }
 
-  /// Puts the next states that have arrived into the block; the expander then stores them. No block is in work.
+  /// Puts the next received states into the block, for the expander to store. The worker must have no unfinished block.
   ///
-  /// - Parameter whileWaiting: Called repeatedly while the worker has to wait for other ranks. False ends the wait.
-  /// - Returns: False where the worker is to go on with the frontier.
+  /// - Parameter whileWaiting: Called repeatedly while the worker waits for other ranks. Returning false ends the wait.
+  /// - Returns: False if the worker should continue with the frontier.
   func receive(from exchange: BatchExchange, depth: Int, whileWaiting: () -> Bool) -> Bool {
     answerBlock(exchange)
     while batch == nil {
@@ -36,6 +37,7 @@ final class Courier: WorkerFeature {
       guard work.waits else { return false }
       guard whileWaiting() else { return true }
     }
+
     batch?.words.withUnsafeBufferPointer { words in
       let states = (words.count - BatchExchange.headerWords) / workspace.packing.width
       inBlock = min(block.capacity, states - taken)
@@ -45,7 +47,8 @@ final class Courier: WorkerFeature {
     return true
   }
 
-  /// Each state is a run of its own, which then says whether the state belongs to the next level.
+  /// Loads received states into the block. Each state gets its own run, which later shows whether the state belongs to
+  /// the next level.
   private func beginReceived(_ states: UnsafePointer<UInt64>, count: Int, depth: Int) {
     let block = workspace.block
     block.packed.update(from: states, count: count * workspace.packing.width)
@@ -72,6 +75,7 @@ final class Courier: WorkerFeature {
         bits[(first &+ k) &>> 6] |= UInt64(truncatingIfNeeded: block.runs[k].deeper) &<< UInt64(first &+ k)
       }
     }
+
     taken += count
     inBlock = 0
     guard BatchExchange.headerWords + taken * workspace.packing.width == batch.words.count else { return }
@@ -79,7 +83,7 @@ final class Courier: WorkerFeature {
     self.batch = nil
   }
 
-  /// Only the new ones of the states that were received are shown to the specification.
+  /// Unpacks the received states that are new. The specification never sees the others.
   func unpackNewStates(_ newCount: Int) {
     let width = workspace.packing.width
     let words = workspace.packing.stateWords

@@ -1,7 +1,7 @@
 import DistCheckRuntime
 
-/// Which rank owns a state: each has an equal slice of the hashes (Stern and Dill, "Parallelizing the Murφ Verifier",
-/// 1997).
+/// Assigns each state to the rank that owns it. Each rank gets an equal slice of the hash values (Stern and Dill,
+/// "Parallelizing the Murφ Verifier", 1997).
 ///
 /// Checkpoints rely on this function, so it must not change.
 struct Ownership {
@@ -16,7 +16,8 @@ struct Ownership {
   @inline(__always)
   func owner(of packed: UnsafePointer<UInt64>, width: Int) -> Int { owner(ofHash: hash(packed, width: width)) }
 
-  /// Whether a state can belong to both, where the other is of a search with another number of ranks.
+  /// Whether a state can belong to both owners. The other owner may come from a search with a different number of
+  /// ranks.
   func overlaps(_ other: Ownership) -> Bool {
     rank * other.size < (other.rank + 1) * size && other.rank * size < (rank + 1) * other.size
   }

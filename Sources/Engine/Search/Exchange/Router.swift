@@ -4,17 +4,17 @@ import DistCheckRuntime
 
 /// Gathers the successors that other ranks own into batches, for one worker.
 ///
-/// Most successors are met again soon, so a cache of the states that were sent lately spares sending them again.
+/// Most successors are generated again soon, so a cache of recently sent states avoids sending them twice.
 ///
-/// Coverage counts the steps that lead to the next level, and only the owner of a state knows its level. So a batch
-/// keeps the action of every step to one of its states, until the answer comes. From then on the cache has the answer.
+/// Coverage counts the steps that lead to the next level, and only a state's owner knows its level. So until its answer
+/// arrives, a batch records the action of every step to one of its states. After that, the cache holds the answer.
 final class Router {
-  /// A batch that is being filled, or has no answer yet.
+  /// A batch that is being filled, or is waiting for its answer.
   private struct Batch {
     let number: Int
-    /// The message.
+    /// The message that is sent.
     let words: UnsafeMutablePointer<UInt64>
-    /// By state, its entry in the cache.
+    /// The index of each state's entry in the cache.
     let entries: UnsafeMutablePointer<UInt32>
     let steps: UnsafeMutablePointer<Step>
     var count = 0
@@ -26,8 +26,9 @@ final class Router {
     var action: UInt32
   }
 
-  /// The second word of an entry of the cache, once it has its answer. The first word is the depth of the search then.
-  /// Until the answer comes, the two words are the batch and the state's index in it. The state follows.
+  /// The second word of a cache entry once the answer has arrived. The first word is then the search depth at that
+  /// time. Before the answer arrives, the two words are the address of the batch and the state's index in it. The
+  /// packed state follows these two words.
   private enum Answer {
     static var nextLevel: UInt64 { .max }
     static var earlierLevel: UInt64 { .max - 1 }
@@ -37,12 +38,12 @@ final class Router {
   let worker: Int
   private let ownership: Ownership
   private let width: Int
-  /// States and steps that a batch has room for.
+  /// The maximum numbers of states and of steps in a batch.
   private let capacity: Int
   private let stepCapacity: Int
   private let cache: UnsafeMutablePointer<UInt64>
   private let cacheMask: UInt64
-  /// By owner.
+  /// The batch that is being filled for each owner, if any.
   private let open: UnsafeMutablePointer<UnsafeMutablePointer<Batch>?>
   private var batches: [UnsafeMutablePointer<Batch>] = []
   private var free: [UnsafeMutablePointer<Batch>] = []
@@ -68,13 +69,13 @@ final class Router {
     open.deallocate()
   }
 
-  /// Marks the packed successors of a block that other ranks own, and sees to it that they get there. The constraint
-  /// has been asked: what it excludes belongs to nobody.
+  /// Marks the packed successors that other ranks own, and adds them to batches. The state constraint must already have
+  /// been evaluated, because excluded states have no owner.
   ///
-  /// - Parameter depth: Of the sources. Every rank has all initial states, so these are not sent.
+  /// - Parameter depth: The depth of the source states. Initial states are not sent, because every rank has them all.
   func route(_ block: SuccessorBlock, count: Int, depth: Int, coverage: UnsafeMutablePointer<ActionCoverage>) {
     let (width, ownership, cache, cacheMask) = (width, ownership, cache, cacheMask)
-    // The keys and the list of unknown states are free until the block is looked up.
+    // `block.keys` and `block.unknown` can serve as scratch space until the block is looked up.
     var remoteCount = 0
     for k in 0..<count {
       let hash = hash(block.packed + k &* width, width: width)
@@ -84,13 +85,16 @@ final class Router {
       block.unknown[remoteCount] = k
       remoteCount &+= isRemote
     }
+
     let remote = UnsafeBufferPointer(start: block.unknown, count: remoteCount)
     for k in remote {
       block.isExcluded[k] = true
       ce_prefetch(cache + Int(block.keys[k] & cacheMask) &* (width &+ 2))
     }
+
     guard depth > 0 else { return }
-    // Beyond that depth, labels repeat. An old answer could then differ from what the store of one machine would say.
+    // Depth labels repeat beyond `DepthLabel.exact`. An old answer could then differ from what a single machine's store
+    // would say.
     let oldestAnswer = UInt64(depth < DepthLabel.exact ? 1 : depth)
     for k in remote {
       let (state, action) = (block.packed + k &* width, block.runs[Int(block.runOf[k])].action)
@@ -98,7 +102,7 @@ final class Router {
       if entry[0] != 0 && equal(entry + 2, state, width: width) {
         if entry[1] < Answer.earlierLevel {
           let batch = UnsafeMutablePointer<Batch>(bitPattern: UInt(truncatingIfNeeded: entry[0])).unsafelyUnwrapped
-          // The states that the batch still has room for need a step each.
+          // Reserve one step for each state that the batch still has room for.
           if batch.pointee.stepCount < stepCapacity &- capacity {
             note(action, to: Int(truncatingIfNeeded: entry[1]), in: batch)
             continue
@@ -147,6 +151,7 @@ final class Router {
       batches.append(batch)
       free.append(batch)
     }
+
     let batch = free.removeLast()
     (batch.pointee.count, batch.pointee.stepCount) = (0, 0)
     open[owner] = batch
@@ -164,11 +169,11 @@ final class Router {
   /// Posts the batches that are not full.
   func postAll() { for owner in 0..<ownership.size { post(to: owner) } }
 
-  /// Counts the steps of a batch that has got its answer.
+  /// Adds a batch's steps to the coverage once its answer has arrived, and records the answer in the cache.
   func settle(_ answer: [UInt64], depth: Int, coverage: UnsafeMutablePointer<ActionCoverage>) {
     let batch = batches[Int(answer[2])]
     assert(!free.contains(batch), "a batch has two answers")
-    // A rank that was stopped says nothing of the states.
+    // The answer from a stopped rank has no bits, so pad it with zeros.
     let missing = BatchExchange.headerWords + (batch.pointee.count + 63) / 64 - answer.count
     (answer + repeatElement(0, count: missing)).withUnsafeBufferPointer { words in
       let bits = words.baseAddress! + BatchExchange.headerWords
@@ -177,6 +182,7 @@ final class Router {
       for step in UnsafeBufferPointer(start: batch.pointee.steps, count: batch.pointee.stepCount) {
         coverage[Int(step.action)].newStates &+= Int(truncatingIfNeeded: bit(Int(step.state)))
       }
+
       for state in 0..<batch.pointee.count {
         let entry = cache + Int(batch.pointee.entries[state]) &* (width &+ 2)
         guard entry[0] == UInt(bitPattern: batch), entry[1] == state else { continue }

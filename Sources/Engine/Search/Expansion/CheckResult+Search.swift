@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckRuntime
 
 extension CheckResult {
-  /// A search without a single state has shown nothing.
+  /// Marks the result as incomplete if the search stored no states, because such a search has checked nothing.
   mutating func noteWhetherAnythingWasChecked() {
     guard isComplete || stopReason == .lossy, distinctStates == 0 else { return }
     isComplete = false
@@ -27,14 +27,14 @@ extension CheckResult {
     }
   }
 
-  /// The result of a specification that fails without a search, or whose search counts for nothing.
+  /// Creates the result for a specification that failed before the search, or whose search turned out to be invalid.
   init(_ system: TransitionSystem, failing fault: Fault) {
     self.init(system, system.actions.map { _ in ActionCoverage() })
     verdict = .specificationError
     self.fault = fault
   }
 
-  /// The search could not even begin.
+  /// Creates the result for a search that could not start.
   init(_ system: TransitionSystem, stoppedBy reason: StopReason, _ failure: FileError? = nil) {
     self.init(system, system.actions.map { _ in ActionCoverage() })
     stopReason = reason

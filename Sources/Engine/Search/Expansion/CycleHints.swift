@@ -1,9 +1,9 @@
 import DistCheckRuntime
 
-/// Facts about one worker's steps that spare the liveness check work. They are gathered only if that check follows.
+/// Facts about one worker's steps that save work in the liveness check. They are gathered only if that check will run.
 struct CycleHints {
-  /// Whether every step so far has led to the next level, or changed nothing. No behaviour then comes to a state twice.
-  /// Many protocols are like that: a process that sends messages which nobody takes away never undoes a step.
+  /// Whether every step so far has led to the next level or changed nothing. If so, no behaviour returns to a state
+  /// that it has left. Many protocols are acyclic, because their messages are never removed from the network.
   var isAcyclicSoFar: Bool = false
   var changes: BitChanges?
 
@@ -26,10 +26,11 @@ struct CycleHints {
   }
 }
 
-/// Which bits of the packed state some step has set, and which some step has cleared. One for each worker.
+/// Records which bits of the packed state have been set by some step, and which have been cleared. Each worker has its
+/// own instance.
 ///
-/// If a bit changes in one direction only, then no step that changes it lies on a cycle. Most protocols have such bits:
-/// who has crashed, who has decided, the history that properties read, the highest bit of a term.
+/// If a bit only ever changes in one direction, no step that changes it can be on a cycle. Most protocols have such
+/// bits: who has crashed, who has decided, the history that properties read, or the highest bit of a term.
 final class BitChanges {
   private let width: Int
   private let words: UnsafeMutablePointer<(set: UInt64, cleared: UInt64)>
@@ -41,7 +42,7 @@ final class BitChanges {
 
   deinit { words.deallocate() }
 
-  /// Notes the steps of a block whose successors are packed. They are not initial states.
+  /// Records the steps of a block. The successors must be packed, and must not be initial states.
   ///
   /// - Parameter omitted: Marks successors that the constraint excludes.
   func note(_ block: SuccessorBlock, count: Int, omitted: UnsafePointer<Bool>?) {
@@ -57,8 +58,8 @@ final class BitChanges {
     }
   }
 
-  /// By word, the bits that steps have only set, and those that they have only cleared. Empty if there are none, or a worker has
-  /// missed steps.
+  /// For each word, the bits that steps have only ever set, and the bits that they have only ever cleared. The result
+  /// is empty if there are no such bits, or if a worker has missed some steps.
   static func oneWayBits(_ workers: [BitChanges?]) -> [(rising: UInt64, falling: UInt64)] {
     let all = workers.compactMap { $0 }
     guard all.count == workers.count else { return [] }

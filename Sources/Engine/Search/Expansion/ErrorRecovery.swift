@@ -2,16 +2,17 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Notes the evaluation errors in a block and gets past them, so that a level is always explored to its end.
+/// Records the evaluation errors in a block and continues past them, so that a level is always explored to its end.
 ///
-/// `Expander` runs a whole block under one guard. After an error, the evaluations are repeated with a guard each.
+/// `Expander` runs a whole block under one error handler. After an error, each evaluation is repeated under its own
+/// handler.
 struct ErrorRecovery: WorkerFeature {
-  /// It is written for each block, so it shares no cache line with another worker.
+  /// This state is written for each block, so it is padded to share no cache line with another worker.
   struct State {
     let gapBefore: CacheLineGap = CacheLineGap()
     /// The property or constraint that is being evaluated, while the site is `flushing`.
     var part: SpecificationPart?
-    /// Whether an evaluation fails on the gathered successors, so that each needs its own guard.
+    /// Whether an evaluation has failed on the gathered successors, so that each one needs its own error handler.
     var isCareful: Bool = false
     let gapAfter: CacheLineGap = CacheLineGap()
   }
@@ -19,7 +20,7 @@ struct ErrorRecovery: WorkerFeature {
   let workspace: WorkerBlock
   let state: UnsafeMutablePointer<State> = .filled(with: State())
 
-  /// Finds out what has failed, notes it, and sees to it that `advance` goes on behind it.
+  /// Identifies the evaluation that failed, records it, and makes `advance` continue after it.
   func recover(_ fault: EvaluationError, _ sieved: UnsafePointer<SievedBlock>?) {
     if fault.isEndless {
       let part: SpecificationPart? =
@@ -30,10 +31,11 @@ struct ErrorRecovery: WorkerFeature {
         }
       return workspace.leaveBlock(unfinished: part)
     }
+
     switch workerState.pointee.site {
     case .none: preconditionFailure("a fault outside the specification: \(fault.message)")
     case .choosing:
-      // All its steps are taken, and the one that fails is found among them.
+      // All steps of this source state will be taken instead, which finds the one that fails.
       workerState.pointee.site = .none
       workerState.pointee.source += 1
     case .expanding: recoverExpanding(fault, sieved)
@@ -52,7 +54,7 @@ struct ErrorRecovery: WorkerFeature {
     }
   }
 
-  /// Tries the instances of the action one by one, each under its own guard, until one fails again.
+  /// Tries the instances of the action one by one, each under its own error handler, until one fails again.
   private func recoverExpanding(_ fault: EvaluationError, _ sieved: UnsafePointer<SievedBlock>?) {
     let words = workspace.packing.stateWords
     let source = workerState.pointee.source
@@ -64,6 +66,7 @@ struct ErrorRecovery: WorkerFeature {
         Findings.FailedEvaluation(
           part: .action(workerState.pointee.action), at: workspace.transition(ordinal: ordinal), fault: fault))
     }
+
     var instances = 0
     do {
       try catchingEvaluationErrors { instances = evaluating { action.instanceCount(state) } }
@@ -72,6 +75,7 @@ struct ErrorRecovery: WorkerFeature {
       note(error, ordinal: -1)  // even counting the instances fails
       return workerState.pointee.finishSource(in: block)
     }
+
     while workerState.pointee.ordinal < instances {
       if workerState.pointee.count == block.capacity { return }  // `advance` makes room, and comes back
       let count = workerState.pointee.count
@@ -79,9 +83,10 @@ struct ErrorRecovery: WorkerFeature {
       workerState.pointee.ordinal = action.ordinal(after: ordinal, in: state)
       let choice = Path.Choice(action: workerState.pointee.action, ordinal: ordinal)
       if sieved?.pointee.isSkipped(choice, in: source) ?? false { continue }
+
       do {
         try catchingEvaluationErrors {
-          // Not captured: a jump would leave Swift's record of exclusive accesses to a captured variable behind.
+          // The buffer is local, because jumping out would leave a captured variable marked as exclusively accessed.
           var buffer = SuccessorBuffer(
             next: UnsafeMutableRawPointer(block.successors + count * words), room: 1, stride: words * 8,
             ordinals: block.ordinals + count)
@@ -95,11 +100,13 @@ struct ErrorRecovery: WorkerFeature {
         return note(error, ordinal: ordinal)
       }
     }
+
     note(fault, ordinal: -1)  // it fails only when many are tried at once: not deterministic
     workerState.pointee.finishSource(in: block)
   }
 
-  /// Like `Expander.check`. A state on which the constraint fails counts as outside.
+  /// Like `Expander.check`, but catches the errors of each evaluation. A state in which the constraint has an
+  /// evaluation error counts as outside the constraint.
   func checkCarefully(_ newCount: Int) -> Int {
     let words = workspace.packing.stateWords
     var outside = 0
@@ -119,7 +126,7 @@ struct ErrorRecovery: WorkerFeature {
     return outside
   }
 
-  /// Like `Expander.findExcluded`. An evaluation error is noted when the state is checked.
+  /// Like `Expander.findExcluded`, but ignores evaluation errors. They are recorded later, when the state is checked.
   func findExcludedCarefully() {
     for k in 0..<workerState.pointee.count {
       block.isExcluded[k] = true
@@ -136,7 +143,7 @@ struct ErrorRecovery: WorkerFeature {
     evaluate(part, workspace.position(ofSuccessor: k), predicate)
   }
 
-  /// The value of a predicate; nil when it fails, which is noted.
+  /// Evaluates a predicate. After an evaluation error, records the error and returns nil.
   private func evaluate(_ part: SpecificationPart, _ position: Position, _ predicate: @escaping () -> Bool) -> Bool? {
     var value: Bool?
     do {

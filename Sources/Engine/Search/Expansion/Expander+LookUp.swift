@@ -2,16 +2,16 @@ internal import CDistCheckEngine
 
 /// Looks up the successors of a block, and lists those that the store does not have as new states.
 extension Expander {
-  /// For stores whose keys tell states apart.
+  /// Looks up the successors in a store whose keys identify states exactly.
   ///
-  /// Most successors were met lately, or are there twice in the block. The table is asked for the rest only. Those that
-  /// the constraint excludes need no care: the table has none of them.
+  /// Most successors were seen recently or occur twice in the block, so only the rest are looked up in the table.
+  /// Successors that the constraint excludes need no special handling, because the table never contains them.
   ///
-  /// - Returns: How many new states there are. Their duplicates are listed as repeats.
+  /// - Returns: The number of new states. Their duplicates are listed as repeats.
   func lookUpKeys(_ label: UInt64) -> Int {
     let (block, labels) = (block, block.labels)
     let newCount = findNewKeys(count: workerState.pointee.count)
-    // Each run gets the sum up to its end, and then the difference.
+    // Count the successors at the next depth. Each run first gets the running total, and then its own share.
     var (deeper, before) = (0, 0)
     for k in 0..<workerState.pointee.count {
       deeper &+= UInt64(labels[k]) == label ? 1 : 0
@@ -23,14 +23,15 @@ extension Expander {
     return newCount
   }
 
-  /// Gives each key of the block its label, and lists those without one.
+  /// Finds the depth label of each key in the block, and lists the keys that have none as new states.
   @inline(__always)
   func findNewKeys(count: Int) -> Int {
     let (block, recent, labels) = (block, recent, block.labels)
     let (listed, repeatCount) = recent.sort(block, count: count)
     let unknownCount = dropRemote(block.unknown, count: listed)
     probe.pointee.findUnknown(block, count: unknownCount)
-    // Without branches: everything is written to the end of a list, which grows only if it belongs there.
+
+    // To avoid branches, every index is written to the end of the list, and the list grows only if the state is new.
     var newCount = 0
     for index in 0..<unknownCount {
       let k = block.unknown[index]
@@ -41,6 +42,7 @@ extension Expander {
       newCount &+= ce_one_if(found == 0)
       recent.remember(block.keys[k], label: found)
     }
+
     var newRepeats = 0
     for index in 0..<repeatCount {
       let (position, first) = (block.repeats[index].place, Int(block.repeats[index].first))
@@ -53,9 +55,9 @@ extension Expander {
     return newCount
   }
 
-  /// Counts each repeat like the new state that it repeats.
+  /// Counts each repeated successor in the same way as the new state that it duplicates.
   ///
-  /// - Returns: How many the constraint excludes.
+  /// - Returns: The number of repeats that the state constraint excludes.
   func settleRepeats(isSelecting: Bool) -> Int {
     var outside = 0
     for index in 0..<workerState.pointee.repeatCount {
@@ -70,13 +72,14 @@ extension Expander {
     return outside
   }
 
-  /// For stores that compare states.
+  /// Looks up the successors in a store that compares whole states. Returns the number of new states.
   func lookUpStates(_ excluded: UnsafeMutablePointer<Bool>?, _ label: UInt64) -> Int {
     let (width, packed, keys) = (packing.width, block.packed, block.keys)
     let probe = probe.pointee
     let stateDistance = SuccessorBlock.slotDistance / 2
     for k in 0..<SuccessorBlock.slotDistance { probe.prefetch(key: keys[k]) }
     for k in 0..<stateDistance { probe.prefetchState(key: keys[k]) }
+
     var (newCount, k) = (0, 0)
     for run in 0..<workerState.pointee.runCount {
       let end = block.runs[run].end
@@ -99,7 +102,7 @@ extension Expander {
     return dropRemote(block.newStates, count: newCount)
   }
 
-  /// Takes the successors that other ranks own out of a list, and says how many are left.
+  /// Removes the successors that other ranks own from a list, and returns the number that remain.
   private func dropRemote(_ list: UnsafeMutablePointer<Int>, count: Int) -> Int {
     guard let courier = worker.courier, !courier.isReceiving else { return count }
     var kept = 0

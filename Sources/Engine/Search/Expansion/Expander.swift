@@ -3,16 +3,19 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// The one place that expands states for a search: guards and effects, then, block by block, packing, de-duplication,
-/// properties and constraint. One for each worker; they share the store and the arena, and nothing else that changes.
+/// Expands states for a search. It runs guards and effects, and then packs the successors, removes duplicates, and
+/// checks the properties and the state constraint, one block at a time. Each worker has its own expander. The store and
+/// the arena are the only mutable data that expanders share.
 ///
 /// Code that looks at single states uses `SuccessorScan` instead, and the liveness check uses `NumberedExpansion`.
 ///
-/// Within a block each action is applied to all source states in turn, which keeps its code and its branches warm.
+/// Within a block, each action is applied to all source states in turn, which keeps the instruction cache and the
+/// branch predictor warm.
 ///
-/// An evaluation error leaves these functions by a jump. So nothing that changes is in the object itself, where the
-/// compiler may keep it in registers: it is behind a pointer, and up to date whenever the specification is called. Work
-/// on a block can be left at any call of the specification, and whenever the store is full, and taken up again.
+/// An evaluation error jumps out of these functions. Mutable state is therefore never kept in the object itself, where
+/// the compiler might hold it in registers. It is stored behind a pointer, and is up to date whenever the specification
+/// is called. Work on a block can be suspended at any call of the specification, or when the store is full, and resumed
+/// later.
 final class Expander<Store: StateStore> {
   let worker: SearchWorker
   let store: Store
@@ -28,7 +31,8 @@ final class Expander<Store: StateStore> {
   let control: UnsafeMutablePointer<SearchControl>
   let workerState: UnsafeMutablePointer<WorkerState>
 
-  /// The worker may have a block in work from another store. Its successors are then looked up once more.
+  /// The worker may still have an unfinished block from another store. That block's successors are then looked up
+  /// again.
   init(_ worker: SearchWorker, _ store: Store, _ arena: FrontierArena) {
     self.worker = worker
     self.store = store
@@ -49,7 +53,8 @@ final class Expander<Store: StateStore> {
 
   // MARK: A block
 
-  /// Takes up a block of a level, for the tables if the store has any, and tests the specification on a sample.
+  /// Starts work on a block of the current level, using the transition cache if it is on, and runs the self-checks on a
+  /// sample.
   func takeUp(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
     if probe.pointee.partKeys != nil { return worker.tabled.takeUp(entries, count: count, depth: depth, self) }
     begin(entries, count: count, depth: depth)
@@ -58,7 +63,7 @@ final class Expander<Store: StateStore> {
     worker.samples.checkDeterminism()
   }
 
-  /// Takes up states that lie side by side in the frontier, `sourceLimit` at most.
+  /// Loads up to `sourceLimit` consecutive frontier entries as the source states of a new block.
   func begin(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int) {
     let probe = probe.pointee
     if !probe.loadTogether(entries, count: count, into: block) {
@@ -68,6 +73,7 @@ final class Expander<Store: StateStore> {
           memo: block.memos + k &* store.memoWidth)
       }
     }
+
     workerState.pointee.depth = depth
     worker.stepScreen?.forgetSources(count)
     worker.stopping.beginBlock(sourceCount: count)
@@ -76,6 +82,7 @@ final class Expander<Store: StateStore> {
       block.isSettled[k] = false
       block.reachesNextLevel[k] = false
     }
+
     packing.unpack(block.packedSources, into: block.sources, count: count)
     if let status = worker.selection?.status { status.pointee.isSelecting = status.pointee.isReducing }
     workerState.pointee.sourceCount = count
@@ -87,13 +94,13 @@ final class Expander<Store: StateStore> {
     worker.sieve?.sieveSources()
   }
 
-  /// Whether a block is in work.
+  /// Whether the worker has an unfinished block.
   var isBusy: Bool {
     workerState.pointee.sourceCount > 0 || workerState.pointee.count > 0 || worker.tabled.sourceCount > 0
   }
   private var isSelecting: Bool { worker.selection?.status.pointee.isSelecting ?? false }
 
-  /// Works on the block under a guard until it is done or the store has to grow, whatever fails in it.
+  /// Works on the block until it is done or the store has to grow, and recovers from any evaluation errors.
   func advanceGuarded() {
     if worker.tabled.sourceCount > 0 { worker.tabled.advance(self) }
     while isBusy && !workerState.pointee.wantsRoom {
@@ -114,6 +121,7 @@ final class Expander<Store: StateStore> {
       }
       if !isDone { return }
     }
+
     let sievedBlock = worker.sieve?.sieved
     let words = packing.stateWords
     let sourceCount = workerState.pointee.sourceCount
@@ -132,11 +140,13 @@ final class Expander<Store: StateStore> {
           workerState.pointee.source &+= 1
           continue
         }
+
         if control.pointee.isLeft { return workspace.leaveBlock() }
         if workerState.pointee.count == block.capacity {
           flush()
           if workerState.pointee.wantsRoom { return }
         }
+
         let count = workerState.pointee.count
         workerState.pointee.site = .expanding
         var buffer = SuccessorBuffer(
@@ -155,6 +165,7 @@ final class Expander<Store: StateStore> {
           next = expand(state, &buffer, first, Int.max)
         }
         ce_leave()
+
         workerState.pointee.keep(block.capacity &- buffer.room &- count, of: source, in: block)
         if next >= 0 {
           workerState.pointee.ordinal = next
@@ -167,10 +178,12 @@ final class Expander<Store: StateStore> {
       workerState.pointee.action += 1
       workerState.pointee.source = 0
     }
+
     if workerState.pointee.count > 0 {
       flush()
       if workerState.pointee.wantsRoom { return }
     }
+
     checkStopping(sourceCount: sourceCount)
     if let sieve = worker.sieve, sieve.countSkips() > 0 { worker.cycleHints.pointee.isAcyclicSoFar = false }
     workerState.pointee.exploredStates += sourceCount
@@ -181,7 +194,7 @@ final class Expander<Store: StateStore> {
   private func checkStopping(sourceCount: Int) {
     while workerState.pointee.source < sourceCount {
       let source = workerState.pointee.source
-      // A step that the sieve has skipped leaves the state constraint, so it changes the state.
+      // A step that the guard filter has skipped leaves the state constraint, so it changes the state.
       let isUnchanged = block.successorCounts[source] == 0 || worker.stopping.mayBeStall(source)
       let isIdle = isUnchanged && !(worker.sieve?.skipsStep(of: source) ?? false)
       if isIdle || !workerState.pointee.stopping.isRestricted { evaluateMayStop(in: source, isIdle: isIdle) }
@@ -207,7 +220,7 @@ final class Expander<Store: StateStore> {
     }
   }
 
-  /// Puts initial states into the block, as many as fit, and says how many there were; `advance` then adds them.
+  /// Puts as many initial states into the block as fit, and returns their number. `advance` then stores them.
   func beginInitial(from first: Int) -> Int {
     let states = system.initialStates[first...].prefix(block.capacity)
     for (k, state) in states.enumerated() {
@@ -225,9 +238,9 @@ final class Expander<Store: StateStore> {
 
   // MARK: Looking successors up
 
-  /// Looks at the successors that are gathered: which are new, and whether the properties hold.
+  /// Processes the gathered successors: finds the new ones, checks the properties, and inserts them into the store.
   ///
-  /// Nothing is counted before everything is evaluated, so that it can be left and done once more.
+  /// Nothing is counted until everything has been evaluated, so an interrupted call can safely be repeated.
   func flush() {
     workerState.pointee.site = .flushing
     workerState.pointee.repeatCount = 0
@@ -235,6 +248,7 @@ final class Expander<Store: StateStore> {
     let keys = block.keys
     if !workerState.pointee.isPrepared { prepare() }
     if control.pointee.isLeft { return workspace.leaveBlock() }
+
     let probe = probe.pointee
     let excluded = workerState.pointee.knowsExcluded ? block.isExcluded : nil
     let encoding = EncodingBlock(
@@ -244,9 +258,11 @@ final class Expander<Store: StateStore> {
     probe.encode(encoding, into: keys)
     let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
     let newCount = Store.Probe.hasExactKeys ? lookUpKeys(label) : lookUpStates(excluded, label)
+
     if let courier = worker.courier, courier.isReceiving { courier.unpackNewStates(newCount) }
     let outside = worker.recovery.state.pointee.isCareful ? worker.recovery.checkCarefully(newCount) : check(newCount)
     if isSelecting { worker.selection?.noteNextLevel(newCount) }
+
     if newCount > outside {
       guard store.claim(newCount - outside) else {
         workerState.pointee.wantsRoom = true
@@ -258,11 +274,13 @@ final class Expander<Store: StateStore> {
     if Store.isLossy && outside > 0 {
       for index in 0..<newCount where block.isOutside[index] { probe.weigh(key: keys[block.newStates[index]]) }
     }
+
     workerState.pointee.statesOutsideConstraint &+= outside &+ settleRepeats(isSelecting: isSelecting)
     if worker.cycleHints.pointee.isAcyclicSoFar { worker.cycleHints.pointee.checkLevels(workspace) }
     for run in 0..<workerState.pointee.runCount where block.runs[run].action >= 0 {
       workerState.pointee.coverage[block.runs[run].action].newStates &+= block.runs[run].deeper
     }
+
     workerState.pointee.clearSuccessors()
     worker.recovery.state.pointee.isCareful = false
     workerState.pointee.site = .none
@@ -277,7 +295,7 @@ final class Expander<Store: StateStore> {
     for index in 0..<newCount where !block.isOutside[index] {
       let k = block.newStates[index]
       let run = Int(block.runOf[k])
-      // A lossy store remembers no depths: there, a state of the next level counts once only.
+      // A lossy store does not record depths, so it counts a state of the next level only once, when it is inserted.
       if !Store.isLossy { block.runs[run].deeper &+= 1 }
       guard workerState.pointee.cursor.ensureRoom(arena) else {
         control.pointee.request(.memory)
@@ -292,7 +310,8 @@ final class Expander<Store: StateStore> {
         workerState.pointee.hasOmitted = true
         break
       }
-      // Two successors in the block can be the same state, and another worker can have been faster.
+
+      // Two successors in the block can be the same state, or another worker may have inserted it first.
       let found = probe.insert(
         key: keys[k], packed + k &* width, label: label, frontierEntry: workerState.pointee.cursor.address)
       if found == 0 {
@@ -303,7 +322,7 @@ final class Expander<Store: StateStore> {
             action: UInt32(truncatingIfNeeded: block.runs[run].action), ordinal: block.ordinals[k])
           probe.record(entry, in: workerState.pointee.cursor.address)
         }
-        // A state with nodes that were not numbered had no key before.
+        // Take the key from the frontier entry, because a state with new tree nodes had no key before it was inserted.
         if Store.Probe.hasExactKeys { recent.remember(workerState.pointee.cursor.address[0], label: label) }
         workerState.pointee.cursor.commit()
         inserted &+= 1
@@ -311,11 +330,12 @@ final class Expander<Store: StateStore> {
         _ = ce_add(&control.pointee.takenStates, UInt64.max)
       }
     }
+
     workerState.pointee.storedStates &+= inserted
     store.settle(claimed, inserted: inserted, worker: worker.number)
   }
 
-  /// Counts one state against the bound. False when that is reached.
+  /// Counts one state against `maxStates`. Returns false if the limit has been reached.
   func takeOne() -> Bool {
     if ce_add(&control.pointee.takenStates, 1) < control.pointee.maxStates { return true }
     _ = ce_add(&control.pointee.takenStates, UInt64.max)
@@ -329,6 +349,7 @@ final class Expander<Store: StateStore> {
     let isCareful = worker.recovery.state.pointee.isCareful
     if !workspace.checks.steps.isEmpty { if isCareful { worker.recovery.checkStepsCarefully() } else { checkSteps() } }
     packing.clearUnusedPayloads(block.successors, count: workerState.pointee.count)
+
     let skipped = workerState.pointee.skippedStates
     let excludesMany = SearchCounters.excludesMany(
       workerState.pointee.statesOutsideConstraint - skipped, of: workerState.pointee.generatedStates - skipped)
@@ -338,6 +359,7 @@ final class Expander<Store: StateStore> {
     } else if !Store.isLossy && excludesMany || router != nil {
       findExcluded()
     }
+
     let omitted = workerState.pointee.knowsExcluded && worker.samples.sums == nil ? block.isExcluded : nil
     if let canonicalizer = workspace.canonicalizer {
       canonicalizer.pack(
@@ -347,10 +369,12 @@ final class Expander<Store: StateStore> {
     } else {
       packing.pack(block.successors, into: block.packed, count: workerState.pointee.count, omitted: omitted)
     }
+
     worker.stopping.noteSuccessors(omitted: omitted)
     if workerState.pointee.depth > 0 {
       worker.cycleHints.pointee.changes?.note(block, count: workerState.pointee.count, omitted: omitted)
     }
+
     workerState.pointee.isPrepared = true
     worker.samples.sums?.add(block, runCount: workerState.pointee.runCount)
     router?.route(
@@ -374,7 +398,7 @@ final class Expander<Store: StateStore> {
     }
   }
 
-  /// Asks the constraint first, where it excludes many successors: these need not be packed and looked up.
+  /// Evaluates the state constraint early, so that the successors it excludes need not be packed or looked up.
   private func findExcluded() {
     let words = packing.stateWords
     let isWithinConstraint = system.isWithinConstraint
@@ -392,11 +416,12 @@ final class Expander<Store: StateStore> {
 
   /// Checks the new states of the block, property by property, and notes which lie outside the constraint.
   ///
-  /// - Returns: How many lie outside.
+  /// - Returns: The number of new states outside the constraint.
   private func check(_ newCount: Int) -> Int {
     let words = packing.stateWords
     for property in workspace.checks.invariants { noteNewStates(newCount, where: property, is: false) }
     for goal in workerState.pointee.goals { noteNewStates(newCount, where: goal, is: true) }
+
     let isWithinConstraint = system.isWithinConstraint
     let samples = worker.samples
     let width = packing.width
@@ -412,6 +437,7 @@ final class Expander<Store: StateStore> {
         ce_leave()
       }
       block.isOutside[index] = isOutside
+
       let k = block.newStates[index]
       if isOutside {
         outside &+= 1
@@ -446,6 +472,7 @@ final class Expander<Store: StateStore> {
     worker.recovery.state.pointee.part =
       workspace.checks.steps.count == 1 ? .property(workspace.checks.steps[0].index) : nil
     if worker.stepScreen?.passesGatheredSteps() ?? false { return }
+
     let words = packing.stateWords
     for property in workspace.checks.steps {
       let holds = property.holds

@@ -5,12 +5,12 @@ struct FindingsReport {
   let system: TransitionSystem
   let findings: Findings
   let wantedWitnesses: Set<String>
-  /// Of the search. Once that is stopped there is a moment for traces, and what was found is reported without those
-  /// that take longer.
+  /// The control block of the search. After the search is stopped, there is a short grace period for building traces. A
+  /// finding whose trace takes longer is reported without it.
   let control: UnsafeMutablePointer<SearchControl>
-  /// Finds counterexamples that are easier to read than others of their length, where that is wanted.
+  /// Finds the most readable counterexample among those of the same length. Nil unless minimisation was requested.
   var simplest: SimplestPathFinder?
-  /// Finds a path to each of some positions; nil where there is none.
+  /// Finds a path to each of the given positions. An element is nil if no path was found.
   let paths: ([Position]) -> [Path?]
 
   func add(to result: inout CheckResult) {
@@ -26,10 +26,12 @@ struct FindingsReport {
 
     // A flaw makes all other findings meaningless.
     if let (flaw, position) = findings.flaw { return refuse(flaw, at: position, in: &result) }
+
     let positions =
       (violated + wanted).map { findings.properties[$0]! } + [deadlock, evaluationError?.at].compactMap { $0 }
     let found = self.paths(positions)
     guard !found.contains(where: { $0 == nil }) || isLeft else { return refuse(noExecution, at: nil, in: &result) }
+
     var paths = found[...]
     for property in violated {
       result.properties[property].verdict = .violated
@@ -44,11 +46,13 @@ struct FindingsReport {
       result.properties[system.properties.count].trace = paths.popFirst()!.flatMap { trace($0) }
     }
     if let evaluationError { result.fault = locate(evaluationError, paths.popFirst()!) }
+
     // A `sometimes` property holds as soon as it has a witness, and is violated when a complete search found none.
     for property in system.properties.indices where isSometimes(property) {
       result.properties[property].verdict =
         findings.properties[property] != nil ? .holds : result.isComplete ? .violated : .inconclusive
     }
+
     result.verdict =
       if result.properties.contains(where: { $0.verdict == .violated }) {
         .violated
@@ -57,6 +61,7 @@ struct FindingsReport {
       } else {
         result.isComplete && !result.properties.contains { $0.verdict == .inconclusive } ? .holds : .inconclusive
       }
+
     simplify(violated + (deadlock == nil ? [] : [system.properties.count]), in: &result)
     if let (flaw, position, trace) = flawOnTraces(result) { refuse(flaw, at: position, trace, in: &result) }
   }
@@ -65,7 +70,7 @@ struct FindingsReport {
 
   private func isSometimes(_ property: Int) -> Bool { system.properties[property].kind == .sometimes }
 
-  /// - Returns: nil where the search was stopped first.
+  /// - Returns: Nil if the search was stopped before the trace was built.
   private func trace(_ path: Path, failing: Path.Choice? = nil) -> Trace? {
     do {
       return try Trace(path, of: system, failing: failing, control: control)
@@ -78,10 +83,11 @@ struct FindingsReport {
 
   // MARK: Violations
 
-  /// The trace to a violation; nil when it does not survive its replay.
+  /// Builds the trace to a violation. Returns nil if replaying the path does not confirm the violation.
   private func trace(_ path: Path, violating property: Int) -> Trace? {
     if let trace = try? Trace(path, of: system, control: control), violates(property, trace) { return trace }
-    // Under symmetry the last step was one of a representative; the execution has one like it.
+    // Under symmetry, the last step was taken from a representative, so look for the matching step in the real
+    // execution.
     guard system.isSymmetric, case .step = system.properties[property].predicate, let choice = path.choices.last else {
       return nil
     }
@@ -100,8 +106,8 @@ struct FindingsReport {
     }
   }
 
-  /// Shows of each violation the execution that is easiest to read among all that are as short, where that is wanted.
-  /// Where there is no time to find that, the one at hand stays.
+  /// Replaces each counterexample with the most readable one of the same length, if minimisation was requested. If time
+  /// runs out, the original counterexample is kept.
   private func simplify(_ violated: [Int], in result: inout CheckResult) {
     guard let simplest else { return }
     for index in violated {
@@ -124,7 +130,7 @@ struct FindingsReport {
     return refinement.image(of: trace.lastState, after: before)
   }
 
-  /// A path extended by each instance of an action, enabled or not.
+  /// Extends a path with each instance of an action, whether or not the instance is enabled.
   private func instances(of action: Int, after path: Path) -> [Path] {
     guard let state = trace(path)?.lastState else { return [] }
     let count = unlessFailing { system.actions[action].instanceCount(state) } ?? 0
@@ -144,7 +150,7 @@ struct FindingsReport {
       : DeterminismCheck.reasonForNoExecution(system)
   }
 
-  /// Evaluates every state of every trace that is shown once more.
+  /// Runs the determinism check on every state of every reported trace.
   private func flawOnTraces(_ result: CheckResult) -> (Flaw, at: Position, Trace?)? {
     let traces = result.properties.compactMap(\.trace) + [result.fault?.trace].compactMap { $0 }
     let check = DeterminismCheck(system)
@@ -160,7 +166,8 @@ struct FindingsReport {
     return nil
   }
 
-  /// - Parameter trace: To the position, where it is at hand.
+  /// Reports a flaw as an error in the specification, and discards all verdicts.
+  /// - Parameter trace: The trace to the position, if it is already known.
   func refuse(_ flaw: Flaw, at position: Position?, _ trace: Trace? = nil, in result: inout CheckResult) {
     result.verdict = .specificationError
     result.isComplete = false
@@ -193,18 +200,20 @@ struct FindingsReport {
     }
     guard case .action = found.part else { return fault(at: partName, path.flatMap { trace($0) }) }
     guard let path else { return fault(at: partName, nil) }
-    // Where no instance fails by itself, the state is all there is to tell.
+    // If no instance fails when it runs alone, only the state can be reported.
     guard let choice = failing(path) else { return fault(at: partName, trace(path.dropLast())) }
     let failed = trace(path.dropLast(), failing: choice)
     return fault(at: failed.map { "action \($0.steps.last!.title)" } ?? partName, failed)
   }
 
-  /// A step on which a step property fails. Under symmetry the last step of the path was one of a representative. With
-  /// counters or a view the property takes all steps again, so the failure may be that of any step, or of its action.
+  /// Finds a step on which a step property has an evaluation error. Under symmetry, the last step of the path was taken
+  /// from a representative. With counters or a view, the property retakes all steps, so the error may come from any
+  /// step or from its action.
   private func locate(inStepProperty index: Int, _ path: Path) -> CheckResult.Fault? {
     let (property, before) = (system.properties[index], path.dropLast())
     guard case .step(let holds) = property.writtenPredicate ?? property.predicate, let state = trace(before)?.lastState
     else { return nil }
+
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     var found: CheckResult.Fault?
@@ -227,7 +236,8 @@ struct FindingsReport {
     return found
   }
 
-  /// The instance that fails where a path ends: its last one, or under symmetry one like it.
+  /// The instance that fails at the end of a path. This is the last choice or, under symmetry, its counterpart in the
+  /// real execution.
   private func failing(_ path: Path) -> Path.Choice? {
     let choice = path.choices.last!
     if choice.ordinal < 0 || !system.isSymmetric { return choice.ordinal < 0 ? nil : choice }

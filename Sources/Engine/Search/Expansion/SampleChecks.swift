@@ -34,7 +34,7 @@ final class SampleChecks: WorkerFeature {
     block.packedSources + source * workspace.packing.width
   }
 
-  /// Evaluates sources of the block again.
+  /// Evaluates a sample of the block's source states again, to check that the specification is deterministic.
   func checkDeterminism() {
     let depth = workerState.pointee.depth
     let count = workerState.pointee.sourceCount
@@ -42,6 +42,7 @@ final class SampleChecks: WorkerFeature {
     func examine(_ source: Int) {
       workspace.note(determinism.examine(packed(source), workspace.position(ofSource: source)), atSource: source)
     }
+
     if let sums, sums.isThorough {
       for source in 0..<count {
         workspace.note(determinism.examineThoroughly(packed(source), sums.sums), atSource: source)
@@ -51,6 +52,7 @@ final class SampleChecks: WorkerFeature {
     } else if explored >> 10 != (explored + count) >> 10 {
       examine((explored >> 10) % count)
     }
+
     guard let part = determinism.unfinished, workerState.pointee.unfinished == nil else { return }
     workerState.pointee.unfinished = StateEvaluation.name(of: part, in: workspace.system)
   }
@@ -62,8 +64,8 @@ final class SampleChecks: WorkerFeature {
 
   var samplesSymmetryOften: Bool { symmetryCheck != nil && workerState.pointee.storedBefore < 1_000_000 }
 
-  /// Compares sources of the block with states of their orbits: all of them as long as few states are stored, and in
-  /// the self-check; a sample later on. Which ones does not depend on who explores them.
+  /// Compares source states with other states in their orbits. Every source is checked while few states are stored, and
+  /// in the self-check. Later only a sample is checked, which does not depend on the worker.
   ///
   /// - Parameter isSample: Whether the sources are a sample already.
   func checkSymmetry(isSample: Bool = false) {
@@ -72,6 +74,7 @@ final class SampleChecks: WorkerFeature {
     let rate: UInt64 = isSample ? 1 : samplesSymmetryOften ? 64 : 1024
     // A small model has too few states for one random image each to reach all parts of their orbits.
     let further = min(orbitSize - 1, max(sums == nil ? 0 : 5, 600 / max(1, workerState.pointee.storedBefore)))
+
     for source in 0..<workerState.pointee.sourceCount where !control.pointee.isLeft {
       let seed = hash(packed(source), width: workspace.packing.width)
       guard isThorough || seed & (rate - 1) == 0 else { continue }
@@ -114,7 +117,7 @@ final class SampleChecks: WorkerFeature {
     }
   }
 
-  /// Whether `checkCanonical` is for every state. Later it is for about one in a thousand.
+  /// Whether `checkCanonical` should run on every state. Otherwise it runs on about one state in a thousand.
   @inline(__always) var wantsAllCanonical: Bool { canonicalSamples.pointee < 256 || sums != nil }
 
   @inline(never)
@@ -126,7 +129,7 @@ final class SampleChecks: WorkerFeature {
     checkCanonical(block.sources + source * workspace.packing.stateWords, at: workspace.position(ofSource: source))
   }
 
-  /// Compares a state with its restored form, and with what Swift's runtime says of its bytes.
+  /// Checks that a state survives packing and unpacking, and compares its bytes with what the Swift runtime reports.
   private func checkCanonical(_ words: UnsafePointer<UInt64>, at position: @autoclosure () -> Position) {
     canonicalSamples.pointee += 1
     let state = Array(UnsafeBufferPointer(start: words, count: workspace.packing.stateWords))

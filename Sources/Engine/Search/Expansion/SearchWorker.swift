@@ -13,7 +13,7 @@ final class SearchWorker {
   let cycleHints: UnsafeMutablePointer<CycleHints> = .filled(with: CycleHints())
   /// Nil unless the search is reduced.
   let selection: StepSelection?
-  /// Nil until the search has a sieve.
+  /// Nil until the search has a guard filter.
   @exclusivity(unchecked) var sieve: SourceSieve?
   /// Nil unless the search is distributed.
   @exclusivity(unchecked) var courier: Courier?
@@ -31,7 +31,7 @@ final class SearchWorker {
     tabled = TabledExpansion(workspace, samples)
   }
 
-  /// Not a `deinit`, because the jump of an evaluation error skips releases.
+  /// Frees the worker's memory. This is not a `deinit`, because the jump after an evaluation error skips releases.
   func deallocate() {
     workspace.deallocate()
     recovery.state.deallocate()

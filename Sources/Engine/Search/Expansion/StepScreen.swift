@@ -2,15 +2,17 @@ import DistCheckKernel
 
 /// Evaluates the step properties of a specification with counters once for each source.
 ///
-/// Such a property takes all steps of a source again for each successor, and is true if all these steps satisfy what the
-/// specification has written. So a source whose steps all do needs no further evaluation.
+/// For each successor, such a property retakes all steps of the source state, and holds if they all satisfy the
+/// predicate that the specification wrote. So if every step of a source passes, its successors need no further
+/// evaluation.
 struct StepScreen: WorkerFeature {
   let workspace: WorkerBlock
   private let steps: JudgedSteps
-  /// By source of the block; nil if that is not known yet.
+  /// For each source state, whether all of its steps pass, or nil if that is not known yet.
   private let passes: UnsafeMutablePointer<Bool?>
 
-  /// Nil where step properties take no steps again. A reduced search must not take the steps that it leaves out.
+  /// Returns nil if the step properties do not retake steps, or if the search is reduced, because a reduced search must
+  /// not take the steps that it skips.
   init?(_ workspace: WorkerBlock) {
     let system = workspace.system
     guard system.renumbersLast, !workspace.plan.isOn(.partialOrder), !workspace.checks.steps.isEmpty,
@@ -41,7 +43,7 @@ struct StepScreen: WorkerFeature {
     }
   }
 
-  /// Tests on one step of each block that the properties themselves agree.
+  /// Checks on one step of each block that the properties agree with this shortcut.
   private func check(_ run: SuccessorRun) {
     let successor = block.successors + (run.end - 1) * workspace.packing.stateWords
     for property in workspace.checks.steps where !evaluating({ property.holds(block.sources, successor) }) {

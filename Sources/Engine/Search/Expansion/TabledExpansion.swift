@@ -2,22 +2,23 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckTables
 
-/// Explores a block by `TransitionTables`. A block with a deadlock, an evaluation error or a violated step property
-/// goes to the compiled code as a whole.
+/// Explores a block with the transition cache (`TransitionTables`). If the block has a deadlock, an evaluation error or
+/// a violated step property, the whole block is handed to the compiled code.
 final class TabledExpansion: WorkerFeature {
   let workspace: WorkerBlock
   private let samples: SampleChecks
-  /// The keys of the block in work, and their number.
+  /// The keys of the current block's source states, and their number.
   let sources: UnsafeMutablePointer<UInt64> = .allocate(capacity: Int(CE_DESCENT_SOURCES))
   @exclusivity(unchecked) private(set) var sourceCount: Int = 0
-  /// States that were explored by tables, and which of them is compared with the compiled code next.
+  /// The number of states explored with the transition cache, and the index of the next one to compare with the
+  /// compiled code.
   @exclusivity(unchecked) private(set) var exploredStates: Int = 0
   @exclusivity(unchecked) private var nextComparison: Int = 0
-  /// The last claim for room that the store has refused.
+  /// The size of the last reservation that the store refused.
   private(set) var wantedClaim: Int = 0
 
-  /// Whether `mayStop` is true without reading the state, as `{ true }` is. Asking it in every state would then slow the
-  /// search down for nothing.
+  /// Whether `mayStop` returns true without reading the state, as `{ true }` does. Calling it in every state would then
+  /// slow the search down for nothing.
   ///
   /// The function gets an address at which no memory is mapped, so any read of the state is an evaluation error.
   private lazy var mayStopIgnoresState: Bool = {
@@ -44,7 +45,7 @@ final class TabledExpansion: WorkerFeature {
     workerState.pointee.depth = depth
   }
 
-  /// Leaves the block to the compiled code.
+  /// Hands the block over to the compiled code.
   func handOver(to expander: Expander<some StateStore>) {
     let count = sourceCount
     sourceCount = 0
@@ -57,10 +58,11 @@ final class TabledExpansion: WorkerFeature {
     let count = sourceCount
     keys.load(sources, count: count)
     guard goesOn(after: keys.worker.explore(), keys, expander) else { return }
+
     let descent = keys.worker.descent
     let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
     let claim = descent.pointee.stepCount
-    // The compiled code counts the last states before the bound one by one.
+    // Close to `maxStates`, let the compiled code count the states one by one.
     if ce_load(&control.pointee.takenStates) + UInt64(claim) > control.pointee.maxStates {
       return handOver(to: expander)
     }
@@ -68,6 +70,7 @@ final class TabledExpansion: WorkerFeature {
       wantedClaim = claim
       return workerState.pointee.wantsRoom = true
     }
+
     var inserted = 0
     defer { expander.store.settle(claim, inserted: inserted, worker: expander.worker.number) }
     keys.makeKeys()
@@ -75,15 +78,18 @@ final class TabledExpansion: WorkerFeature {
       keys.table.find(descent.pointee.keys, count: claim, labels: descent.pointee.labels)
       guard goesOn(after: keys.worker.checkDirectly(), keys, expander) else { return }
     }
+
     for (property, var state) in keys.worker.findings {
       workspace.canonicalizer?.canonicalize(&state)
       let position = Position.state(workspace.packing.pack(state), depth: workerState.pointee.depth + 1, nil)
       workerState.pointee.findings.note(property: property, position)
     }
+
     inserted = insertSuccessors(keys, expander, label: label)
     ce_count_deeper_steps(descent, UInt8(label))
     gatherStoppingFacts(keys, expander)
     compareWithCode(keys, expander)
+
     var deeper = 0
     for action in workspace.system.actions.indices {
       workerState.pointee.coverage[action].enabled &+= Int(descent.pointee.enabled[action])
@@ -94,6 +100,7 @@ final class TabledExpansion: WorkerFeature {
     if descent.pointee.outsideCount > 0 || deeper < descent.pointee.stepCount {
       expander.worker.cycleHints.pointee.isAcyclicSoFar = false
     }
+
     workerState.pointee.storedStates &+= inserted
     workerState.pointee.generatedStates &+= descent.pointee.outcomeCount
     workerState.pointee.statesOutsideConstraint &+= descent.pointee.outsideCount
@@ -103,10 +110,10 @@ final class TabledExpansion: WorkerFeature {
     sourceCount = 0
   }
 
-  /// Does for a block that the tables have explored what `Expander.checkStopping` does for other blocks.
+  /// The equivalent of `Expander.checkStopping` for a block that was explored with the transition cache.
   private func gatherStoppingFacts(_ keys: PartKeys, _ expander: Expander<some StateStore>) {
     if !workerState.pointee.stopping.isRestricted {
-      // The first source is always asked, as a sample of the fact that `mayStop` ignores the state.
+      // Always evaluate the first source state, to test the assumption that `mayStop` ignores the state.
       let mayAllStop =
         keys.worker.mayStop(in: 0) && (mayStopIgnoresState || (1..<sourceCount).allSatisfy(keys.worker.mayStop(in:)))
       if mayAllStop { return }
@@ -136,13 +143,14 @@ final class TabledExpansion: WorkerFeature {
     return outcome == .done
   }
 
-  /// - Returns: How many of the successors were new. Another worker can have been faster.
+  /// - Returns: The number of successors that were new. Another worker may have inserted some of them first.
   private func insertSuccessors(_ keys: PartKeys, _ expander: Expander<some StateStore>, label: UInt64) -> Int {
     let descent = keys.worker.descent
     let isBounded = control.pointee.maxStates != UInt64.max
     let count = descent.pointee.stepCount
     let labels = descent.pointee.labels!
     if isBounded { keys.table.find(descent.pointee.keys, count: count, labels: labels) }
+
     var first = 0
     var inserted = 0
     while first < count {
@@ -157,6 +165,7 @@ final class TabledExpansion: WorkerFeature {
         (labels + first).update(repeating: 0, count: count - first)
         break
       }
+
       let size = isBounded ? 1 : min(count - first, workerState.pointee.cursor.room)
       let added = keys.table.insert(
         descent.pointee.keys + first, count: size, labels: labels + first, label: label,
@@ -169,7 +178,8 @@ final class TabledExpansion: WorkerFeature {
     return inserted
   }
 
-  /// Runs the compiled code on a sample of the sources, and tests these as a search without tables tests its sample.
+  /// Compares the transition cache with the compiled code on a sample of the source states, and runs the usual
+  /// self-checks on that sample.
   private func compareWithCode(_ keys: PartKeys, _ expander: Expander<some StateStore>) {
     let first = exploredStates
     while nextComparison < first + sourceCount {
@@ -179,7 +189,8 @@ final class TabledExpansion: WorkerFeature {
       expander.begin(sources + source, count: 1, depth: workerState.pointee.depth)
       if !samples.samplesSymmetryOften { samples.checkSymmetry(isSample: true) }
       samples.checkCanonical(source: 0)
-      // A specification that is not deterministic disagrees with any table, and the report has to name that cause.
+
+      // A nondeterministic specification disagrees with any cache, so check for that first and report it as the cause.
       var flaw = samples.determinism.examine(block.packedSources, workspace.position(ofSource: 0))
       let result = flaw == nil ? keys.worker.compare(source: source) : .agrees
       if result == .postponed { nextComparison = first + source + 1 }

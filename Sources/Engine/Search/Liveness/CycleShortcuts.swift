@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// The facts by which the check of temporal properties knows that a step lies on no cycle. Each says that all steps keep to an order.
+/// The facts that tell the liveness check that a step is not on any cycle. Each fact says that all steps respect some
+/// order.
 struct CycleShortcuts {
   /// Every step leads to the next level.
   var isAcyclic: Bool = false
@@ -11,7 +12,7 @@ struct CycleShortcuts {
 
   /// Tests the facts on the steps that the compiled code takes from a sample of the stored states.
   ///
-  /// - Parameter interval: One of this many states is in the sample.
+  /// - Parameter interval: The sample contains one state in every `interval`.
   /// - Returns: The first fact that is false, with its packed state.
   func flaw<Store: NumberedStore>(
     of system: TransitionSystem, in store: Store, frontierRuns: [FrontierRun], interval: Int,
@@ -21,7 +22,7 @@ struct CycleShortcuts {
     let tabled = compiled.probe.partKeys.map { _ in NumberedExpansion(system, system.packing, store) }
     guard isAcyclic || !oneWayBits.isEmpty || tabled != nil else { return nil }
 
-    // The check itself meets an evaluation error again, and reports it.
+    // Ignore an evaluation error here. The liveness check will hit it again and report it.
     return unlessFailing {
       var found: (Flaw, [UInt64])?
       var distance = 0
@@ -44,6 +45,7 @@ struct CycleShortcuts {
       expansion.forEachStep { steps.append((expansion.actions[$0], expansion.ordinals[$0], expansion.numbers[$0])) }
       return steps
     }
+
     let real = steps(compiled)
     if let tabled, !steps(tabled).elementsEqual(real, by: ==) { return .tablesDisagree(about: "where a step leads") }
     let before = compiled.packedState

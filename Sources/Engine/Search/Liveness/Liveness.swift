@@ -1,28 +1,28 @@
 import DistCheckKernel
 import DistCheckTemporal
 
-/// The temporal properties of a system, and what has come of them.
+/// The temporal properties of a system, and the outcomes of checking them.
 final class Liveness {
   struct Property {
-    /// Its number among the properties of the system.
+    /// The property's index in `TransitionSystem.properties`.
     var index: Int
     var automaton: ProductAutomaton
     /// The automaton of the recurring part of violations; nil if violations may end in any way.
     var ending: ProductAutomaton?
-    /// Whether violations begin in another way, with a part of the automaton that they leave.
+    /// Whether the automaton has a transient part that violations leave before they reach the recurring part.
     var hasBeginning: Bool { ending.map { $0.stateCount < automaton.stateCount } ?? false }
     /// Each property has its own numbering, because conditions are discovered during its check.
     var conditions: FairnessConditions
-    /// As in `SearchThresholds`.
+    /// See `SearchThresholds.loopPairs`.
     var loopPairs = 0
 
     /// Whether it pays to look for the end of a violation before the whole product is searched.
     ///
-    /// - Parameter isClosed: Whether no step leads out of the stored states. Otherwise the report has to say whether the product
-    ///   has such a step. That is known without a search only if every state is in the product.
+    /// - Parameter isClosed: Whether no step leads out of the stored states. Otherwise the report has to say whether
+    ///   the product has such a step, which is known without a search only if every state is in the product.
     func beginsWithEnding(isClosed: Bool) -> Bool {
       let whole = automaton.automaton
-      // Where only some states can begin a violation, the whole product is mostly the smaller one.
+      // If only some states can begin a violation, the whole product is usually the smaller one to search.
       let entersEverywhere = whole.entersAnywhere && !automaton.isChoosy
       return ending != nil && (isClosed && (hasBeginning || entersEverywhere) || whole.readsEveryWord)
     }
@@ -30,22 +30,22 @@ final class Liveness {
 
   let properties: [Property]
   var outcomes: [Int: LivenessOutcome] = [:]
-  /// A search that goes on is interrupted for a periodic check when it has so many states, and then at eight times as
-  /// many. A check visits an eighth of them for each property, so all of them together take a seventh of the time of
-  /// the check at the end; and a violation that is everywhere is found early.
+  /// The number of stored states at which the search next pauses for a periodic check. By default, it grows eightfold
+  /// each time. A periodic check visits at most one node per 32 stored states for each property, so these checks cost
+  /// little compared with the final one, and still find a widespread violation early.
   var nextPeriodicCheck: Int
   private let periodicCheckFactor: Int
   /// The property that is being checked.
   var current: Int?
-  /// Whether the plan has the properties checked.
+  /// Whether the plan includes checking the temporal properties.
   let isWanted: Bool
-  /// Why the plan does not, although the user has asked for them.
+  /// The reason why the plan excludes the temporal properties, although the user asked for them.
   let exclusion: String?
-  /// Whether some check may look at cycles alone, so that it pays to know steps that lie on none.
+  /// Whether some check may search only for cycles, which makes it worth knowing which steps are not on any cycle.
   var entersCycles: Bool { properties.contains { $0.beginsWithEnding(isClosed: true) } }
-  /// Whether to say which fairness each property needs, whatever that costs.
+  /// Whether to report the fairness assumptions that each property needs, regardless of the cost.
   let explains: Bool
-  /// Whether nothing is to be said of a property that is not violated.
+  /// Whether only violations matter, so that a property without one gets no verdict.
   let seeksLassosOnly: Bool
 
   /// Returns nil if there are no temporal properties.
@@ -58,6 +58,7 @@ final class Liveness {
     seeksLassosOnly = options.seeksLassosOnly
     nextPeriodicCheck = options.looksAtLivenessOnTheWay ? options.searchThresholds.firstPeriodicCheck : .max
     periodicCheckFactor = options.searchThresholds.periodicCheckFactor
+
     var properties: [Property] = []
     for (index, property) in system.properties.enumerated() {
       guard case .temporal(let temporal) = property.predicate else { continue }
@@ -69,24 +70,25 @@ final class Liveness {
           index: index, automaton: automaton, ending: automaton.recurring, conditions: FairnessConditions(system),
           loopPairs: options.searchThresholds.loopPairs))
     }
+
     guard !properties.isEmpty else { return nil }
     self.properties = properties
   }
 
-  /// The next periodic check is at more states than there are.
+  /// Schedules the next periodic check for a number of states above the current one.
   func notePeriodicCheck(at storedStates: Int) {
     while nextPeriodicCheck <= storedStates { nextPeriodicCheck *= periodicCheckFactor }
   }
 
-  /// None of the properties can be checked.
+  /// Records that an obstacle prevents every property from being checked.
   func refuse(_ obstacle: LivenessOutcome.Obstacle) {
     for property in properties { outcomes[property.index] = LivenessOutcome(obstacle: obstacle) }
   }
 
-  /// Whether there are properties that would be said to hold.
+  /// Whether any property would currently be reported as holding.
   var isAnythingHeld: Bool { outcomes.values.contains { !$0.isViolated && $0.obstacle == nil } }
 
-  /// Makes every property inconclusive that would otherwise be said to hold.
+  /// Makes every property that would be reported as holding inconclusive.
   func takeBack(because obstacle: LivenessOutcome.Obstacle) {
     for (index, outcome) in outcomes where !outcome.isViolated && outcome.obstacle == nil {
       outcomes[index] = LivenessOutcome(obstacle: obstacle)
@@ -98,7 +100,7 @@ final class Liveness {
 
 /// The result of checking a temporal property.
 struct LivenessOutcome {
-  /// Why nothing is known.
+  /// The reason why a property has no verdict.
   enum Obstacle: String, Error {
     case unwanted = "only safety was asked for"
     case disk = "temporal properties are checked only while all states are in memory"
@@ -112,21 +114,22 @@ struct LivenessOutcome {
     case noBehaviour = "every fair behaviour leaves the state constraint"
   }
 
-  /// Whether some behaviour violates it, and one that does; nil where there was no time or memory to find it.
+  /// Whether some behaviour violates the property, and such a behaviour. `lasso` is nil if there was no time or memory
+  /// to find it.
   var isViolated = false
   var lasso: Lasso?
   var obstacle: Obstacle?
-  /// Whether what was found of stored states is no execution of the specification.
+  /// Whether the lasso that was found in the stored states is not an execution of the specification.
   var isNoExecution = false
   /// Nodes of the product that were visited, or ruled out without a visit.
   var productStates = 0
-  /// Whether behaviour that leaves the stored states was left out.
+  /// Whether behaviours that leave the stored states went unchecked.
   var isCut = false
-  /// Whether nothing ever triggers it.
+  /// Whether the property's trigger is never true.
   var isVacuous = false
-  /// The fairness assumptions that are enough for it, none of which can be left out; nil when that was not looked for.
+  /// A minimal set of fairness assumptions under which the property holds, or nil if it was not computed.
   var needs: [String]?
 
-  /// Each assumption costs about as much as the check itself.
+  /// Whether computing `needs` is cheap. Each assumption costs about as much as the check itself.
   func isCheapToExplain(assumptions: Int) -> Bool { productStates * (assumptions + 1) <= 1 << 19 }
 }

@@ -2,37 +2,36 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Explores only some of the steps of a state where the others can wait.
+/// Partial-order reduction: explores only some of a state's steps if the others can be postponed.
 ///
-/// **Why nothing is missed.** Let a run lead from a stored state to a state that violates an `Always`, by as few
-/// further steps as possible. The chosen steps of the stored state are the enabled ones of a stubborn set, see
-/// ``StepChooser``.
-/// - If the run takes a step of the set, the first such step can be taken at once, and the rest of the run leads to the
-///   same end. One step fewer is missing then.
-/// - If it takes none, each chosen step can be put before the run, which then ends in a state that violates the
-///   property as well: steps that could mend it are chosen only together with all that can break it. The run is as long
-///   as before, but begins in a successor.
+/// **Why nothing is missed.** Take a shortest run from a stored state to a state that violates an `Always`. The chosen
+/// steps of the stored state are the enabled steps of a stubborn set (see ``StepChooser``).
+/// - If the run takes a step from the set, the first such step can be moved to the front, and the run still ends in the
+///   same state. The remaining run is then one step shorter.
+/// - If the run takes no step from the set, any chosen step can be put in front of it, and the run still ends in a
+///   violation. This is because steps that could restore the property are chosen only together with all steps that can
+///   break it. The run is as long as before, but starts in a successor.
 ///
-/// The second case cannot go on for ever. A state keeps to its chosen steps only if one of them leads to the next
-/// level, that is, to a state that no shorter path leads to in what is explored. Otherwise all its steps are explored.
-/// Levels come to an end, so at last there is a state with all its steps, and there the first case applies. (The
-/// condition on what is known already is that of breadth-first search: Bošnački and Holzmann, "Improving Spin's
-/// Partial-Order Reduction for Breadth-First Search", 2005; Bošnački, Leue and Lluch Lafuente, "Partial-Order Reduction
-/// for General State Exploring Algorithms", 2009.)
+/// The second case cannot repeat forever. A state is limited to its chosen steps only if one of them leads to the next
+/// level, that is, to a state that no shorter explored path reaches. Otherwise all its steps are explored. There are
+/// finitely many levels, so eventually a state is fully expanded, and the first case applies there. (This is the
+/// proviso for breadth-first search: Bošnački and Holzmann, "Improving Spin's Partial-Order Reduction for Breadth-First
+/// Search", 2005; Bošnački, Leue and Lluch Lafuente, "Partial-Order Reduction for General State Exploring Algorithms",
+/// 2009.)
 ///
-/// The same is true of deadlocks, of what a `Sometimes` asks for, of actions that fail, and of whether an action is
-/// ever taken. Nothing is said of liveness, nor of what can be reached *from* a state.
+/// The same argument covers deadlocks, the witnesses of `Sometimes` properties, evaluation errors in actions, and
+/// whether an action is ever taken. It does not cover liveness, or what can be reached *from* a state.
 ///
-/// Choosing takes time. So the search gives it up after a level, if few states had steps that could wait.
+/// Choosing steps takes time, so the search turns the reduction off after a level if few states had steps to postpone.
 ///
-/// Of a state with more successors than a block holds, all are explored. Apart from that, which states are explored
-/// depends neither on threads nor on the size of blocks as long as paths have no more than `DepthLabel.exact` states:
-/// up to there the store remembers levels exactly.
+/// If a state has more successors than fit in a block, all of them are explored. Apart from that, the set of explored
+/// states depends neither on threads nor on the block size, as long as paths have at most `DepthLabel.exact` states. Up
+/// to that depth, the store records levels exactly.
 final class StepSelection: WorkerFeature {
   struct Status {
-    /// Whether only the chosen steps of the block in work are taken as yet.
+    /// Whether the current block is still in the phase that takes only the chosen steps.
     var isSelecting: Bool = false
-    /// Whether steps are to be left out at all, and of how many states some were.
+    /// Whether the reduction is still on, and the number of states in which it has skipped steps.
     var isReducing: Bool = true
     var reducedStates: Int = 0
   }
@@ -46,9 +45,9 @@ final class StepSelection: WorkerFeature {
   let block: SuccessorBlock
   let workerState: UnsafeMutablePointer<WorkerState>
   private let actionCount: Int
-  /// By source, how many steps of each action were chosen.
+  /// For each source state, the number of chosen steps of each action.
   private let takenSteps: UnsafeMutablePointer<Int>
-  /// By action, where its successors of the source in work end.
+  /// For each action, the index just past its successors of the current source state.
   private let ends: UnsafeMutablePointer<Int>
   private let choices: UnsafeMutablePointer<Choice> = .allocateLines(capacity: SuccessorBlock.sourceLimit)
 
@@ -72,8 +71,8 @@ final class StepSelection: WorkerFeature {
 
   /// Takes the chosen steps of each source of the block. Sources that need all their steps are left for `Expander`.
   ///
-  /// - Parameter flush: Stores the gathered successors. Its result means the same as that of this function.
-  /// - Returns: False where the block has to wait, or was given up.
+  /// - Parameter flush: Stores the gathered successors. Its result has the same meaning as this function's result.
+  /// - Returns: False if the block has to wait, or was abandoned.
   func advance(flush: () -> Bool) -> Bool {
     if workerState.pointee.site == .flushing && !flush() { return false }
     while workerState.pointee.source < workerState.pointee.sourceCount {
@@ -81,18 +80,20 @@ final class StepSelection: WorkerFeature {
         workspace.leaveBlock()
         return false
       }
+
       let source = workerState.pointee.source
       choices[source] = .none
       workerState.pointee.site = .choosing
       let isWhole = select(source)
       workerState.pointee.site = .none
-      // Its successors may fit once the block is empty.
+      // This source's successors may fit once the block is empty.
       if !isWhole && workerState.pointee.count > 0 {
         if !flush() { return false }
         continue
       }
       workerState.pointee.source &+= 1
     }
+
     if workerState.pointee.count > 0 && !flush() { return false }
     for source in 0..<workerState.pointee.sourceCount { settle(source) }
     status.pointee.isSelecting = false
@@ -101,9 +102,10 @@ final class StepSelection: WorkerFeature {
     return true
   }
 
-  /// Puts the successors under the chosen steps of a source into the block. Nothing is changed where a step fails.
+  /// Puts the successors from a source state's chosen steps into the block. Changes nothing if a step has an evaluation
+  /// error.
   ///
-  /// - Returns: False where there is no room for all successors.
+  /// - Returns: False if the block has no room for all successors.
   private func select(_ source: Int) -> Bool {
     let words = workspace.packing.stateWords
     let chooser = chooser
@@ -111,6 +113,7 @@ final class StepSelection: WorkerFeature {
     let first = workerState.pointee.count
     var end = first
     chooser.begin()
+
     for action in 0..<actionCount {
       workerState.pointee.action = action
       var buffer = SuccessorBuffer(
@@ -127,19 +130,21 @@ final class StepSelection: WorkerFeature {
       }
       ends[action] = end
     }
+
     let isReduced = end > first &+ 1 && chooser.choose(in: state)
     choices[source] = isReduced ? .some : .all
     keep(source, first, isReduced: isReduced)
     return true
   }
 
-  /// Moves the successors that are kept together, and notes where they come from.
+  /// Compacts the successors that are kept, and records their source and action.
   private func keep(_ source: Int, _ first: Int, isReduced: Bool) {
     let words = workspace.packing.stateWords
     let chooser = chooser
     let state = block.sources + source &* words
     var next = first
     var destination = first
+
     for action in 0..<actionCount {
       let begin = destination
       while next < ends[action] {
@@ -159,12 +164,13 @@ final class StepSelection: WorkerFeature {
       block.runs[workerState.pointee.runCount] = SuccessorRun(end: destination, source: source, action: action)
       workerState.pointee.runCount &+= 1
     }
+
     workerState.pointee.count = destination
   }
 
   /// Notes which sources lead to the next level. The successors of the block were just looked up.
   func noteNextLevel(_ newCount: Int) {
-    // Beyond that, a label stands for several levels.
+    // Beyond `DepthLabel.exact`, a label stands for several levels.
     if !workspace.isLossy && workerState.pointee.depth < DepthLabel.exact {
       for run in 0..<workerState.pointee.runCount where block.runs[run].deeper > 0 {
         block.reachesNextLevel[block.runs[run].source] = true
@@ -176,16 +182,18 @@ final class StepSelection: WorkerFeature {
     }
   }
 
-  /// A source is done if all its steps were taken, or if those that were chosen are enough.
+  /// Marks a source state as done if all its steps were taken, or if its chosen steps are enough.
   private func settle(_ source: Int) {
     var weight = 0
     for action in 0..<actionCount {
       weight &+= takenSteps[source &* actionCount &+ action] &* workerState.pointee.weights[action]
     }
-    // Crashes alone are not enough: they could pass a deadlock by.
+
+    // Crashes alone are not enough, because taking only them could miss a deadlock.
     let isDone = choices[source] == .all || choices[source] == .some && block.reachesNextLevel[source] && weight > 0
     block.isSettled[source] = isDone
     if !isDone { return }
+
     block.successorCounts[source] &+= weight
     if choices[source] == .some { status.pointee.reducedStates &+= 1 }
     for action in 0..<actionCount {

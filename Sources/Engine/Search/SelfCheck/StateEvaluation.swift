@@ -1,15 +1,15 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// All that a specification says of one state, as one hash for each *part* of the specification. The parts are
-/// numbered: actions, then properties, then the state constraint and `mayStop`.
+/// Evaluates a whole specification in one state, and produces a hash for each *part* of the specification. The parts
+/// are numbered in this order: actions, properties, the state constraint and `mayStop`.
 ///
-/// Two evaluations of the same state have the same hashes, at whatever time and in whatever build, unless the
-/// specification depends on something else than the state, or a compiler has a bug. The sample of every search, the
-/// self-check and the comparison of two builds look at these hashes.
+/// Two evaluations of the same state give the same hashes, at any time and in any build, unless the specification
+/// depends on something other than the state, or a compiler has a bug. The sample checks of every search, the
+/// self-check and the comparison of two builds all use these hashes.
 ///
-/// An evaluation error leaves these functions by a jump, so what changes is behind a pointer. What fails has
-/// one and the same hash, as messages differ between builds.
+/// An evaluation error jumps out of these functions, so mutable state is stored behind a pointer. All failed
+/// evaluations have the same hash, because error messages differ between builds.
 final class StateEvaluation {
   private let system: TransitionSystem
   private let packing: Packing
@@ -26,10 +26,10 @@ final class StateEvaluation {
     var repeats = false
   }
 
-  /// Whether the last evaluation was left because it did not come to its end: its hashes say nothing.
+  /// Whether the last evaluation was abandoned because it did not finish. Its hashes are then meaningless.
   private(set) var isUnfinished = false
 
-  /// The hash of what fails.
+  /// The hash of a part whose evaluation failed.
   static let failed: UInt64 = 0xFA17_ED00_0000_0001
 
   init(_ system: TransitionSystem) {
@@ -56,7 +56,7 @@ final class StateEvaluation {
   /// The part that is being evaluated, or whose evaluation was interrupted.
   var part: Int { workerState.pointee.part }
 
-  /// `action Up`, `property "calm"`.
+  /// The name of a part for reports, such as `action Up` or `property "calm"`.
   static func name(of part: Int, in system: TransitionSystem) -> String {
     let (actions, properties) = (system.actions.count, system.properties.count)
     let named: SpecificationPart =
@@ -71,10 +71,10 @@ final class StateEvaluation {
 
   // MARK: Evaluation
 
-  /// Evaluates everything in a state as the specification sees it, and leaves the hashes of that.
+  /// Evaluates every part in an unpacked state, and stores the results in `hashes`.
   ///
   /// - Parameters:
-  ///   - repeats: Evaluates each part twice in a row; where the results differ, the hash is one of both.
+  ///   - repeats: Whether to evaluate each part twice in a row. If the results differ, the hash combines both.
   ///   - found: Called with the packed form of each successor of a state within the constraint.
   func evaluate(_ state: [UInt64], repeats: Bool = false, found: ((UnsafePointer<UInt64>) -> Void)? = nil) {
     workerState.pointee.repeats = repeats
@@ -124,6 +124,7 @@ final class StateEvaluation {
         return true
       }
     }
+
     if part < actions {
       let (packed, packing) = (packed, packing)
       scan.forEachSuccessor(of: state, action: part) { choice, successor in
@@ -151,7 +152,7 @@ final class StateEvaluation {
 
   // MARK: What a person wants to know of it
 
-  /// The results of one part, each with a title: for example `Up(1)` with the changes, or `value` with `true`.
+  /// The results of one part, each with a title. Examples are `Up(1)` with its changes, and `value` with `true`.
   func results(at part: Int, of state: [UInt64]) -> [(title: String, text: String)] {
     let results = Results()
     do {
@@ -162,7 +163,7 @@ final class StateEvaluation {
 
   private final class Results {
     private(set) var list: [(title: String, text: String)] = []
-    /// Nobody reads more; the first difference may be further down, but then it is not shown.
+    /// Keeps at most 10,000 results, since nobody would read more. A first difference beyond that is not shown.
     func add(_ title: String, _ text: String) { if list.count < 10_000 { list.append((title, text)) } }
   }
 
@@ -179,6 +180,7 @@ final class StateEvaluation {
         return true
       }
     }
+
     let actions = system.actions.count
     if part < actions {
       let before = layout.value(at: state)
@@ -202,7 +204,7 @@ final class StateEvaluation {
 }
 
 extension [Change] {
-  /// One line: `n: 1 → 2, set: + 3`.
+  /// The changes as one line, such as `n: 1 → 2, set: + 3`.
   fileprivate var text: String {
     if isEmpty { return "nothing changes" }
     return map { change in
@@ -216,7 +218,7 @@ extension [Change] {
 }
 
 extension TransitionSystem {
-  /// A packed state in one line, cut short where it is long.
+  /// Formats a packed state as one line, truncated if it is long.
   func text(_ packed: [UInt64]) -> String {
     let lines = layout.value(at: packing.unpack(packed)).lines().map { "\($0.path): \($0.text)" }
     let text = lines.joined(separator: ", ")

@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The instances that a sieve runs or skips for each source of a block. One for each worker.
+/// The instances that the guard filter runs or skips for each source state of a block. Each worker has its own.
 struct SievedBlock {
   private let gates: UnsafeMutableBufferPointer<ce_gate>
   private let actions: UnsafeMutableBufferPointer<Sieve.Action>
@@ -29,15 +29,15 @@ struct SievedBlock {
   @inline(__always)
   private func wire(_ number: Int) -> UnsafeMutablePointer<UInt64> { wires + number &* CE_WIRE_WORDS }
 
-  /// Where 64 wires that are transposed have the word of a source.
+  /// The address of a source state's word in a group of 64 transposed wires.
   @inline(__always)
   private func word(of source: Int, in group: Int) -> UnsafeMutablePointer<UInt64> {
     wire(group &+ (source & 63)) + source &>> 6
   }
 
-  /// Sieves packed states. The places that they leave free get copies of the first one.
+  /// Runs the filter on packed states. Unused lanes are filled with copies of the first state.
   ///
-  /// - Returns: False where the sieve knows nothing of one of them.
+  /// - Returns: False if the filter does not apply to one of the states.
   func sieve(_ packed: UnsafePointer<UInt64>, width: Int, count: Int) -> Bool {
     for input in 0..<inputWords {
       let group = 1 &+ 64 &* input
@@ -66,14 +66,15 @@ struct SievedBlock {
   @inline(__always)
   func isSieved(_ action: Int) -> Bool { actions[action].instanceCount > 0 }
 
-  /// The first source from this one on for which an instance is to be run; beyond all sources if there is none.
+  /// The first source state, starting at `source`, that has an instance to run. If there is none, the result is past
+  /// the last source.
   @inline(__always)
   func source(for action: Int, from source: Int) -> Int {
     let bits = wire(actions[action].runsAny)
     return Self.first(from: source, wordCount: CE_WIRE_WORDS) { bits[$0] }
   }
 
-  /// The next instances that are to be run, as far as they follow each other; empty if there are none.
+  /// The next range of consecutive instances to run. The range is empty if there are no more.
   @inline(__always)
   func instances(of action: Int, in source: Int, from ordinal: Int) -> Range<Int> {
     let (bits, groups) = (word(of: source, in: actions[action].runs), actions[action].groupCount)
@@ -82,7 +83,7 @@ struct SievedBlock {
     return Range(uncheckedBounds: (first, end))
   }
 
-  /// The first bit that is set from a position on, or the number of all bits.
+  /// The index of the first set bit at or after `position`, or the total number of bits if there is none.
   @inline(__always)
   private static func first(from position: Int, wordCount: Int, _ bits: (_ word: Int) -> UInt64) -> Int {
     var (word, mask) = (position &>> 6, UInt64.max &<< UInt64(truncatingIfNeeded: position))
@@ -119,7 +120,7 @@ struct SievedBlock {
       total &+= taken
     }
     for (index, action) in actions.enumerated() {
-      // Where an instance was run, the source has been counted.
+      // A source state that ran an instance has already been counted.
       coverage[index].enabled &+= count(among: sourceCount) { wire(action.skipsAny)[$0] & ~wire(action.runsAny)[$0] }
     }
     return total

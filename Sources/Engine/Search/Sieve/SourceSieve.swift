@@ -5,9 +5,9 @@ import DistCheckRuntime
 final class SourceSieve: WorkerFeature {
   let workspace: WorkerBlock
   private let circuit: UnsafeMutablePointer<SievedBlock>
-  /// A smaller block is not sieved: the circuit takes as long for one state as for a full block.
+  /// The smallest block to filter. The circuit takes as long for one state as for a full block.
   private let leastSources: Int
-  /// The instances to run for the sources that were taken up last; nil if these were not sieved.
+  /// The instances to run for the current block, or nil if the block was not filtered.
   @exclusivity(unchecked) private(set) var sieved: UnsafePointer<SievedBlock>?
   private var agrees: Bool = true
 
@@ -22,7 +22,7 @@ final class SourceSieve: WorkerFeature {
     circuit.deallocate()
   }
 
-  /// Sieves the block that was just taken up.
+  /// Runs the filter on the block that was just loaded.
   func sieveSources() {
     let count = workerState.pointee.sourceCount
     sieved = nil
@@ -37,7 +37,8 @@ final class SourceSieve: WorkerFeature {
     if !agrees && !control.pointee.isStopped { workspace.note(Flaw.sieveDisagrees, atSource: source) }
   }
 
-  /// Whether an instance that is no crash was skipped for a source, which is then no deadlock.
+  /// Whether the filter skipped an instance other than a crash for this source state. If so, the state is not a
+  /// deadlock.
   func skipsStep(of source: Int) -> Bool {
     guard let sieved else { return false }
     return workspace.system.actions.indices.contains {
@@ -45,7 +46,7 @@ final class SourceSieve: WorkerFeature {
     }
   }
 
-  /// Counts the skipped instances of the block, whose other instances are done, and returns their number.
+  /// Adds the block's skipped instances to the counters, and returns their number. The other instances must be done.
   func countSkips() -> Int {
     guard let sieved, workerState.pointee.sourceCount > 0 else { return 0 }
     let count = sieved.pointee.countSkips(among: workerState.pointee.sourceCount, in: workerState.pointee.coverage)
@@ -55,7 +56,7 @@ final class SourceSieve: WorkerFeature {
     return count
   }
 
-  /// Runs the instances that the sieve leaves out for one source, and sets `agrees` if it was right to do so.
+  /// Runs the instances that the filter leaves out for one source state, and sets `agrees` if the filter was right.
   private func compareWithCode(_ source: Int) {
     guard let sieved else { return }
     let words = workspace.packing.stateWords
@@ -63,6 +64,7 @@ final class SourceSieve: WorkerFeature {
     // No successor is gathered yet.
     let successor = block.successors
     let ordinals = block.ordinals
+
     for action in workspace.system.actions.indices where sieved.pointee.isSieved(action) {
       var ordinal = 0
       var found = 0

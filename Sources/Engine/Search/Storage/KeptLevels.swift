@@ -2,8 +2,9 @@ import DistCheckRuntime
 
 /// The frontier entries of all levels so far, by depth.
 ///
-/// A deep and narrow graph has millions of levels. Most of them are one short run, right behind that of the level
-/// before, in memory or on disk. Such a level takes little more than a byte here. To read a level takes O(log n) time.
+/// A deep and narrow graph has millions of levels. Most are a single short run that directly follows the previous
+/// level's run, in memory or on disk. Such a level takes little more than a byte here. Reading a level takes O(log n)
+/// time.
 struct KeptLevels: RandomAccessCollection, MutableCollection {
   private enum Location: Equatable {
     case memory(UnsafeMutablePointer<UInt64>)
@@ -20,7 +21,7 @@ struct KeptLevels: RandomAccessCollection, MutableCollection {
   private let entryWords: Int
   /// The length of each level that was appended as one short run; 0 for the others.
   private var lengths: [UInt8] = []
-  /// Where some of these runs begin. The others follow the run before.
+  /// The locations at which some of the short runs begin. Every other short run directly follows the previous one.
   private var anchors: [(depth: Int, location: Location)] = []
   private var end: Location?
   /// The other levels, and those that were replaced.
@@ -68,7 +69,8 @@ struct KeptLevels: RandomAccessCollection, MutableCollection {
 }
 
 extension Array {
-  /// Where the elements end that satisfy a condition, by binary search. They come first, and there is at least one.
+  /// Finds the index of the last element that satisfies a condition, by binary search. Those elements must come first,
+  /// and there must be at least one.
   func lastIndex(ofPrefix belongs: (Element) -> Bool) -> Int {
     (1..<Swift.max(1, count)).bisect { !belongs(self[$0]) } - 1
   }

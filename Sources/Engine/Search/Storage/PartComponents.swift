@@ -12,7 +12,8 @@ final class PartComponents {
 
   private let parts: UnsafeMutableBufferPointer<Part>
 
-  /// Looks at the steps of all stored states. Nil if the tables cannot list them all, or if `isStopped` says so.
+  /// Builds the components from the steps of all stored states. Returns nil if the transition cache cannot list them
+  /// all, or if `isStopped` returns true.
   init?(_ store: CompactStore, _ pool: WorkerPool, isStopped: (_ worker: Int) -> Bool) {
     let found = pool.map { worker in
       let slots = store.table.count * worker / pool.count..<store.table.count * (worker + 1) / pool.count
@@ -44,7 +45,7 @@ final class PartComponents {
     return true
   }
 
-  /// Whether a step keeps to the order of the components, as each edge of the graphs does.
+  /// Whether a step respects the topological order of the components, as every edge of the graphs does.
   func admits(from source: ce_numbers, to successor: ce_numbers) -> Bool {
     parts.allSatisfy { bits, components in
       let from = Int(ce_extract_number(source, bits))
@@ -62,8 +63,9 @@ final class PartComponents {
   private static func edges(_ keys: PartKeys, _ slots: Range<Int>, _ isStopped: () -> Bool) -> [[Edge]]? {
     let tables = keys.tables.shared
     var edges = [Set<Edge>](repeating: [], count: tables.pointee.partCount)
-    // Most edges come many times, and this array is faster than a set.
+    // Most edges occur many times, and this array filters out repeats faster than a set.
     var recent = [UInt64](repeating: 0, count: 1 << 16)
+
     for slot in slots {
       if slot % 4096 == 0 && isStopped() { return nil }
       guard keys.table[slot] != 0 else { continue }

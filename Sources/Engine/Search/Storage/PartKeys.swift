@@ -1,7 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckTables
 
-/// The keys of a `CompactStore` while the search has tables, for one worker. A `PartKeys` is valid until the store grows.
+/// One worker's view of the keys of a `CompactStore` while the transition cache is on. It is valid until the store
+/// grows.
 ///
 /// A numbered state is its own key, as long as it is short enough. A longer one is split into two halves, which are
 /// numbered as the nodes of a tree are. The highest bit of a key tells the two forms apart, so no stored key ever has
@@ -14,7 +15,7 @@ struct PartKeys {
   unowned(unsafe) let tables: TransitionTables
   unowned(unsafe) let worker: TableWorker
   let table: KeyTable
-  /// The table of halves; nil if packed states fit a key, since numbered states are then no longer.
+  /// The table of halves. Nil if packed states fit in a key, because numbered states then fit too.
   private let nodes: NodeTable.Probe?
   private let halves: UnsafePointer<(ce_numbers, ce_numbers)>
   private let directLimit: UInt64
@@ -27,7 +28,8 @@ struct PartKeys {
   @inline(__always)
   private func isDirect(_ state: ce_numbers) -> Bool { state.high == 0 && state.low < directLimit }
 
-  /// - Parameter adds: Whether new halves get numbers, for which room has been claimed. If not, their state has no key.
+  /// - Parameter adds: Whether to number new halves, for which room must have been reserved. If false, a state with a
+  ///   new half has no key.
   @inline(__always)
   func key(of state: ce_numbers, adds: Bool) -> UInt64 {
     guard !isDirect(state), let nodes else { return state.low }
@@ -52,12 +54,13 @@ struct PartKeys {
     worker.numbers(of: packed).map { key(of: $0, adds: adds) } ?? CompactProbe.noKey
   }
 
-  /// Gives the successors of the worker's descent their keys. Room has been claimed.
+  /// Computes the keys of the successors in the worker's descent. Room must have been reserved.
   func makeKeys() {
     let descent = worker.descent
     guard let nodes, descent.pointee.hasLongSuccessor else { return }
     let (states, count) = (descent.pointee.successors!, descent.pointee.stepCount)
-    // The halves of some states at a time wait for memory together.
+
+    // Process the states in groups, so that their cache misses overlap.
     let group = 64
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 4 * group) { memory in
       let (all, missed) = (memory.baseAddress!, memory.baseAddress! + 2 * group)
@@ -70,6 +73,7 @@ struct PartKeys {
           missedCount &+= ce_one_if(
             nodes.recentID(all[k]) == NodeTable.Probe.none && !isDirect(states[first &+ k >> 1]))
         }
+
         for k in 0..<missedCount { nodes.prefetchSlot(missed[k]) }
         for k in 0..<missedCount { nodes.prefetchCandidate(missed[k]) }
         for k in 0..<missedCount { _ = nodes.findAndRemember(missed[k]) }
@@ -114,14 +118,16 @@ struct PartKeys {
   /// Lists the steps of a stored state that change something, in the order of exploration, with the slots of their
   /// successors. The slot of a state that is not stored is -1. The search must have no symmetry.
   ///
-  /// - Parameter components: Given if only cycles matter. A step that lies on no cycle then gets the slot -1, too.
-  /// - Returns: The number of steps; nil if the tables cannot tell, or if there may be more than there is room for.
+  /// - Parameter components: Pass this if only cycles matter. A step that is not on any cycle then gets the slot -1
+  ///   too.
+  /// - Returns: The number of steps, or nil if the transition cache cannot list them or they may exceed `capacity`.
   func steps(
     ofSlot slot: Int, within components: PartComponents?, atMost capacity: Int, actions: UnsafeMutablePointer<Int32>,
     ordinals: UnsafeMutablePointer<UInt32>, slots: UnsafeMutablePointer<Int>
   ) -> Int? {
     let source = state(inSlot: slot)
     guard let outcomes = worker.outcomes(of: source), outcomes.count <= capacity else { return nil }
+
     var count = 0
     for listed in outcomes where listed.kind != CE_UNCHANGED {
       let outcome = worker.descent.pointee.outcome(at: listed.outcome)
@@ -138,6 +144,7 @@ struct PartKeys {
       )
       count &+= 1
     }
+
     for k in 0..<count {
       let found = table.find(UInt64(truncatingIfNeeded: slots[k]))
       slots[k] = found.label == 0 ? -1 : found.slot

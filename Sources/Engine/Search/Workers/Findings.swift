@@ -2,8 +2,8 @@ import DistCheckKernel
 
 /// The violations, witnesses and errors that a search has found.
 ///
-/// A level is always explored to its end, and of all that is wrong in it the least by content is kept, so what is
-/// reported depends neither on the number of workers nor on which was faster.
+/// A level is always explored to its end, and the smallest finding of each kind is kept, compared by content. The
+/// report therefore depends neither on the number of workers nor on which worker was faster.
 struct Findings {
   /// The part of the specification that trapped, and the state or step in which it did.
   struct FailedEvaluation {
@@ -12,13 +12,13 @@ struct Findings {
     var fault: EvaluationError
   }
 
-  /// For each property, the violation or (`sometimes`) the witness.
+  /// For each property, the position of its violation, or of its witness if it is a `sometimes` property.
   var properties: [Position?]
   var deadlock: Position?
   var evaluationError: FailedEvaluation?
-  /// Something that makes all that was found doubtful.
+  /// A failed self-check, which casts doubt on all other findings.
   var flaw: (Flaw, at: Position)?
-  /// How often something was found.
+  /// The number of findings noted so far, including those that were not kept.
   private(set) var count = 0
   var isEmpty: Bool { count == 0 }
 
@@ -46,7 +46,7 @@ struct Findings {
     if self.flaw.map({ position.precedes($0.at) }) ?? true { self.flaw = (flaw, position) }
   }
 
-  /// Whether something was found after which there is no use in going on.
+  /// Whether any finding ends the search. Only the witnesses of `sometimes` properties do not.
   func endSearch(_ system: TransitionSystem) -> Bool {
     if deadlock != nil || evaluationError != nil || flaw != nil { return true }
     return zip(system.properties, properties).contains { $1 != nil && $0.kind != .sometimes }

@@ -1,23 +1,23 @@
-/// How far a search has come.
+/// A snapshot of the progress of a search.
 public struct Progress {
   public var distinctStates: Int
   public var generatedStates: Int
-  /// States on the longest shortest path so far, the initial state being 1.
+  /// The current depth of the search. Initial states are at depth 1.
   public var depth: Int
-  /// States that are found but not yet explored.
+  /// The number of states that have been found but not yet explored.
   public var queued: Int
   public var elapsed: Duration
-  /// The temporal property that is being checked, while the workers are at a rendezvous.
+  /// The temporal property that is being checked while exploration is paused, if any.
   public var property: String?
-  /// The work of a rendezvous, other than checking a temporal property.
+  /// The maintenance work that has paused exploration, if any. Checking a temporal property does not count.
   public var activity: Activity?
-  /// The most memory that the process had in use, in bytes.
+  /// The peak memory use of the process, in bytes.
   public var memory: Int
-  /// In a distributed search, the distinct states of each rank.
+  /// In a distributed search, the number of distinct states on each rank.
   public var statesOfRanks: [Int] = []
   package var usesTables = false
 
-  /// Work on what is stored, while nothing is explored.
+  /// Maintenance work on the state store, during which no states are explored.
   public enum Activity: String, Sendable {
     case growing = "making room for more states"
     case spilling = "moving states to disk"

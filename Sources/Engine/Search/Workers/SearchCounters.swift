@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The totals of a search that checkpoints hold, and that ranks exchange after each level.
+/// The totals of a search. They are saved in checkpoints, and exchanged between ranks after each level.
 struct SearchCounters {
   var storedStates = 0
   var exploredStates = 0
@@ -12,11 +12,11 @@ struct SearchCounters {
   var isAcyclicSoFar = true
   var stopping: StoppingFacts = StoppingFacts()
 
-  /// Whether the constraint excludes so many successors that it pays to ask it before they are looked up.
+  /// Whether the state constraint excludes enough successors to make it worth evaluating before they are looked up.
   @inline(__always)
   static func excludesMany(_ excluded: Int, of generated: Int) -> Bool { excluded &* 4 > generated }
 
-  /// Adds all but the time.
+  /// Adds the counts and stopping facts of `other`. Leaves `elapsed` and `isAcyclicSoFar` unchanged.
   mutating func add(_ other: SearchCounters) {
     storedStates += other.storedStates
     exploredStates += other.exploredStates

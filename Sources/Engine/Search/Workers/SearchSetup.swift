@@ -1,16 +1,16 @@
 import DistCheckKernel
 
-/// All that a search is built from, apart from its store and its files.
+/// Everything that a search is built from, apart from its store and its files.
 struct SearchSetup {
   let system: TransitionSystem
   let plan: SearchPlan
-  /// Thresholds and other details. Whether a feature is used is up to `plan` alone.
+  /// Thresholds and other details. Only `plan` decides whether a feature is used.
   let options: SearchOptions
   let bounds: Bounds
   let workerCount: Int
   /// The actions of `system` before a view or another abstraction has changed their successors.
   let writtenActions: [ActionTable]
-  /// Identifies the system for which a sieve has to be made.
+  /// Computes the fingerprint of the system that the guard filter must match.
   let sieveBehaviour: () -> UInt64
   /// Whether more verdicts follow the search, so that even a complete search has to leave a checkpoint.
   let isFollowedByChecks: Bool

@@ -23,7 +23,7 @@ struct StoppingCheck: WorkerFeature {
     workerState.pointee.stopping.seeksStalls(atDepth: workerState.pointee.depth)
   }
 
-  /// Forgets the last block. Once a stall is known, no source is a candidate for one.
+  /// Resets the check for a new block. If a shallower stall is already known, no source state is a candidate.
   func beginBlock(sourceCount: Int) { leadsElsewhere.initialize(repeating: !seeksStalls, count: sourceCount) }
 
   /// Notes the sources that the gathered successors lead away from. This takes about one comparison for each source.
@@ -51,11 +51,12 @@ struct StoppingCheck: WorkerFeature {
     }
   }
 
-  /// Whether all successors of a source were stored as the source itself. Only `confirmStall` can tell if it is a stall.
+  /// Whether all successors of a source state have the same stored form as the source. Only `confirmStall` can tell
+  /// whether it really is a stall.
   @inline(__always)
   func mayBeStall(_ source: Int) -> Bool { !leadsElsewhere[source] }
 
-  /// Notes a source in which the system may not stop, if it is a stall.
+  /// Records a source state as a stall if it is one. The caller has checked that the system may not stop there.
   @inline(never)
   func confirmStall(_ source: Int) {
     let words = workspace.packing.stateWords
@@ -66,10 +67,11 @@ struct StoppingCheck: WorkerFeature {
     workerState.pointee.stopping.add(StoppingFacts(isRestricted: true, stall: stall))
   }
 
-  /// Takes the steps of a state again as they are written.
+  /// Retakes the steps of a state as the specification wrote them. If none changes the state, returns the first enabled
+  /// action.
   ///
-  /// Symmetry, views and the renumbering of counters all store a changed state as an unchanged one, so the stored forms
-  /// cannot tell. As for a deadlock, a crash does not count as a way to go on.
+  /// Symmetry, views and counter renumbering can all make a changed state look unchanged, so the stored forms are not
+  /// enough. As in the deadlock check, a crash does not count as progress.
   private func firstEnabledAction(ifNothingChanges state: [UInt64]) -> Int? {
     let system = workspace.system
     let scan = SuccessorScan(system)

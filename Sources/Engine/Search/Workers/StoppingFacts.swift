@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// What a search has learned about `mayStop`. These facts decide how much "no deadlock" says.
+/// The facts that a search has learned about `mayStop`. They determine how meaningful the verdict "no deadlock" is.
 struct StoppingFacts: Equatable {
   /// A state in which the system may not stop, and whose enabled steps all change nothing.
   ///
@@ -15,10 +15,10 @@ struct StoppingFacts: Equatable {
 
   /// Whether some explored state may not stop. If there is none, the deadlock check could not have failed.
   var isRestricted: Bool = false
-  /// The least stall, so that the report does not depend on which worker was faster.
+  /// The smallest stall found. Keeping the smallest makes the report independent of which worker was faster.
   var stall: Stall?
 
-  /// Whether a stall at this depth could still become the least one.
+  /// Whether a stall at this depth could still be the smallest one.
   @inline(__always)
   func seeksStalls(atDepth depth: Int) -> Bool { depth <= stall?.depth ?? .max }
 

@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// The block of one worker, which its expander and its features work on. It says where in the block a finding lies.
+/// One worker's current block, shared by its expander and its features. It also computes the positions of findings.
 final class WorkerBlock {
   let system: TransitionSystem
   let plan: SearchPlan
@@ -28,10 +28,13 @@ final class WorkerBlock {
     canonicalizer = setup.system.symmetry.map { Canonicalizer($0, control: control) }
     isLossy = Store.isLossy
     memoWidth = store.memoWidth
-    // Successors should stay in the second-level cache. But a reduced search chooses among those in one block.
+
+    // Successors should fit in the L2 cache. A reduced search keeps the full capacity, because it chooses among the
+    // successors in one block.
     let capacity = plan.isOn(.partialOrder) ? capacity : min(capacity, max(64, (1 << 14) / packing.stateWords))
     block = SuccessorBlock(
       stateWords: packing.stateWords, width: packing.width, memoWidth: memoWidth, capacity: capacity)
+
     let state = WorkerState(
       cursor: FrontierCursor(arena), findings: Findings(propertyCount: system.properties.count),
       coverage: .copying(system.actions.map { _ in ActionCoverage() }),
@@ -47,7 +50,7 @@ final class WorkerBlock {
     canonicalizer?.deallocate()
   }
 
-  /// Gives the block up, because the search was stopped and is not to wait for it. The worker takes no further block.
+  /// Abandons the block, because the search was stopped and cannot wait for it. The worker takes no further blocks.
   func leaveBlock(unfinished part: SpecificationPart? = nil) {
     workerState.pointee.site = .none
     workerState.pointee.hasOmitted = true
@@ -72,7 +75,7 @@ final class WorkerBlock {
 
   func position(ofSuccessor k: Int) -> Position {
     var state = Array(UnsafeBufferPointer(start: block.successors + k * packing.stateWords, count: packing.stateWords))
-    // One that the constraint excludes may be no representative yet.
+    // A successor that the state constraint excludes may not have been canonicalised yet.
     canonicalizer?.canonicalize(&state)
     return .state(packing.pack(state), depth: workerState.pointee.depth + 1, parent(ofSuccessor: k))
   }
@@ -89,7 +92,7 @@ final class WorkerBlock {
       Path.Choice(action: workerState.pointee.action, ordinal: ordinal), parent(ofSource: workerState.pointee.source))
   }
 
-  /// The lossy stores leave the number of a source's entry in the log of transitions in its memo.
+  /// The index of a source state's entry in the transition log. Lossy stores put it in the source's memo.
   func logEntry(ofSource source: Int) -> UInt64 {
     if source < 0 { return LogEntry.origin }
     let memo = block.memos + source &* memoWidth

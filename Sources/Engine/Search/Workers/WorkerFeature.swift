@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// A part of a search worker. Any state that it changes while a block is expanded has to be behind a pointer, because an
-/// evaluation error leaves that code by a jump.
+/// A component of a search worker. Any state that it changes while a block is expanded must be stored behind a pointer,
+/// because an evaluation error jumps out of that code.
 protocol WorkerFeature {
   var workspace: WorkerBlock { get }
 }

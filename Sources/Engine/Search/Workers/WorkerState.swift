@@ -1,10 +1,10 @@
 import DistCheckKernel
 
-/// The counters and findings of a worker, and how far it has come in its block.
+/// A worker's counters and findings, and its position in the current block.
 ///
-/// Its methods must not call the specification: the jump of an evaluation error could lose what they have changed.
+/// These methods must not call the specification, because the jump after an evaluation error could lose their changes.
 struct WorkerState {
-  /// The step of the work on a block, which tells after an evaluation error what has failed.
+  /// The phase of the work on a block. After an evaluation error, it shows which evaluation failed.
   enum Site {
     case none, choosing, expanding, flushing
     /// `mayStop` is evaluated in a state without steps.
@@ -17,47 +17,48 @@ struct WorkerState {
   var findings: Findings
   var stopping: StoppingFacts = StoppingFacts()
   let coverage: UnsafeMutablePointer<ActionCoverage>
-  /// By action: 1, or 0 if a state in which only it is enabled is a deadlock.
+  /// For each action, 1 if it counts as a step in the deadlock check, and 0 if it does not (a crash).
   let weights: UnsafeMutablePointer<Int>
   var generatedStates = 0
   var statesOutsideConstraint = 0
-  /// Those of them that the sieve or the tables have only counted.
+  /// The number of successors outside the constraint that the guard filter or the transition cache counted without
+  /// generating them.
   var skippedStates = 0
   /// Summed over all workers and ranks for the result. A checkpoint does not hold them.
   var statistics: SearchStatistics = SearchStatistics()
-  /// States that this worker has inserted, and states whose successors it has generated.
+  /// The number of states that this worker has inserted, and the number whose successors it has generated.
   var storedStates = 0
   var exploredStates = 0
   /// The `sometimes` properties that had no witness when the level began.
   var goals: [PropertyChecks.StateCheck] = []
-  /// States that all workers had stored when the level began.
+  /// The number of states that all workers had stored when the level began.
   var storedBefore = 0
 
-  // The block in work.
+  // The current block.
   var site = Site.none
-  /// The depth of its sources; 0 while the initial states are added.
+  /// The depth of the block's source states, or 0 while the initial states are being added.
   var depth = 0
   var sourceCount = 0
-  /// Whether the keys of the store are those for which the memos of the sources were written.
+  /// Whether the memos of the source states are valid for the store's current keys.
   var hasMemos = true
-  /// The next instances to run: those of this action, for this source, from this ordinal on.
+  /// The action, source state and ordinal of the next instance to run.
   var action = 0
   var source = 0
   var ordinal = 0
-  /// Instances of this action taken for this source so far.
+  /// The number of instances of the current action that the current source state has taken so far.
   var taken = 0
-  /// Successors and runs gathered.
+  /// The number of successors and of runs gathered so far.
   var count = 0
   var runCount = 0
-  /// Successors that are the same as a new state of the block.
+  /// The number of successors that duplicate a new state in the same block.
   var repeatCount = 0
   /// Whether the gathered successors are packed, and their step properties are checked.
   var isPrepared = false
-  /// Whether the block says which successors the constraint excludes.
+  /// Whether `block.isExcluded` says which successors the state constraint excludes.
   var knowsExcluded = false
-  /// Whether the store must grow before this worker can go on.
+  /// Whether the store must grow before this worker can continue.
   var wantsRoom = false
-  /// Whether successors were left out because a bound was reached, or the search was stopped: they are not found again.
+  /// Whether successors were dropped because the search reached a bound or was stopped. They would not be found again.
   var hasOmitted = false
   /// The name of the part of the specification whose evaluation had not ended when the search was stopped.
   var unfinished: String?
@@ -70,7 +71,7 @@ struct WorkerState {
     knowsExcluded = false
   }
 
-  /// Takes note of successors that were just written behind the others.
+  /// Records the successors that were just appended to the block.
   @inline(__always)
   mutating func keep(_ added: Int, of source: Int, in block: SuccessorBlock) {
     if added == 0 { return }
@@ -80,7 +81,7 @@ struct WorkerState {
     taken &+= added
   }
 
-  /// Goes on to the next source, after every instance of the action was tried for this one.
+  /// Moves to the next source state, once every instance of the action has been tried for the current one.
   @inline(__always)
   mutating func finishSource(in block: SuccessorBlock) {
     if taken > 0 {

@@ -4,8 +4,8 @@ import DistCheckRuntime
 import DistCheckSymmetry
 import DistCheckTemporal
 
-/// Checks the temporal properties of a distributed search, once all states are explored or a bound is met. Everything
-/// here is a collective.
+/// Checks the temporal properties of a distributed search, once all states are explored or a bound is reached. Every
+/// method is a collective operation, which all ranks must call.
 struct DistributedLivenessCheck {
   let system: TransitionSystem
   let liveness: Liveness
@@ -21,22 +21,26 @@ struct DistributedLivenessCheck {
 
   mutating func run(_ pool: WorkerPool) {
     var searched = system
-    // An orbit does not show who has taken a step.
+    // An orbit does not show which process took a step.
     if system.hasFairnessWithinOrbits { searched.isSymmetric = false }
-    // Every behaviour violates it.
+
+    // Every behaviour violates the property `false`.
     let anything = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
     let graph = ReversedGraph(searched, rounds)
     defer { liveness.current = nil }
+
     do throws(LivenessOutcome.Obstacle) {
       liveness.current = liveness.properties[0].index
       let error = try graph.explore(liveness.properties.map(\.automaton) + [anything!], lastLevel: lastLevel, pool)
       if share(error) { return }
+
       for (number, property) in liveness.properties.enumerated() {
         liveness.current = property.index
         let product = ReversedProduct(graph, property.automaton.automaton, property: number)
         try check(property, product)
       }
-      // Where every fair behaviour leaves the state constraint, nothing was checked.
+
+      // If every fair behaviour leaves the state constraint, nothing was really checked.
       guard isExplored, isConstrained, !liveness.isViolated else { return }
       let product = ReversedProduct(graph, anything!.automaton, property: liveness.properties.count)
       if try DistributedViolation(in: product, assumptions: graph.conditions.assumptions.map(\.strength)) == nil {
@@ -50,7 +54,8 @@ struct DistributedLivenessCheck {
     }
   }
 
-  /// - Returns: Whether any rank has met an evaluation error.
+  /// Shares this rank's evaluation error with all ranks.
+  /// - Returns: Whether any rank had an evaluation error.
   private mutating func share(_ error: Findings.FailedEvaluation?) -> Bool {
     var own = Findings(propertyCount: 0)
     if var error, case .property(let number) = error.part, case .state(let state, let depth, _) = error.at {
@@ -60,6 +65,7 @@ struct DistributedLivenessCheck {
       error.at = .state(packer.pack(system.packing.unpack(state)), depth: depth, nil)
       own.note(error)
     }
+
     var writer = WordWriter()
     own.write(to: &writer)
     for var reader in rounds.world.allGather(writer.words).map({ WordReader($0) }) { findings.merge(Findings(&reader)) }
@@ -71,6 +77,7 @@ struct DistributedLivenessCheck {
     let declared = property.conditions.assumptions.map(\.strength) as [Fairness.Strength?]
     var outcome = LivenessOutcome(productStates: rounds.world.sum(graph.states.count * product.waiting))
     outcome.isCut = isExplored ? try isCut(product, property.automaton) : true
+
     if let violation = try DistributedViolation(in: product, assumptions: declared) {
       outcome.isViolated = true
       // The verdict stands, even if the search is stopped before it has a lasso.
@@ -88,10 +95,11 @@ struct DistributedLivenessCheck {
         }
       }
     }
+
     liveness.outcomes[property.index] = outcome
   }
 
-  /// Whether a step leaves the state constraint while a violation may be under way.
+  /// Whether some step leaves the state constraint in the middle of a possible violation.
   private func isCut(_ product: ReversedProduct, _ automaton: ProductAutomaton) throws(LivenessOutcome.Obstacle) -> Bool
   {
     let leaves = product.graph.valuations.map(\.leavesConstraint)

@@ -1,22 +1,24 @@
 import DistCheckCluster
 import DistCheckKernel
 
-/// A fair behaviour that violates a property, found by all ranks together. Everything here is a collective.
+/// A fair behaviour that violates a property, found by all ranks together. Every method is a collective operation,
+/// which all ranks must call.
 struct DistributedViolation {
   private let product: ReversedProduct
   private let core: FairCore
   private let start: UInt64
-  /// To a node of the core, or to one in which the behaviour may stop.
+  /// The path to a node of the core, or to a node in which the behaviour may stop.
   private let stem: (strides: [Signposts.Stride], end: UInt64)
   private let stops: Bool
 
-  /// Nil if there is none.
+  /// Searches for a violation, and returns nil if there is none.
   ///
-  /// - Parameter assumptions: By assumption, its strength; nil to leave it out.
+  /// - Parameter assumptions: The strength of each fairness assumption, or nil for an assumption to ignore.
   init?(in product: ReversedProduct, assumptions: [Fairness.Strength?]) throws(LivenessOutcome.Obstacle) {
     let core = try FairCore(product, assumptions: assumptions)
     var accepting: [UInt64: [Bool]] = [:]
-    // By valuation and automaton state; empty where fairness does not let a behaviour stop.
+    // Indexed by valuation and then by automaton state. An entry is empty if fairness does not let a behaviour stop
+    // there.
     let acceptsStop = product.graph.valuations.map { valuation -> [Bool] in
       guard !valuation.letters.isEmpty, valuation.enabled.allSatisfy({ core.strengths[$0] == nil }) else { return [] }
       let letter = valuation.finalLetters[product.property]
@@ -27,16 +29,18 @@ struct DistributedViolation {
     func mayStop(_ node: Int) -> Bool {
       acceptsStop[product.valuation(of: node)].dropFirst(node % product.span).first ?? false
     }
+
     let signposts = Signposts(product)
     guard let start = try signposts.searchFromInitialStates(to: { core.contains[$0] || mayStop($0) }) else {
       return nil
     }
+
     (self.product, self.core, self.start, stem) = (product, core, start, signposts.path(from: start))
     let (world, end) = (product.graph.rounds.world, ReversedProduct.place(of: stem.end))
     stops = world.sum(end.rank == world.rank && mayStop(end.node) ? 1 : 0) > 0
   }
 
-  /// - Returns: Nil if it is no execution of the specification.
+  /// - Returns: Nil if the lasso is not an execution of the specification.
   func lasso(_ automaton: ProductAutomaton, _ conditions: FairnessConditions) throws(LivenessOutcome.Obstacle) -> Lasso?
   {
     var (strides, point, loop) = (stem.strides, stem.end, [Signposts.Stride]())
@@ -48,6 +52,7 @@ struct DistributedViolation {
       strides += onward
       (point, loop) = (onward.last?.target ?? point, [])
     }
+
     let (graph, states) = (product.graph, states(at: [start] + (strides + loop).map(\.target)))
     let steps = (strides + loop).enumerated().map { index, stride in
       NumberedLasso.Step(
@@ -59,16 +64,19 @@ struct DistributedViolation {
     ) { states[$0] }
   }
 
-  /// Walks from one thing that a fair and accepting loop needs to the nearest next, and back.
+  /// Builds a fair and accepting loop greedily. Walks to the nearest mark or fairness condition that the loop still
+  /// needs, until none is left, and then back to the start.
   ///
   /// - Returns: False if the walk has left the component of its start.
   private func close(_ loop: inout [Signposts.Stride], at start: UInt64) throws(LivenessOutcome.Obstacle) -> Bool {
     let graph = product.graph
     var marks = ~UInt64(0) >> UInt64(64 - product.automaton.markCount)
-    // The weak conditions that were enabled so far in all states, and the strong ones in some, without being taken.
+    // The conditions that the loop has yet to take: weak ones that were enabled in every state so far, and strong ones
+    // that were enabled in some state.
     var (weak, strong, taken) = (
       Set(core.strengths.indices.filter { core.strengths[$0] == .weak }), Set<Int>(), Set<Int>()
     )
+
     while true {
       let (point, isFair) = (loop.last?.target ?? start, marks == 0 && weak.isEmpty && strong.isEmpty)
       if isFair && point == start && !loop.isEmpty { return true }
@@ -81,6 +89,7 @@ struct DistributedViolation {
           : step.marks & marks != 0 || isTaken[step.label] || isDisabled[product.valuation(of: step.node)]
       }
       guard isFound else { return false }
+
       for stride in signposts.path(from: point).strides {
         loop.append(stride)
         marks &= ~stride.marks
@@ -91,7 +100,7 @@ struct DistributedViolation {
     }
   }
 
-  /// Takes the same step whenever it is at the same node, until it comes to a node for the second time.
+  /// Follows one fixed step from each node until a node repeats, and returns the path to that node.
   private func pathToCycle(from address: UInt64) throws(LivenessOutcome.Obstacle) -> [Signposts.Stride] {
     let signposts = Signposts(product)
     _ = try signposts.search(from: address, within: core) { _, _ in true }

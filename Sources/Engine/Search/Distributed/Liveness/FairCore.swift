@@ -1,32 +1,35 @@
 import DistCheckKernel
 
-/// The nodes of a product that are left when all that cannot lead to a fair and accepting cycle are taken away.
+/// The nodes of a product that remain after removing all nodes that cannot reach a fair and accepting cycle.
 ///
-/// This is OWCTY (Černá and Pelánek, "Distributed Explicit Fair Cycle Detection", 2003), run against the edges. It
-/// removes in turn the nodes without a successor, and those that cannot reach what they need: each mark, a step that
-/// satisfies each weak condition, and a step of each strong condition that is enabled in them. So once nothing changes,
-/// each component without an exit is fair. No node of a fair cycle is ever removed.
+/// This is OWCTY (Černá and Pelánek, "Distributed Explicit Fair Cycle Detection", 2003), run on the reversed edges. It
+/// alternately removes the nodes without a successor, and the nodes that cannot reach everything they need: each mark,
+/// a step that satisfies each weak condition, and a step of each strong condition that is enabled in the node. At the
+/// fixed point, every component without an exit is fair. No node of a fair cycle is ever removed.
 final class FairCore {
   private let product: ReversedProduct
-  /// By condition; nil for one that is not assumed.
+  /// The strength of each fairness condition, or nil for a condition that is not assumed.
   let strengths: [Fairness.Strength?]
   @exclusivity(unchecked) private(set) var contains: [Bool]
-  /// By node, its edges to nodes that are left.
+  /// For each node, the number of its edges to remaining nodes.
   @exclusivity(unchecked) private var degrees: [UInt32]
 
-  /// The needs of a cycle are numbered: first the marks, then the assumed conditions. A pass looks for 64 of them.
+  /// The requirements of a cycle are numbered, with the marks first and the assumed conditions after them. Each pass
+  /// handles 64 requirements.
   private var markCount: Int { product.automaton.markCount }
 
-  /// A collective.
+  /// Computes the core. This is a collective operation.
   ///
-  /// - Parameter assumptions: By assumption, its strength; nil to leave it out.
+  /// - Parameter assumptions: The strength of each fairness assumption, or nil for an assumption to ignore.
   init(_ product: ReversedProduct, assumptions: [Fairness.Strength?]) throws(LivenessOutcome.Obstacle) {
     self.product = product
     strengths = product.graph.conditions.owners.map { assumptions[$0] }
     contains = product.nodes.map { $0 % product.span != product.waiting }
     degrees = Array(repeating: 0, count: product.nodes.count)
+
     try product.propagate(queue(), value: { _ in 0 }) { step, _ in degrees[step.node] += 1 }
     try remove { degrees[$0] == 0 }
+
     let assumed = strengths.indices.filter { strengths[$0] != nil }
     var (before, count) = (0, size)
     while count != before && count > 0 {
@@ -41,17 +44,17 @@ final class FairCore {
     }
   }
 
-  /// A collective.
+  /// The number of remaining nodes on all ranks. Reading it is a collective operation.
   private var size: Int { product.graph.rounds.world.sum(contains.count { $0 }) }
 
-  /// With all nodes that are left.
+  /// Returns a queue of all remaining nodes.
   func queue() -> ReversedProduct.Queue {
     let queue = ReversedProduct.Queue()
     for node in product.nodes where contains[node] { queue.append(node) }
     return queue
   }
 
-  /// Removes some nodes, and then all that have no successor any more.
+  /// Removes the selected nodes, and then every node that is left without a successor.
   private func remove(where isRemoved: (Int) -> Bool) throws(LivenessOutcome.Obstacle) {
     let queue = ReversedProduct.Queue()
     func remove(_ node: Int) {
@@ -65,13 +68,14 @@ final class FairCore {
     }
   }
 
-  /// - Parameter bits: By condition, its bit in this pass, or 0.
+  /// - Parameter bits: For each condition, its bit in this pass, or 0 if it is not in this pass.
   private func removeUnfair(marks: UInt64, bits: [UInt64]) throws(LivenessOutcome.Obstacle) {
     let weak = bits.indices.reduce(0) { $0 | (strengths[$1] == .weak ? bits[$1] : 0) }
     let enabled = product.graph.valuations.map { $0.enabled.reduce(0) { $0 | bits[$1] } }
     let taken = product.graph.labels.map { $0.condition < 0 ? 0 : bits[$0.condition] }
     // A weak condition is also satisfied by a state in which it is not enabled.
     var reached = product.nodes.map { weak & ~enabled[product.valuation(of: $0)] }
+
     var isQueued = contains
     let queue = queue()
     try product.propagate(queue) { node in
@@ -84,6 +88,7 @@ final class FairCore {
       if !isQueued[step.node] { queue.append(step.node) }
       isQueued[step.node] = true
     }
+
     try remove { (marks | weak | enabled[product.valuation(of: $0)]) & ~reached[$0] != 0 }
   }
 }

@@ -6,9 +6,9 @@ import DistCheckSymmetry
 
 /// One rank's part of the graph of all states: the states that it owns, and the steps that lead to them.
 ///
-/// It is explored anew, and not made of the search's store, which has no steps and may lie on disk.
+/// The graph is explored again instead of being built from the search's store, which has no steps and may be on disk.
 final class ReversedGraph {
-  /// A step, as the owner of its target keeps it. Only the owner of its source knows what the two numbers mean.
+  /// A step, as stored by the owner of its target. Only the owner of the source can interpret `source` and `label`.
   struct Edge {
     var source: UInt32
     var label: UInt32
@@ -17,24 +17,24 @@ final class ReversedGraph {
 
   struct Label {
     var choice = Path.Choice(action: 0, ordinal: 0)
-    /// -1 for none.
+    /// The step's fairness condition, or -1 if it has none.
     var condition = -1
-    /// By property, the atoms about steps that are true.
+    /// For each property, the step atoms that are true.
     var letters: [UInt64] = []
   }
 
   let system: TransitionSystem
   let rounds: Rounds
   let states: StateSet
-  /// The first that many states are the initial ones.
+  /// The number of initial states, which come first in `states`.
   private(set) var initialCount = 0
-  /// By target.
+  /// The edges, grouped by target state.
   private(set) var edges = CompressedRows<Int, Edge>([[Edge]]()) { $0 }
   private(set) var labels: [Label] = []
   private(set) var valuations: [StepRecorder.Valuation] = []
-  /// By state, the number of its valuation.
+  /// The index of each state's valuation.
   private(set) var valuationOf: [UInt32] = []
-  /// With the same numbers on all ranks.
+  /// The fairness conditions, numbered in the same way on all ranks.
   let conditions: FairnessConditions
   private var steps: [(target: UInt32, edge: Edge)] = []
 
@@ -44,23 +44,25 @@ final class ReversedGraph {
     conditions = FairnessConditions(system)
   }
 
-  /// While it is explored, with what sorting the steps will take. Numbers of states have 31 bits.
+  /// The memory in use during exploration, including the space needed to sort the steps. A graph with too many states
+  /// for 31-bit numbers reports a size that exceeds any limit.
   var byteCount: Int {
     guard states.count < 1 << 30 else { return .max / 2 }
     return states.memory + 12 * valuationOf.count + 16 * steps.capacity + 12 * (steps.count + edges.elements.count)
   }
 
-  /// A collective.
+  /// Explores the graph. This is a collective operation.
   ///
-  /// - Parameter lastLevel: Steps to states beyond it are left out.
-  /// - Returns: The first evaluation error of this rank, with the index of its automaton. If any rank has one, the
-  ///   graph is not whole.
+  /// - Parameter lastLevel: The last level to include. Steps to deeper states are left out.
+  /// - Returns: This rank's first evaluation error, with the index of its automaton. If any rank has an error, the
+  ///   graph is incomplete.
   func explore(
     _ automata: [ProductAutomaton], lastLevel: Int?, _ pool: WorkerPool
   ) throws(LivenessOutcome.Obstacle) -> Findings.FailedEvaluation? {
     let ownership = Ownership(rank: rounds.world.rank, size: rounds.world.size)
     let recorders = (0..<pool.count).map { StepRecorder(system, automata, ownership, worker: $0, of: pool.count) }
     addInitialStates(ownership)
+
     var (explored, depth) = (0, 1)
     var errors = [Findings.FailedEvaluation?](repeating: nil, count: pool.count)
     while rounds.world.sum(states.count - explored) > 0 {
@@ -68,7 +70,7 @@ final class ReversedGraph {
       valuationOf += repeatElement(0, count: levelEnd - explored)
       let receive = { [self, depth] in addSteps($0, from: $1, addsStates: depth != lastLevel) }
       repeat {
-        // A state has some tens of steps.
+        // A state typically has a few dozen steps.
         let range = explored..<min(levelEnd, explored + rounds.share(ofWords: 32 * (states.words + 1)))
         errors.withUnsafeMutableBufferPointer { [depth] errors in
           _ = pool.forEachRange(of: range.count, by: 64) { worker, part in
@@ -80,10 +82,12 @@ final class ReversedGraph {
         explored = range.upperBound
         recorders.forEach(collect)
       } while try rounds.exchange(isBusy: explored < levelEnd, bytes: byteCount, receive)
+
       let error = errors.compactMap { $0 }.min { $0.at.precedes($1.at) }
       if rounds.world.sum(error == nil ? 0 : 1) > 0 { return error }
       depth += 1
     }
+
     edges = CompressedRows(rowCount: states.count, count: steps.count) {
       Int(steps[$0].target)
     } element: {
@@ -111,7 +115,7 @@ final class ReversedGraph {
       }
       return nil
     } catch {
-      // An evaluation that does not end is left only once the search is stopped, which the next exchange tells.
+      // An endless evaluation is abandoned only after the search is stopped, and the next exchange reports that stop.
       if error.isEndless { return nil }
       let position = Position.state(packedState(recorder.current.state), depth: depth, nil)
       return Findings.FailedEvaluation(part: .property(recorder.current.property), at: position, fault: error)
@@ -139,7 +143,8 @@ final class ReversedGraph {
     }
   }
 
-  /// A collective: the workers have met the fairness conditions in different orders.
+  /// Merges the workers' tables into a common numbering, because workers discover the fairness conditions in different
+  /// orders. This is a collective operation.
   private func adoptTables(of recorders: [StepRecorder]) {
     var writer = WordWriter()
     for own in recorders.map(\.conditions) {
@@ -148,11 +153,13 @@ final class ReversedGraph {
         writer.put(argument.map { UInt64($0) })
       }
     }
+
     for var reader in rounds.world.allGather(writer.words).map({ WordReader($0) }) {
       while !reader.isAtEnd {
         _ = conditions.condition(of: reader.number(), argument: reader.words().map { UInt8($0) })
       }
     }
+
     let workers = recorders.count
     labels = Array(repeating: Label(), count: recorders.map(\.labels.count).max()! * workers)
     valuations = Array(repeating: StepRecorder.Valuation(), count: recorders.map(\.valuations.count).max()! * workers)

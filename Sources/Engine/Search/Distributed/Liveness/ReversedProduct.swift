@@ -12,7 +12,7 @@ final class ReversedProduct {
     var marks: UInt64
   }
 
-  /// Nodes whose predecessors are to hear of them, first in, first out.
+  /// A first-in, first-out queue of nodes whose predecessors have to be notified.
   final class Queue {
     @exclusivity(unchecked) fileprivate var nodes: [Int] = []
     @exclusivity(unchecked) fileprivate var next = 0
@@ -22,12 +22,12 @@ final class ReversedProduct {
 
   let graph: ReversedGraph
   let automaton: BuchiAutomaton
-  /// Its index in the letters of the graph.
+  /// The index of the property in the graph's letters.
   let property: Int
   let span: Int
-  /// By target, the transitions and their sources.
+  /// For each automaton state, its incoming transitions and their sources.
   private let incoming: [[(source: Int, transition: BuchiAutomaton.Transition)]]
-  /// By valuation and by label, the atoms that are true.
+  /// The atoms that are true in each valuation, and for each label.
   let stateLetters: [UInt64]
   let stepLetters: [UInt64]
 
@@ -41,27 +41,28 @@ final class ReversedProduct {
       for transition in transitions { incoming[transition.target].append((source, transition)) }
     }
     self.incoming = incoming
-    // Workers number by themselves, so some numbers stand for nothing.
+    // Each worker assigns its own numbers, so some numbers are unused.
     stateLetters = graph.valuations.map { $0.letters.isEmpty ? 0 : $0.letters[property] }
     stepLetters = graph.labels.map { $0.letters.isEmpty ? 0 : $0.letters[property] }
   }
 
   var waiting: Int { span - 1 }
   var nodes: Range<Int> { 0..<graph.states.count * span }
-  /// With the arrays that the algorithms have for each node.
+  /// The memory in use, including the per-node arrays of the algorithms.
   var byteCount: Int { graph.byteCount + 40 * nodes.count }
 
   func valuation(of node: Int) -> Int { Int(graph.valuationOf[node / span]) }
 
-  /// A name for a node that is valid on all ranks.
+  /// An identifier for a node that is valid on all ranks.
   func address(of node: Int) -> UInt64 { UInt64(graph.rounds.world.rank) << 44 | UInt64(node) }
   static func place(of address: UInt64) -> (rank: Int, node: Int) { (Int(address >> 44), Int(address & (1 << 44 - 1))) }
 
-  /// A collective: sends a value from each node of a queue to its predecessors, until all ranks' queues are empty.
+  /// Sends a value from each queued node to its predecessors, until the queues of all ranks are empty. This is a
+  /// collective operation.
   ///
   /// - Parameters:
-  ///   - isDone: Whether this rank knows that all can stop.
-  ///   - arrive: May add to the queue.
+  ///   - isDone: Whether this rank knows that all ranks can stop.
+  ///   - arrive: Called with each step and the value sent along it. It may add nodes to the queue.
   @inline(__always)
   func propagate(
     _ queue: Queue, isDone: () -> Bool = { false }, value: (_ node: Int) -> UInt64, arrive: (Step, UInt64) -> Void
@@ -77,6 +78,7 @@ final class ReversedProduct {
         }
       }
     }
+
     repeat {
       var room = rounds.share(ofWords: 3)
       isBusy = queue.next < queue.nodes.count
@@ -96,6 +98,7 @@ final class ReversedProduct {
           room -= 1
         }
       }
+
       if queue.next > queue.nodes.count / 2 {
         queue.nodes.removeFirst(queue.next)
         queue.next = 0

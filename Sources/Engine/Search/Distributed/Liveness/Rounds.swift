@@ -1,14 +1,15 @@
 import DistCheckCluster
 import DistCheckKernel
 
-/// Work of all ranks in rounds: each gathers a bounded number of words for the others, and then all exchange them.
+/// Synchronises the ranks in rounds. In each round, every rank gathers a bounded number of words for the others, and
+/// then all ranks exchange them.
 final class Rounds {
   let world: Communicator
-  /// By rank, this one included.
+  /// The words to send to each rank, including this one.
   let outgoing: UnsafeMutableBufferPointer<[UInt64]>
   private let mostWords: Int
   private let control: UnsafeMutablePointer<SearchControl>
-  /// Is given the bytes in use, and says why this rank has to give up.
+  /// Given the bytes in use, returns the reason why this rank has to give up, if any.
   private let obstacle: (_ bytes: Int) -> LivenessOutcome.Obstacle?
 
   private enum Flag { static let busy: UInt64 = 1, done: UInt64 = 2, memory: UInt64 = 4, stopShift: UInt64 = 3 }
@@ -26,16 +27,16 @@ final class Rounds {
     outgoing.deallocate()
   }
 
-  /// How many things of that many words to gather in a round.
+  /// The number of items of the given size to gather in one round.
   func share(ofWords words: Int) -> Int { max(1, mostWords / words) }
 
-  /// A collective: ends a round.
+  /// Ends a round by exchanging the gathered words. This is a collective operation.
   ///
   /// - Parameters:
   ///   - isBusy: Whether this rank needs another round.
-  ///   - isDone: Whether it knows that no rank does.
+  ///   - isDone: Whether this rank knows that no rank needs another round.
   /// - Returns: Whether there is another round.
-  /// - Throws: On all ranks, if one gives up.
+  /// - Throws: An obstacle on all ranks, if any rank gives up.
   func exchange(
     isBusy: Bool, isDone: Bool = false, bytes: Int, _ receive: (UnsafeBufferPointer<UInt64>, _ source: Int) -> Void
   ) throws(LivenessOutcome.Obstacle) -> Bool {
@@ -45,15 +46,18 @@ final class Rounds {
     case nil: break
     default: own |= (control.pointee.stopReason ?? .interrupt).code << Flag.stopShift
     }
+
     for rank in outgoing.indices { outgoing[rank].append(own) }
     let messages = world.allToAll(Array(outgoing))
     for rank in outgoing.indices { outgoing[rank] = [] }
+
     if let reason = messages.lazy.compactMap({ StopReason(code: $0.last! >> Flag.stopShift) }).first {
       control.pointee.request(reason)
       throw .stopped
     }
     let flags = messages.reduce(0) { $0 | $1.last! }
     if flags & Flag.memory != 0 { throw .memory }
+
     for (source, message) in messages.enumerated() {
       message.withUnsafeBufferPointer { receive(UnsafeBufferPointer(rebasing: $0.dropLast()), source) }
     }

@@ -3,15 +3,15 @@ import DistCheckKernel
 
 /// For nodes of a product, the next step on a path to some goal, found by a backward breadth-first search.
 final class Signposts {
-  /// A step of a path, as all ranks get to know it.
+  /// A step of a path, in a form that is shared with all ranks.
   struct Stride {
     var choice: Path.Choice
     var letter: UInt64
     var marks: UInt64
     var condition: Int
-    /// The conditions that are enabled before it.
+    /// The fairness conditions that are enabled before the step.
     var enabled: Set<Int>
-    /// The address of the node that it leads to.
+    /// The address of the step's target node.
     var target: UInt64
   }
 
@@ -31,7 +31,7 @@ final class Signposts {
   @exclusivity(unchecked) private var posts: [Post]
   @exclusivity(unchecked) private var steps: [(target: UInt64, label: UInt32)]
   private let queue = ReversedProduct.Queue()
-  /// An initial state of this rank from which the goal is reached, as its waiting node.
+  /// The waiting node of an initial state on this rank from which the goal can be reached.
   @exclusivity(unchecked) private var start: Int?
 
   init(_ product: ReversedProduct) {
@@ -50,7 +50,7 @@ final class Signposts {
 
   /// Looks for a path from an initial state to a node.
   ///
-  /// - Returns: The address at which it begins; nil if there is none.
+  /// - Returns: The address at which the path begins, or nil if there is no path.
   func searchFromInitialStates(to isGoal: (Int) -> Bool) throws(LivenessOutcome.Obstacle) -> UInt64? {
     let (span, waiting) = (product.span, product.waiting)
     func reach(_ node: Int, _ post: Post, target: UInt64 = 0, label: Int = 0) {
@@ -63,6 +63,7 @@ final class Signposts {
         reach(state * span + waiting, .entry, target: product.address(of: node))
       }
     }
+
     for node in product.nodes where node % span != waiting && isGoal(node) { reach(node, .goal) }
     try product.propagate(queue, isDone: { start != nil }, value: product.address) { step, target in
       reach(step.node, .step, target: target, label: step.label)
@@ -72,8 +73,8 @@ final class Signposts {
 
   /// Looks for a path within the core that ends with a certain step.
   ///
-  /// - Parameter isGoal: Is given a step, and the address of its target.
-  /// - Returns: Whether there is one.
+  /// - Parameter isGoal: Given a step and the address of its target, returns whether the path may end with that step.
+  /// - Returns: Whether such a path exists.
   func search(
     from address: UInt64, within core: FairCore, to isGoal: (ReversedProduct.Step, UInt64) -> Bool
   ) throws(LivenessOutcome.Obstacle) -> Bool {
@@ -92,7 +93,7 @@ final class Signposts {
 
   // MARK: Paths
 
-  /// A collective: follows the posts from a node that the search has reached.
+  /// Follows the signposts from a node that the search has reached. This is a collective operation.
   func path(from address: UInt64) -> (strides: [Stride], end: UInt64) {
     var (strides, address, isOver) = ([Stride](), address, false)
     while !isOver {

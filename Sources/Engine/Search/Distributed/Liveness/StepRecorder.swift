@@ -2,11 +2,13 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSymmetry
 
-/// Expands states for a `ReversedGraph`, for one worker. A class, because an evaluation error leaves it by a jump.
+/// Expands the states of a `ReversedGraph` for one worker. It is a class because an evaluation error jumps out of its
+/// methods.
 final class StepRecorder {
-  /// All that the temporal properties need to know of a state. Many states have the same.
+  /// Everything that the temporal properties need to know about a state. Many states share a valuation.
   struct Valuation: Hashable {
-    /// By property: the atoms that are true in it, and those that are true if the behaviour stops there.
+    /// For each property, the atoms that are true in the state, and the atoms that are true if the behaviour stops
+    /// there.
     var letters: [UInt64] = []
     var finalLetters: [UInt64] = []
     /// The fairness conditions that are enabled.
@@ -20,16 +22,17 @@ final class StepRecorder {
   private let ownership: Ownership
   private let scan: SuccessorScan
   private let packer: StatePacker
-  /// Each worker numbers conditions, labels and valuations by itself. The graph uses `own × workers + worker`.
+  /// Each worker numbers conditions, labels and valuations independently. The graph uses `own × workers + worker`.
   private let worker: Int
   private let workers: Int
   let conditions: FairnessConditions
-  /// Of a step: its action, its ordinal, its condition plus 1, and by property the atoms about steps that are true.
+  /// The labels of steps. A label holds the action, the ordinal, the condition plus 1, and each property's true step
+  /// atoms.
   let labels: StateSet
   private(set) var valuations: [Valuation] = []
   private var valuationNumbers: [Valuation: Int] = [:]
 
-  /// By owner: for each step, its source and its label in one word, and then its packed target.
+  /// The steps to send to each owner. A step is one word with its source and label, followed by its packed target.
   var outgoing: [[UInt64]]
   /// For each state that was expanded, the number of its valuation.
   var expanded: [(state: Int, valuation: Int)] = []
@@ -67,18 +70,21 @@ final class StepRecorder {
     valuation.finalLetters.removeAll(keepingCapacity: true)
     valuation.enabled.removeAll(keepingCapacity: true)
     valuation.leavesConstraint = false
+
     for (property, automaton) in automata.enumerated() {
       current.property = property
       let letter = automaton.letter(source)
       valuation.letters.append(letter)
       valuation.finalLetters.append(letter | automaton.letter(source, source))
     }
+
     scan.forEachSuccessor(of: source) { choice, successor in
       packing.pack(successor, into: &target)
-      // A step that changes nothing is none. One that stays within an orbit changes something.
+      // A step that changes nothing is stuttering, and is ignored. A step within an orbit does change the state.
       if !equal(target, packed, width: packing.width) { record(choice, from: source, to: successor) }
       return true
     }
+
     valuation.enabled.sort()
     let own = valuationNumbers[valuation] ?? valuations.count
     if own == valuations.count {
@@ -92,11 +98,13 @@ final class StepRecorder {
     let condition = conditions.condition(of: choice.action, choice.ordinal, in: source)
     if condition >= 0 && !valuation.enabled.contains(condition) { valuation.enabled.append(condition) }
     guard evaluating({ system.isWithinConstraint(successor) }) else { return valuation.leavesConstraint = true }
+
     (label[0], label[1], label[2]) = (UInt64(choice.action), UInt64(choice.ordinal), UInt64(condition + 1))
     for (property, automaton) in automata.enumerated() where automaton.hasSteps {
       current.property = property
       label[3 + property] = automaton.letter(source, successor)
     }
+
     if system.isSymmetric { packer.pack(successor, into: &target) }
     let number = labels.insert(label, broken: -1).index * workers + worker
     let owner = ownership.owner(of: target, width: packing.width)
