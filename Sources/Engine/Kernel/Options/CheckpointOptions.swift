@@ -2,7 +2,7 @@
 public struct CheckpointOptions: Equatable, Sendable {
   public var folder: String
   public var interval: Duration
-  /// Written into the checkpoint for whoever resumes, and not interpreted here.
+  /// Notes that are saved in the checkpoint for the code that resumes it. The search does not interpret them.
   public var notes: [String]
 
   public init(folder: String, interval: Duration = .seconds(300), notes: [String] = []) {

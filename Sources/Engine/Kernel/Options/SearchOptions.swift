@@ -1,54 +1,56 @@
-/// How a search is done: what it costs, not what it finds; unless it is lossy.
+/// Options that control how a search runs. They affect its cost but not its findings, unless the search is lossy.
 public struct SearchOptions: Equatable, Sendable {
-  /// In which order states are explored.
+  /// The order in which states are explored.
   public enum Strategy: String, CaseIterable, Sendable {
-    /// Level by level, by all threads: counterexamples are shortest.
+    /// Explores level by level, using all threads. Counterexamples are as short as possible.
     case breadthFirst = "breadth-first"
-    /// Along one path as far as it goes, or to the bound on the depth: counterexamples are found early, and are long.
+    /// Follows each path to its end or to the depth limit. Counterexamples are found early, but are long.
     case depthFirst = "depth-first"
-    /// Depth-first under a bound of 1, 2, 3 and so on: counterexamples are shortest, and all is done over and over.
+    /// Repeats a depth-first search with a depth limit of 1, 2, 3 and so on. Counterexamples are as short as possible,
+    /// but much work is repeated.
     case iterativeDeepening = "iterative-deepening"
   }
 
-  /// How states are kept.
+  /// How visited states are stored.
   public enum Storage: String, CaseIterable, Sendable {
-    /// `compact` for states of up to 56 bits, `full` for those of 57 to 64, and for larger ones `compact` as long as it takes
-    /// less memory, then `full`.
+    /// Uses `compact` for states of up to 56 bits, and `full` for states of 57 to 64 bits. Larger states use `compact`
+    /// for as long as that takes less memory, and `full` after that.
     case automatic = "auto"
-    /// Every state as it is packed.
+    /// Stores every state in its packed form.
     case full
-    /// Four or eight bytes a state, beside a table of what states have in common.
+    /// Stores four or eight bytes per state, plus a table of the parts that states share.
     case compact
 
     /// A state of at most this many bits is its own key in compact storage.
     package static let compactKeyBits: Int = 56
   }
 
-  /// How states are kept so that some may be taken for others, and omitted.
+  /// Lossy ways to store states. They can mistake a new state for a visited one, and so miss states.
   public enum Lossy: Equatable, Sendable {
-    /// A signature of so many bits for each state, 8 to 32.
+    /// Stores a hash of each state. `bits` is the length of the hash, from 8 to 32.
     case hashCompaction(bits: Int)
-    /// Three bits for each state in an array of so many bytes; nil for 256 MB, or a quarter of the memory
-    /// for states if that is less: all of it is in use soon.
+    /// Sets three bits for each state in an array of the given size. If `bytes` is nil, the size is 256 MB, or a
+    /// quarter of the memory for states if that is less. The whole array is soon in use.
     case bitstate(bytes: Int?)
   }
 
   public var strategy = Strategy.breadthFirst
-  /// Threads; nil for one for each processor that this process may use. Depth-first there is one.
+  /// The number of threads, or nil for one per processor that this process may use. A depth-first search always uses
+  /// one thread.
   public var threads: Int?
-  /// Depth-first there is no choice.
+  /// How visited states are stored. A depth-first search ignores this option.
   public var storage = Storage.automatic
-  /// `storage` has no meaning then.
+  /// The lossy way to store states, or nil for an exact search. If this is set, `storage` is ignored.
   public var lossy: Lossy?
-  /// Chooses among the hash functions of a lossy search: another seed omits other states.
+  /// The seed of the hash functions in a lossy search. A different seed misses different states.
   public var hashSeed: UInt64 = 0
 
   /// The capacities of the parts of the store. Only tests change them.
   public var thresholds = StorageThresholds()
 
-  /// The folder for what does not fit in memory; nil to stop when that is full.
+  /// The folder for states that do not fit in memory. If this is nil, the search stops when memory is full.
   public var spillFolder: String?
-  /// Where and how often the search is checkpointed; nil for never.
+  /// Where and how often to write checkpoints, or nil to write none.
   public var checkpoint: CheckpointOptions?
 
   public init(
@@ -64,34 +66,35 @@ public struct SearchOptions: Equatable, Sendable {
     self.checkpoint = checkpoint
   }
 
-  /// Whether everything is evaluated twice and every state's bytes are checked.
+  /// Whether to run the self-check, which evaluates everything twice and checks the bytes of every state.
   public var checksItself = false
-  /// Whether all steps are added up, so that they can be compared with those of another version of the specification. The
-  /// self-check does that as well.
+  /// Whether to compute checksums of all steps, for comparison with another version of the specification. The
+  /// self-check always computes them.
   public var sumsSteps = false
 
   /// Whether to check temporal properties; if not, they stay inconclusive.
   public var checksLiveness = true
-  /// Whether to look at temporal properties on the way, too, and to end the search with the first that is violated. If not,
-  /// they are looked at once all is explored.
+  /// Whether to check temporal properties periodically during the search, and stop at the first violation. If false,
+  /// they are checked only after all states have been explored.
   public var looksAtLivenessOnTheWay = true
 
-  /// Whether to find out for every temporal property that holds which fairness it needs, whatever that costs; where it costs
-  /// little it is done anyhow.
+  /// Whether to work out which fairness assumptions each temporal property that holds needs, regardless of the cost.
+  /// This is always done when it is cheap.
   public var explains = false
 
-  /// Whether the easiest to read of all shortest counterexamples is wanted, see `Simplicity`. It takes about as long again to
-  /// find that. Only breadth-first, and neither lossy nor reduced.
+  /// Whether to find the most readable of all shortest counterexamples (see `Simplicity`). This takes about as long as
+  /// the search itself. It needs a breadth-first search that is neither lossy nor reduced.
   public var minimizes = false
-  /// How many states of a level are compared for that; where there are more, the choice is not exact.
+  /// The maximum number of states per level that minimisation compares. If a level has more, the choice may not be the
+  /// best.
   package var comparedStates = 20_000
 
   /// Whether the search may drop late requests that change nothing. That changes its counts, so only the command asks for it.
   package var dropsLateRequests: Bool = false
   package var sieve: ShortcutUse = .auto
-  /// The file that has a `Sieve` for the system, or will have one once another process has made it.
+  /// The file that holds the system's guard filter (`Sieve`), or will hold it once another process has built it.
   package var sieveFile: String?
-  /// Whether only violations of temporal properties matter, and nothing is said of the properties that hold.
+  /// Whether only violations of temporal properties matter, so that a property without one gets no verdict.
   package var seeksLassosOnly = false
 
   package var searchThresholds = SearchThresholds()

@@ -1,8 +1,8 @@
-/// When a search uses a shortcut that changes its speed, but not its result: the tables or the sieve.
+/// When a search uses the transition cache or the guard filter. These shortcuts change its speed, but not its result.
 package enum ShortcutUse: String, CaseIterable, Sendable {
   /// Once a search is large enough, and for as long as the shortcut saves time.
   case auto
-  /// From the first level on, whatever that costs.
+  /// From the first level, regardless of the cost.
   case always
   case never
 }

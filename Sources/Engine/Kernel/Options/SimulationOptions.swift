@@ -1,23 +1,23 @@
-/// How a random search chooses its steps, and what it may use.
+/// Options that control how a simulation chooses its steps, and how much work it may do.
 public struct SimulationOptions: Equatable, Sendable {
   public var strategy: SimulationStrategy
-  /// With the same seed, options and specification the walks are the same, on any number of threads.
+  /// The random seed. The same seed, options and specification give the same walks with any number of threads.
   public var seed: Int
-  /// The most states on a walk, the initial state included.
+  /// The maximum number of states on a walk, including the initial state.
   public var depth: Int
   /// How many walks to make. Nil for no limit.
   public var walks: Int?
-  /// Time from the start of the search.
+  /// The time limit, measured from the start of the simulation.
   public var timeout: Duration?
   public var threads: Int
-  /// Whether an execution that was found is made shorter before it is returned.
+  /// Whether to shorten a counterexample before returning it.
   public var shortens: Bool
-  /// The finding that the search waits for. Nil if anything that is wrong ends it.
+  /// The finding to look for, or nil to stop at the first finding of any kind.
   ///
-  /// A walk always ends with what it runs into. Something else than this, unless it is a fault, is reported only when
-  /// this was not found.
+  /// A walk always ends at its first finding. Any other finding is reported only if the awaited one was not found,
+  /// except that an evaluation error is always reported.
   public var awaited: Awaited?
-  /// Whether to look for fair lassos among the states of the walks that violate a temporal property.
+  /// Whether to search the states of the walks for fair lassos that violate a temporal property.
   public var checksLiveness = true
 
   public enum Awaited: Equatable, Sendable {
@@ -42,21 +42,23 @@ public struct SimulationOptions: Equatable, Sendable {
   }
 }
 
-/// Which of the enabled instances a walk takes. Those that lead out of the state constraint are checked, not taken.
+/// How a walk chooses among the enabled instances. An instance that leaves the state constraint is checked but not
+/// taken.
 public enum SimulationStrategy: Equatable, Sendable {
   /// Each enabled instance is as likely as any other, whatever its action.
   case uniform
-  /// Each walk draws a weight for every action. A step chooses among the actions that are enabled by their weights, and
-  /// then among the instances of that action, each as likely as any other. A walk with nowhere new to go returns to a
-  /// random state of its own.
+  /// Each walk draws a random weight for every action. Each step chooses an enabled action according to these weights,
+  /// and then chooses uniformly among that action's instances. A walk that can reach nothing new returns to a random
+  /// state that it has visited.
   ///
-  /// After swarm testing (Groce, Zhang, Eide, Chen, Regehr, ISSTA 2012), where each run leaves out some features: with
-  /// even chances what is rare stays rare in every run. A weight is never 0, so every execution remains possible.
+  /// This is based on swarm testing (Groce, Zhang, Eide, Chen, Regehr, ISSTA 2012), in which each run leaves out some
+  /// features, because with uniform choices a rare event stays rare in every run. A weight is never 0, so every
+  /// execution remains possible.
   case swarm
   /// Each action has a priority, and the enabled action with the highest one is taken. At random depths, the action
   /// just taken gets the lowest priority.
   ///
-  /// Burckhardt, Kothari, Musuvathi, Nagarakatte: A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs,
-  /// ASPLOS 2010. For what remains of the guarantee see Documentation/Simulation.md.
+  /// See Burckhardt, Kothari, Musuvathi, Nagarakatte, "A Randomized Scheduler with Probabilistic Guarantees of Finding
+  /// Bugs", ASPLOS 2010. Documentation/Simulation.md explains how much of that guarantee applies here.
   case priorities(changePoints: Int)
 }

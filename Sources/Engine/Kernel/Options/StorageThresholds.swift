@@ -1,50 +1,54 @@
-/// How much the parts of the storage hold, and when they change.
+/// The capacities of the state store's components, and the points at which the store is reorganised.
 ///
-/// No result depends on these numbers, which are chosen for speed. A test sets them to 1, 2 and 3, so
-/// that a system of a few hundred states meets every boundary case that otherwise only millions of states reach.
+/// These numbers affect speed, but never a result. Tests set them to 1, 2 and 3, so that a system with a few hundred
+/// states reaches every boundary case that would otherwise need millions of states.
 public struct StorageThresholds: Equatable, Sendable {
   // MARK: Tables
 
-  /// Slots that the table of states begins with, or more where a block of each worker would not fit.
+  /// The initial number of slots in the state table. The table starts larger if one block from each worker would not
+  /// fit.
   public var tableSlots = 1 << 12
-  /// Slots that the table of states has at most; what does not fit goes to disk, where there is one.
+  /// The maximum number of slots in the state table. States that do not fit are spilled to disk, if spilling is
+  /// enabled.
   public var mostTableSlots = Int.max / 16
-  /// Lines of a table of half words that are tried for a state before it goes to a list, 1 to 8.
+  /// The number of lines, from 1 to 8, that a table of half words tries for a state before it puts the state in an
+  /// overflow list.
   package var lineAttempts = 8
-  /// Slots of a table that a worker moves at a time while the table grows.
+  /// The number of slots that a worker moves at a time while a table grows.
   public var stripeSlots = 1 << 16
-  /// Words of a chunk of frontier entries. A chunk holds at least `leastChunkItems` entries.
+  /// The number of words in a chunk of frontier entries. A chunk holds at least `leastChunkItems` entries.
   public var chunkWords = 8192
   public var leastChunkItems = 32
 
   // MARK: Trees
 
-  /// Bits of the number of a node.
+  /// The number of bits in a node number.
   @inlinable package static var nodeBits: Int { 28 }
-  /// Slots that the index of nodes begins with, or more where a block of each worker would not fit.
+  /// The initial number of slots in the node index. The index starts larger if one block from each worker would not
+  /// fit.
   public var nodeSlots = 1 << 12
-  /// Numbers of nodes that a worker takes at a time.
+  /// How many node numbers a worker reserves at a time.
   public var nodeChunk = 64
-  /// Numbers of nodes that there are, at most 2 to the 28.
+  /// The maximum number of nodes, which can be at most 2 to the power of 28.
   public var nodeLimit = 1 << Self.nodeBits
   /// The number of states at which a sample first chooses the tree's split points, and the factor by which that number
   /// grows.
   public var firstReshape = 1 << 14
   public var reshapeFactor = 8
-  /// Bits of the states of a sample.
+  /// The total size of the states in a sample, in bits.
   public var sampleBits = 1 << 22
-  /// New split points are taken if the store then needs at most this share of its memory.
+  /// New split points are adopted if they reduce the store to at most this fraction of its memory.
   public var reshapeGain = 0.9
-  /// The share of a run's time that choosing split points may take, and the time that it may take in any case.
+  /// The fraction of the running time that choosing split points may take, and a fixed time that it may always take.
   public var reshapeShare = 0.1
   public var reshapeGrace = Duration.milliseconds(100)
-  /// States at which trees are compared with uncompressed states for the first time.
+  /// The number of states at which trees are first compared with uncompressed states.
   public var firstReview = 1 << 15
-  /// Trees give way to uncompressed states if they take more than `reviewRatio` times as much memory, and more than
-  /// `reviewRatioOfNew` times as much for the states since the last comparison.
+  /// The store switches to uncompressed states if trees take more than `reviewRatio` times as much memory overall, and
+  /// more than `reviewRatioOfNew` times as much for the states added since the last comparison.
   public var reviewRatio = 1.1
   public var reviewRatioOfNew = 0.85
-  /// States that a worker gives a new form at a time, while the others wait for nothing.
+  /// The number of states that a worker converts to a new form at a time.
   public var conversionBlock = 512
 
   // MARK: Disk

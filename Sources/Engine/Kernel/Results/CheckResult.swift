@@ -3,13 +3,13 @@ import DistCheckRuntime
 /// The result of searching one model.
 public struct CheckResult {
   public enum Verdict: String, Sendable {
-    /// Every property that was to be checked holds, and the search was complete.
+    /// The search was complete, and every property that it was asked to check holds.
     case holds
     /// A property is violated, or there is a deadlock.
     case violated
-    /// The search stopped early and found nothing wrong until then.
+    /// The search stopped early, without having found a violation.
     case inconclusive
-    /// The specification itself failed: overflow, capacity, index.
+    /// The specification had an evaluation error, such as an overflow, a full container or an index out of range.
     case specificationError = "spec-error"
   }
 
@@ -17,37 +17,38 @@ public struct CheckResult {
     public enum Kind: String, Sendable { case always, step, refinement, sometimes, possible, temporal, deadlock }
     public enum Verdict: String, Sendable {
       case holds, violated, inconclusive
-      /// It was not to be checked.
+      /// The property was excluded from the check.
       case leftOut = "left-out"
     }
     public var name: String
-    /// Nil for the deadlock, which is declared nowhere.
+    /// Where the property is declared. Nil for the deadlock check, which has no declaration.
     public var location: SourceLocation?
     public var kind: Kind
     public var verdict: Verdict
-    /// For a temporal property, what else is known.
+    /// Further details, if this is a temporal property.
     public var temporal: Temporal?
-    /// For a refinement that is violated: the last step as the abstract specification sees it, which does not allow it.
+    /// For a violated refinement, the last step as the abstract specification sees it. That specification does not
+    /// allow the step.
     public var image: Refinement.Image?
-    /// A counterexample. For a `sometimes`, a path to a state in which it is true, if that was asked for. It is a
-    /// shortest path, unless the search was depth-first or lossy.
+    /// A counterexample or, for a `sometimes` property whose witness was requested, a path to a state in which it is
+    /// true. The path is as short as possible, unless the search was depth-first or lossy.
     public var trace: Trace?
   }
 
   public struct Temporal: Equatable, Sendable {
-    /// Pairs of a state and an automaton state that were visited, or ruled out without a visit.
+    /// The number of pairs of a state and an automaton state that were visited, or ruled out without a visit.
     public var productStates: Int
-    /// Whether some behaviour leaves the state constraint or the bounds, so that it was not checked, and could violate
-    /// the property.
+    /// Whether some behaviour leaves the state constraint or the bounds. Such a behaviour was not checked, and could
+    /// violate the property.
     public var isCut: Bool
-    /// Whether it holds only because its condition, such as the left side of a `LeadsTo`, is never true.
+    /// Whether the property holds only because its condition, such as the left side of a `LeadsTo`, is never true.
     public var isVacuous: Bool
-    /// For a property that holds: fairness assumptions that are enough for it, none of which can be left out. Nil if
-    /// they were not looked for.
+    /// For a property that holds, a minimal set of fairness assumptions under which it holds. Nil if the set was not
+    /// computed.
     public var needs: [String]?
-    /// For a counterexample: fairness assumptions each of which would exclude it.
+    /// For a counterexample, the fairness assumptions that would each rule it out.
     public var excludedBy: [String]
-    /// Why it was not checked.
+    /// The reason why the property was not checked, if it was not.
     public var obstacle: String?
 
     public init(
@@ -63,9 +64,9 @@ public struct CheckResult {
   }
 
   public struct Checkpoint {
-    /// Whether there is one to resume from.
+    /// Whether there is a checkpoint to resume from.
     public var isWritten: Bool
-    /// Why the last one could not be written.
+    /// The error that prevented the last checkpoint from being written, if any.
     public var failure: FileError?
 
     package init(isWritten: Bool, failure: FileError? = nil) {
@@ -79,18 +80,18 @@ public struct CheckResult {
     public var location: SourceLocation
     public var coverage: ActionCoverage
     public var isOptional: Bool
-    /// The kind of fault, if the action is one.
+    /// The kind of fault, if the action always injects one.
     public var fault: FaultKind?
     package var isImplicit = false
   }
 
   public struct Fault {
     public var fault: EvaluationError
-    /// Where it happened: `action RMPrepare(2)`, `property consistent`.
+    /// Where the error happened, such as `action RMPrepare(2)` or `property "consistent"`.
     public var place: String
-    /// The steps that lead there; the last one has no state when it is the one that failed.
+    /// The steps that lead to the error. If the last step is the one that failed, it has no state.
     public var trace: Trace?
-    /// The index of the action that has failed, if it is one.
+    /// The index of the action that failed, if the error happened in an action.
     package var action: Int?
 
     package init(fault: EvaluationError, place: String, trace: Trace? = nil, action: Int? = nil) {
@@ -102,85 +103,86 @@ public struct CheckResult {
   }
 
   public var strategy: SearchOptions.Strategy = .breadthFirst
-  /// In the self-check, or where steps are summed: for each depth, the sums of what was evaluated up to there, by which
-  /// builds or versions are compared.
+  /// For each depth, the checksums of everything evaluated up to that depth. They are used to compare builds or
+  /// versions, and are computed only in the self-check or with `sumsSteps`.
   public var sums: [[UInt64]] = []
   /// Whether only one state of each orbit was explored. Counts of states are then numbers of orbits.
   public var isSymmetric: Bool = false
-  /// Whether the search left out steps that can wait (`--reduce`).
+  /// Whether the search used partial-order reduction (`--reduce`).
   public var isReduced: Bool = false
   public var verdict: Verdict = .inconclusive
-  /// Whether every reachable state (within the state constraint) was explored; never known after a lossy search.
+  /// Whether every reachable state within the state constraint was explored. Always false after a lossy search.
   public var isComplete: Bool = false
   /// The bound or signal that stopped the search, if any.
   public var stopReason: StopReason?
   public var distinctStates: Int = 0
-  /// Initial states plus one for every enabled instance of an action in every explored state.
+  /// The number of initial states, plus one for every enabled instance of an action in every explored state.
   public var generatedStates: Int = 0
-  /// The number of states on a shortest path to the state that is farthest from the start, the initial state included.
-  /// In a depth-first search, on the longest path that was taken.
+  /// The number of states on a shortest path to the farthest state, including the initial state. After a depth-first
+  /// search, this is the number of states on the longest path that was taken.
   public var depth: Int = 0
-  /// States that were found but not explored.
+  /// The number of states that were found but not explored.
   public var unexploredStates: Int = 0
-  /// Transitions into states that the state constraint excludes.
+  /// The number of transitions into states that the state constraint excludes.
   public var statesOutsideConstraint: Int = 0
   public var elapsed: Duration = .zero
-  /// The most memory the process had in use, in bytes.
+  /// The peak memory use of the process, in bytes.
   public var peakMemory: Int = 0
-  /// The memory that the search itself had in use for states when it ended, in bytes.
+  /// The memory that the search was using for states when it ended, in bytes.
   public var searchMemory: Int = 0
   /// For a lossy search: how states were stored, and how many were probably omitted.
   public var loss: Loss?
-  /// The bytes that were moved to disk.
+  /// The number of bytes that were spilled to disk.
   public var spilledBytes: Int = 0
   /// Why the disk could not be used, if that stopped the search.
   public var diskFailure: FileError?
-  /// Whether checkpoints were written, if there should be any.
+  /// The status of the checkpoint, or nil if checkpoints were not enabled.
   public var checkpoint: Checkpoint?
-  /// Threads that took part.
+  /// The number of threads that took part.
   public var threads: Int = 1
-  /// How much the threads were in each other's way; nil if there was only one.
+  /// How much the threads held each other up, or nil if there was only one.
   public var contention: Contention?
-  /// Of a distributed search; empty otherwise.
+  /// The statistics of each rank in a distributed search. Empty otherwise.
   public var ranks: [RankStatistics] = []
   package var facts: SearchFacts = SearchFacts()
-  /// Explored states for which a sieve chose the instances to run.
+  /// The number of explored states for which the guard filter chose the instances to run.
   public var sievedStates: Int {
     get { facts.statistics.sievedStates }
     set { facts.statistics.sievedStates = newValue }
   }
-  /// Bits of a state that can differ between states.
+  /// The number of bits of a state that can differ between states.
   public var stateBits: Int = 0
   public var constants: [(name: String, value: Value)]
   public var properties: [Property] = []
   public var actions: [Action] = []
   public var fault: Fault?
-  /// How often faults were allowed, and the fewest that break something. Nil without a budget.
+  /// How many faults were allowed, and the fewest that cause a violation. Nil if there was no fault budget.
   public var faults: FaultFindings?
-  /// The evaluation that was still running when the search was stopped, and was given up: `action Up`, `property "calm"`.
+  /// The evaluation that was abandoned because it was still running when the search was stopped, such as `action Up` or
+  /// `property "calm"`.
   public var unfinished: String?
   package var remarks: [(location: SourceLocation, text: String)] = []
   package var omissions: [Omission] = []
   /// The quantities, which a search does not compute.
   package var questions: [Question] = []
-  /// For a scenario, which is no search: how many of its steps were taken.
+  /// The number of steps taken, if this is the result of a scenario instead of a search.
   package var scenarioSteps: Int?
-  /// For a scenario that has come to its end: its execution.
+  /// The execution of a scenario that ran to its end.
   package var scenarioTrace: Trace?
-  /// Whether the search was given up, as if it had been killed.
+  /// Whether the search was abandoned, as if it had been killed.
   package var isAbandoned = false
-  /// Whether `fault` is one of distcheck, not of the specification.
+  /// Whether `fault` is a bug in distcheck, and not an error in the specification.
   public var isEngineFault = false
 
-  /// Whether every property that was to be checked holds, and every reachable state was explored.
+  /// Whether every reachable state was explored, and every property that the search was asked to check holds.
   public var holds: Bool { verdict == .holds }
 
-  /// The trace to what is wrong, if anything is.
+  /// The trace to the evaluation error or to the first violation, if there is one.
   public var counterexample: Trace? {
     fault?.trace ?? violated.first?.trace
   }
 
-  /// The violated properties, the one with the shortest counterexample first.
+  /// The violated properties, sorted by the length of their counterexamples, shortest first.
   public var violated: [Property] {
     let violated = properties.filter { $0.verdict == .violated }
     func length(_ property: Property) -> Int { property.trace?.steps.count ?? Int.max }
@@ -191,7 +193,7 @@ public struct CheckResult {
 }
 
 extension CheckResult {
-  /// Nothing is known yet.
+  /// Creates an inconclusive result with no findings.
   package init(_ system: TransitionSystem, _ coverage: [ActionCoverage]) {
     isSymmetric = system.isSymmetric
     isReduced = system.relation != nil

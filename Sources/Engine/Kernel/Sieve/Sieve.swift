@@ -2,27 +2,27 @@ package import CDistCheckEngine
 import DistCheckRuntime
 import DistCheckSystem
 
-/// A circuit that says, for many states at once, which instances a search has to run.
+/// The guard filter: a circuit that works out, for many states at once, which instances a search has to run.
 ///
-/// It leaves out instances that are not enabled. It also *skips* instances whose successor lies outside the state constraint
-/// and breaks nothing: these are only counted. All other instances are run by the compiled code, so every stored state and
-/// every finding comes from there.
+/// The filter leaves out instances that are not enabled. It also *skips* instances whose successor is outside the state
+/// constraint and violates nothing, and only counts them. The compiled code runs all other instances, so it produces
+/// every stored state and every finding.
 ///
 /// The circuit is bit-sliced: a wire has one bit for each state (Biham, "A Fast New DES Implementation in Software", 1997).
 /// Wire 0 is false. The bits of the packed state follow it.
 package struct Sieve: Sendable {
-  /// States that are sieved at once.
+  /// The number of states that are filtered at once.
   package static var capacity: Int { 64 * CE_WIRE_WORDS }
   /// A gate has 15 bits for the number of a wire.
   package static var mostWires: Int { 1 << 15 }
 
-  /// The wires that say something of one action.
+  /// The output wires for one action.
   package struct Action: BitwiseCopyable, Sendable {
-    /// 0 for an action that is not sieved.
+    /// The number of instances, or 0 if the action is not filtered.
     package var instanceCount = 0
     /// The first of the wires that say whether to run each instance. They come in groups of 64.
     package var runs = 0
-    /// Whether to run any instance, and whether any is skipped.
+    /// The wires that say whether any instance has to run, and whether any instance is skipped.
     package var runsAny = 0
     package var skipsAny = 0
 
@@ -31,7 +31,7 @@ package struct Sieve: Sendable {
     package var groupCount: Int { (instanceCount + 63) / 64 }
   }
 
-  /// An instance that is skipped where a wire is true.
+  /// An instance that is skipped in the states where `wire` is true.
   package struct Skip: BitwiseCopyable, Sendable {
     package var action: Int
     package var ordinal: Int
@@ -42,10 +42,11 @@ package struct Sieve: Sendable {
     }
   }
 
-  /// Words of the packed state that are read.
+  /// The number of words of the packed state that the circuit reads.
   package var inputWords: Int
   package var wireCount = 0
-  /// True for a state of which the circuit knows nothing, as its network has another transport than the initial state.
+  /// The wire that is true if the circuit does not apply to a state, because its network has a different transport from
+  /// the initial state.
   package var isForeign = 0
   package var gates: [ce_gate] = []
   package var actions: [Action] = []
@@ -53,7 +54,7 @@ package struct Sieve: Sendable {
 
   package init(inputWords: Int) { self.inputWords = inputWords }
 
-  /// Has all instances of an action run.
+  /// Stops filtering an action, so that all its instances run.
   package mutating func leaveOut(action: Int) {
     actions[action] = Action()
     skips.removeAll { $0.action == action }
@@ -63,8 +64,8 @@ package struct Sieve: Sendable {
 // MARK: In the cache
 
 extension Sieve {
-  /// Nil where there is no such file, or it is damaged, or it is about a system with another `behaviour`. Only the
-  /// build that wrote it can read it.
+  /// Reads a filter from a file. Returns nil if the file is missing or damaged, or belongs to a system with another
+  /// `behaviour`. Only the build that wrote the file can read it.
   package init?(contentsOf path: String, behaviour: () -> UInt64) {
     guard let file = try? ArrayFile(path, isNew: false), let head = try? file.read(Int.self), head.count == 4,
       let gates = try? file.read(ce_gate.self), let actions = try? file.read(Action.self),
@@ -73,13 +74,13 @@ extension Sieve {
     (inputWords, wireCount, isForeign) = (head[0], head[1], head[2])
     (self.gates, self.actions, self.skips) = (gates, actions, skips)
     guard checksum(behaviour()) == head[3] else {
-      // The next search makes a new one.
+      // Delete the file, so that the next search builds a new one.
       unlink(path)
       return nil
     }
   }
 
-  /// A search that looks for the file meanwhile finds all of it or nothing.
+  /// Writes the filter atomically, so a running search finds either the complete file or no file.
   package func write(to path: String, behaviour: UInt64) throws(FileError) {
     let draft = WholeFile.draftName(for: path)
     defer { unlink(draft) }

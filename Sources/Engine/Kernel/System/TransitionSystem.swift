@@ -1,19 +1,21 @@
-/// A specification with its types erased: words, ordinals and functions. All that the engine knows of it.
+/// A type-erased specification, made of machine words, ordinals and functions. This is all that the engine knows about
+/// a specification.
 public struct TransitionSystem {
   /// Constants of the specification and their values, for reports.
   public var constants: [(name: String, value: Value)]
   /// The specification's assumptions about the constants.
   public var assumptions: [String] = []
-  /// Parts of the specification that have no effect, or another than a reader may expect, for the report.
+  /// Remarks for the report about parts of the specification that have no effect, or an unexpected one.
   package var remarks: [(location: SourceLocation, text: String)] = []
   package var omissions: [Omission] = []
-  /// Set if 4f62dfaa left steps of this system out.
+  /// The form of this system in release 4f62dfaa. Set only if that release missed some of its steps.
   package var released: ReleasedForm?
-  /// Whether aa9174d5 gave the handlers or threads of this system another meaning, although with the same actions.
+  /// Whether release aa9174d5 gave this system's handlers or threads a different meaning, although it had the same
+  /// actions.
   package var hasCorrectedHandlers: Bool = false
-  /// Decides again which idle threads may take a request, after fairness has changed. Returns whether any may now.
+  /// Recomputes which idle threads may take a request, after fairness has changed. Returns whether any of them now may.
   package var chooseIdleThreads: ([ActionTable]) -> Bool = { _ in false }
-  /// How a state's bytes are to be read.
+  /// Describes how to interpret the bytes of a state.
   public var layout: Layout
   /// How states are stored.
   @usableFromInline package private(set) var packing: Packing
@@ -24,58 +26,60 @@ public struct TransitionSystem {
   package var quantities: [QuantityTable] = []
   /// The names of the properties that are declared as lemmas.
   package var lemmas: [String] = []
-  /// The properties and the quantities with claims that `Model.checking` has removed.
+  /// The names of the properties, and of the quantities with claims, that `Model.checking` has removed.
   package var unselected: [String] = []
   package var prefixes: UniquePrefixes = UniquePrefixes([])
-  /// Computed values that traces show beside the state.
+  /// Computed values that traces show alongside the state.
   public var views: [StateView] = []
   package var results: [ActionResult] = []
-  /// The state constraint: states outside are checked but neither counted nor explored further.
+  /// The state constraint. States outside it are checked, but are neither counted nor explored further.
   public var isWithinConstraint: (UnsafeRawPointer) -> Bool
-  /// Whether it is legitimate for the system to stop in this state. Elsewhere, no enabled action is a deadlock.
+  /// Whether the system may stop in a state. If it may not, and no action is enabled, the state is a deadlock.
   public var mayStop: (UnsafeRawPointer) -> Bool
-  /// The kinds whose identities may be exchanged for each other, in the order of their declaration.
+  /// The kinds of identities that are interchangeable, in the order of their declaration.
   public var interchangeable: [Layout.IdentityKind]
-  /// Why that cannot be; nil when it can, as far as is known before the search.
+  /// Returns the reason why the identities are not interchangeable, or nil if no reason is known before the search.
   public var flawOfSymmetry: () -> String? = { nil }
-  /// Whether one state of each orbit is to be explored, instead of all.
+  /// Whether to use symmetry reduction, which explores only one state of each orbit.
   public var isSymmetric: Bool
-  /// Whether orbits have the representatives that colour refinement alone gives them, as in checkpoints of 8f98dbf.
+  /// Whether representatives are chosen by colour refinement alone, as in checkpoints written by 8f98dbf.
   package var isRefinedOnly = false
-  /// The layout of a parameter's type, with its values if that is finite.
+  /// Returns the layout of a parameter's type, and its values if the type is finite.
   package var describeParameter: (Any.Type) -> (layout: Layout, domain: Layout.Domain?)? = { _ in nil }
   /// The dependencies between steps. If it is set, the search applies partial-order reduction.
   ///
-  /// Needs a breadth-first search that keeps its states in memory.
+  /// The reduction needs a breadth-first search that keeps its states in memory.
   public var relation: StepRelation?
   /// The fields and messages that a reduced search takes out of the states that it stores.
   package var deadValues = DeadValues()
-  /// Of a system to which these were applied: its actions as they were before.
+  /// The actions as they were before `deadValues` was applied, or nil if it has not been applied.
   package var actionsWithDeadValues: [ActionTable]?
-  /// Nil without a budget for faults.
+  /// The fault budget and its use so far, or nil if there is no fault budget.
   public internal(set) var faultLimits: FaultLimits?
-  /// How the specification's own state is to be read, where something else lies behind it.
+  /// The layout of the specification's own state, if hidden fields have been appended to it.
   package var ownLayout: Layout?
-  /// Leaves unread values out of a search's states; nil if the specification has neither ghost fields nor roles.
+  /// Removes unread values from a search's states. Nil if the specification has neither ghost fields nor roles.
   package var erasure: (any Erasure)?
-  /// Nil if no request can become late.
+  /// Drops late requests from a search's states. Nil if no request can become late.
   package var lateRequests: (any RequestDropping)?
-  /// The view that a search is to apply.
+  /// The view that a search should apply.
   package var abstractView: AbstractView?
-  /// Of a system to which a view was applied: tests the view near a state.
+  /// Tests the view near a state. Set only after a view has been applied to the system.
   package var flawOfView: (([UInt64]) -> Flaw?)?
-  /// Where counters are renumbered: the states of an execution with numbers that grow. Nil where they grow too large.
+  /// Recomputes the states of an execution with counters that keep growing instead of being renumbered. Returns nil if
+  /// they grow too large. Set only if counters are renumbered.
   package var growth: ((_ initial: [UInt64], [Path.Choice]) -> [[UInt64]]?)?
   /// Renumbers the counters of a state.
   package var renumber: ((UnsafeMutableRawPointer) -> Void)?
-  /// The scenario or the token at whose end the system begins, instead of in the specification's initial states.
+  /// The scenario or replay token whose last state replaces the specification's initial states, if any.
   package var start: String?
-  /// The titles of the steps that lead there.
+  /// The titles of the steps that lead to that state.
   package var earlierSteps: [String] = []
-  /// The specification with its constants, and what the model says beside that, as Swift source.
+  /// The specification with its constants, and the model's modifiers, as Swift source code.
   package var declaration: String?
   package var modifiers: [String] = []
-  /// The names by which tokens and checkpoints know the first constants: those of the specification that lists the model.
+  /// The names that tokens and checkpoints use for the first constants. They come from the specification that lists the
+  /// model.
   package var storedSizeNames: [String] = []
 
   public init(
@@ -97,14 +101,14 @@ public struct TransitionSystem {
     self.isSymmetric = isSymmetric
   }
 
-  /// Reads and stores states in another way.
+  /// Replaces the layout and the initial states, and recomputes the packing.
   package mutating func setLayout(_ layout: Layout, initialStates: [[UInt64]]) {
     self.layout = layout
     packing = Packing(layout)
     self.initialStates = initialStates.map { packing.canonical($0) }
   }
 
-  /// Adds a field behind the words of each state. It begins as zeros, and the specification does not see it.
+  /// Appends a field to each state. The field starts as zeros, and the specification cannot see it.
   mutating func addHiddenField(_ field: Layout) {
     let size = layout.words * 8 + field.size
     let whole = Layout(
@@ -118,11 +122,11 @@ public struct TransitionSystem {
   }
 }
 
-/// A value that is calculated from a state, for people.
+/// A value that is computed from a state and shown in traces.
 public struct StateView {
   public var name: String
   public var value: (UnsafeRawPointer) -> Value
-  /// Nil if its type is not finite.
+  /// The layout of the value, or nil if its type is not finite.
   package var layout: Layout?
 
   public init(name: String, value: @escaping (UnsafeRawPointer) -> Value) {
@@ -132,25 +136,25 @@ public struct StateView {
 }
 
 extension TransitionSystem {
-  /// The names of the actions that the user knows of.
+  /// The names of the actions, excluding those that the library added implicitly.
   package var actionNames: [String] { actions.filter { !$0.isImplicit }.map(\.name) }
 
-  /// Whether nothing but the crash of a role can happen, given which actions are enabled.
+  /// Whether no action other than the crash of a role is enabled.
   package func isStuck(_ isEnabled: (_ action: Int) -> Bool) -> Bool {
     actions.indices.allSatisfy { actions[$0].isCrash || !isEnabled($0) }
   }
 
-  /// The states of a path with the numbers that traces show for counters; nil where those are the numbers that are stored.
+  /// The states of a path, with the growing counter values that traces show. Nil if traces show the stored values.
   func growingStates(_ path: Path) -> [[UInt64]]? { growth?(initialStates[path.initial], path.choices) }
 
-  /// A state as traces show it: what is stored, and then the views.
+  /// A state as traces show it: the stored fields, followed by the views.
   package func shownValue(of state: [UInt64]) -> Value {
     let value = layout.value(at: state)
     guard !views.isEmpty, case .record(let fields) = value else { return value }
     return .record(fields + zip(shownNames, views).map { Value.Field(name: $0, value: evaluate($1, state)) })
   }
 
-  /// The names of the views in traces. One that is taken already gets a mark.
+  /// The names of the views in traces. A name that is already taken gets the suffix " (shown)".
   var shownNames: [String] {
     var own = layout
     while case .hidden(_, let shown) = own.kind { own = shown.layout }
@@ -165,92 +169,95 @@ extension TransitionSystem {
     } catch { return .name("fails: \(error.message)") }
   }
 
-  /// A state as it is stored and compared: with its padding and unused payload bytes cleared.
+  /// Returns a state in the form that is stored and compared, with its padding and unused payload bytes cleared.
   public func canonical(_ state: [UInt64]) -> [UInt64] { packing.canonical(state) }
 
   /// Clears the unused payload bytes of a state.
   public func clearBlanks(_ state: UnsafeMutablePointer<UInt64>) { packing.clearUnusedPayloads(state) }
 }
 
-/// One action of a specification. Its instances in a state (one for each combination of its parameters' values) are
-/// numbered from 0: their ordinals.
+/// One action of a specification. In each state, the action has one instance for each combination of parameter values.
+/// The instances are numbered from 0, and these numbers are called ordinals.
 public struct ActionTable {
   /// Writes the successors of `state` under the instances `first..<limit` into the buffer.
   ///
-  /// Returns -1 when it has tried them all, or the ordinal to go on with when the buffer was full.
+  /// Returns -1 if it has tried them all, or the ordinal to continue from if the buffer is full.
   public typealias Expand = (
     _ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int
   ) -> Int
 
   public var name: String
-  /// Where the specification declares it.
+  /// Where the specification declares the action.
   public var location: SourceLocation
   public var expand: Expand { didSet { bare = nil } }
-  /// The function that `expand` wraps, if it adds only a budget for faults and the renumbering of counters.
+  /// The function that `expand` wraps, if the wrapper adds only a fault budget and counter renumbering.
   package var bare: Expand?
   /// How many instances there are to try in a state, enabled or not.
   public var instanceCount: (UnsafeRawPointer) -> Int
   /// The arguments of one instance.
   public var arguments: (_ state: UnsafeRawPointer, _ ordinal: Int) -> [Value]
-  /// An action that may well never be enabled because a model switches it off; coverage does not complain about it.
+  /// Whether a model may switch the action off. Coverage does not warn if an optional action is never enabled.
   public var isOptional: Bool
-  /// Which of its instances may not be passed over for ever.
+  /// The fairness assumption, which says which instances cannot be postponed forever.
   public var fairness: Fairness
-  /// Of which of these that is said, by state and ordinal; nil for all. Asked of enabled instances only.
+  /// Selects the instances that `fairness` applies to, by state and ordinal. Nil selects all. It is called only for
+  /// enabled instances.
   public var isFair: ((UnsafeRawPointer, Int) -> Bool)?
-  /// Whether it is the time-out of a call, and no model has asked for its fairness by name.
+  /// Whether the action is the timeout of a call, and no model has asked for its fairness by name.
   package var isFairOnlyWithoutFault = false
   /// The kind of fault that the action injects; nil for a step of the protocol.
   public var fault: FaultKind?
-  /// Of which instances that is so, by state and ordinal; nil for all.
+  /// Selects the instances that inject `fault`, by state and ordinal. Nil selects all.
   public var isFaulty: ((UnsafeRawPointer, Int) -> Bool)?
   /// Whether `isFaulty` ignores the state.
   package var isFaultyByOrdinal: Bool = false
   /// Whether an instance takes a message off its network; nil for an action that receives none.
   public var takesMessage: ((UnsafeRawPointer, Int) -> Bool)?
-  /// Where the `Network` lies in the state from which it receives.
+  /// The offset in the state of the `Network` from which the action receives.
   @usableFromInline package var networkOffset: Int?
-  /// Identifies its instances across states.
+  /// Identifies the action's instances across states.
   public var identity: InstanceIdentity
-  /// Why it cannot be explored; nil when it can.
+  /// Returns the reason why the action cannot be explored, or nil if it can.
   public var flaw: () -> String?
-  /// The types of its parameters: those of one type are known by the same bytes, whichever action they belong to.
+  /// The types of the action's parameters. Equal values of one type are identified by the same bytes in every action.
   public var parameterTypes: [Any.Type]
-  /// Who takes an instance, where the specification says so.
+  /// Returns the actor of an instance, if the specification names one.
   package var actor: ((_ state: UnsafeRawPointer, _ ordinal: Int, _ arguments: [Value]) -> String)?
   /// The actor, if the specification names one for all instances.
   package var actorName: String?
   /// The type of the actor, if the specification computes it.
   package var actorType: Any.Type?
-  /// Of a step of a program or a service: the offset in the state of the message that an instance takes, if it takes one.
-  /// It drops all other messages that it removes.
+  /// For a step of a program or a service, returns the offset in the state of the message that an instance receives, if
+  /// any. Any other message that the instance removes is dropped.
   package var messageOffset: ((_ state: UnsafeRawPointer, _ ordinal: Int) -> Int?)?
-  /// Of a server: a record of the caller and the target, as they lie in a request. They are its parameter `Fairness.caller`.
+  /// For a server, the layout of a record of a request's caller and target. Together they form the parameter
+  /// `Fairness.caller`.
   package var connection: Layout?
-  /// Whether c4f61c70 lacked it. Such actions come last.
+  /// Whether this is a crash before a reply, which release c4f61c70 lacked. Such actions come last.
   package var isCrashBeforeReply: Bool = false
-  /// Whether aa9174d5 lacked it, too. Such actions come after the other crashes before a reply.
+  /// Whether release aa9174d5 also lacked this crash. Such actions come after the other crashes before a reply.
   package var isAddedCrash: Bool = false
   /// A fault that each instance injects in addition to `fault`. Both count against the fault budget.
   package var secondFault: FaultKind?
-  /// A second name, in a handler with several threads. `put#2.save` is also `put.save`, which thus means any thread.
-  /// The first thread's `put.save` is also `put#1.save`.
+  /// A second name for the action, in a handler with several threads. For example, `put#2.save` is also called
+  /// `put.save`, so that name means any thread. The first thread's `put.save` is also called `put#1.save`.
   package var alias: String?
-  /// The fairness that aa9174d5 gave it, if a model has changed its fairness through `alias`.
+  /// The fairness that release aa9174d5 gave the action, if a model has changed its fairness through `alias`.
   package var fairnessWithoutAlias: Fairness?
-  /// Of the expiry of leases: the fairness that c4f61c70 gave all its instances.
+  /// For the expiry of leases, the fairness that release c4f61c70 gave all instances.
   package var releasedFairness: Fairness?
-  /// Whether it only lets time pass.
+  /// Whether the action only lets time pass.
   package var isTick = false
-  /// Whether it is the crash of a role. Nobody has to crash, so a state in which nothing else can happen is a deadlock.
+  /// Whether the action is the crash of a role. A crash never has to happen, so a state in which only crashes are
+  /// enabled is a deadlock.
   package var isCrash = false
-  /// Whether the library has added it, so that its name means nothing to the user.
+  /// Whether the library added the action, so that its name means nothing to the user.
   package var isImplicit = false
-  /// Where counters are renumbered after each step: `expand` without that.
+  /// A version of `expand` that does not renumber counters. Set only if counters are renumbered after each step.
   package var unnumbered: Expand?
   /// The rate of an instance, in continuous time.
   package var rate: ((_ state: UnsafeRawPointer, _ instance: Int) -> Fraction)?
-  /// In a specification with chance, what the ordinals stand for.
+  /// In a probabilistic specification, the outcomes that the ordinals stand for.
   package var outcomes: OutcomeTable?
 
   public init(
@@ -279,19 +286,19 @@ public struct ActionTable {
 }
 
 extension ActionTable {
-  /// The names by which a model, a formula or a scenario can refer to it.
+  /// The names by which a model, a formula or a scenario can refer to the action.
   package var names: [String] { alias.map { [name, $0] } ?? [name] }
 
-  /// Whether each of its instances is a fault.
+  /// Whether every instance of the action is a fault.
   public var isAlwaysFault: Bool { fault != nil && isFaulty == nil }
 
-  /// The instances that its fairness is about; nil for all.
+  /// Selects the instances that the action's fairness applies to. Nil selects all.
   package var fairPart: ((UnsafeRawPointer, Int) -> Bool)? {
     guard isFairOnlyWithoutFault, let isFaulty else { return isFair }
     return { [isFair] in !isFaulty($0, $1) && isFair?($0, $1) ?? true }
   }
 
-  /// The first enabled instance among some, or -1. Evaluates no effect.
+  /// Returns the first enabled ordinal in `first..<limit`, or -1 if there is none. Does not run any effect.
   package func firstEnabled(in state: UnsafeRawPointer, from first: Int, _ limit: Int) -> Int {
     // With a full buffer, `expand` returns the first enabled ordinal and does not run its effect.
     withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 1) { ordinals in
@@ -309,12 +316,13 @@ extension ActionTable {
 
 /// Identifies an instance of an action across states.
 public enum InstanceIdentity {
-  /// Its ordinal, made of those of its parameters, which have so many values each; the first changes fastest.
+  /// An instance is identified by its ordinal, which combines the ordinals of its parameters. `counts` returns the
+  /// number of values of each parameter. The first parameter changes fastest.
   case ordinals(parameters: Int, counts: () -> [Int])
-  /// Parameters range over what is in the state, and are known by the bytes of their values; those of finite types by
-  /// their ordinals in eight bytes.
+  /// An instance is identified by the bytes of its arguments, because the parameters range over values in the state. An
+  /// argument of a finite type is represented by its ordinal, in eight bytes.
   ///
-  /// `write` copies those of one parameter, `limit` at most, and returns how many there are; -1 where there is no such
+  /// `write` copies up to `limit` bytes of one argument, and returns the number of bytes, or -1 if there is no such
   /// instance.
   case bytes(
     parameters: Int, limit: Int,
@@ -345,13 +353,13 @@ public struct PropertyTable {
   public var name: String
   public var location: SourceLocation
   public var predicate: Predicate
-  /// Whether it is claimed only to support the proof of others.
+  /// Whether the property exists only to help prove other properties.
   public var isStrengthening: Bool
-  /// Whether it speaks of whole behaviours.
+  /// Whether the property is about whole behaviours.
   public var isTemporal: Bool { if case .temporal = predicate { true } else { false } }
   /// The abstract specification and the mapping, if the predicate checks a refinement.
   public var refinement: Refinement?
-  /// Of a step property that has to take steps again: what the specification has written.
+  /// For a step property that has to retake steps, the predicate as the specification wrote it.
   package var writtenPredicate: Predicate?
 
   public init(

@@ -1,10 +1,10 @@
-/// A layout as the first release had it: with the count of each list before its elements.
+/// A layout as the first release stored it, with the count of each list before its elements.
 ///
 /// The fingerprint in a replay token depends on the layout, so this is needed to recognise the tokens of that release.
 struct FirstLayout {
   private(set) var layout: Layout
   private var alignment = 1
-  /// Where the bytes of a value go; none if no part of it is a list.
+  /// The byte ranges to move when converting a value, or nil if the value contains no list.
   private var moves: [(from: Int, to: Int, count: Int)]?
 
   init(_ current: Layout) {
@@ -14,8 +14,8 @@ struct FirstLayout {
     case .enumeration(var enumeration):
       let payloads = enumeration.cases.map { $0.payload.map { FirstLayout($0) } }
       alignment = payloads.compactMap { $0?.alignment }.max() ?? 1
-      // The tag can be placed only as it is today, and bytes do not move by case. So a token is refused if the enum had
-      // another size, or if an initial state has a list with elements inside an enum.
+      // Only today's tag placement is supported, and moves cannot depend on the case. So a token is refused if the enum
+      // had a different size, or if an initial state has a non-empty list inside an enum.
       for (tag, payload) in payloads.enumerated() {
         guard let payload, payload.moves != nil, payload.layout.size <= current.size else { continue }
         enumeration.cases[tag].payload = payload.layout
@@ -45,7 +45,7 @@ struct FirstLayout {
     }
   }
 
-  /// A state of today in this layout.
+  /// Converts a state from the current layout to this one.
   func state(_ current: [UInt64]) -> [UInt64] {
     var state = [UInt64](repeating: 0, count: layout.words)
     state.withUnsafeMutableBytes { target in

@@ -1,15 +1,16 @@
 import DistCheckRuntime
 
-/// A trace as a short text: the choices that were made, and a fingerprint of what they were made in.
+/// A trace encoded as a short string. It holds the choices that were made, and a fingerprint of the system that they
+/// belong to.
 ///
-/// Lower-case letters and digits (Crockford's base 32), five bits each: 32 bits of fingerprint, then the number of the
-/// initial state, then action and ordinal of each step, as variable-length integers; of a lasso at last how many steps come
-/// before its loop.
+/// The string uses lower-case letters and digits (Crockford's base 32), with five bits per character. It starts with
+/// the 32-bit fingerprint. The index of the initial state follows, and then the action and ordinal of each step, all as
+/// variable-length integers. A lasso's token ends with the number of steps before its loop.
 public struct ReplayToken: Equatable, CustomStringConvertible {
   public let description: String
   package let fingerprint: UInt32
   package let path: Path
-  /// Of a lasso.
+  /// The number of steps before the loop, or nil if the trace is not a lasso.
   package let loop: Int?
 
   private static let digits = Array("0123456789abcdefghjkmnpqrstvwxyz".utf8)
@@ -19,6 +20,7 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
     self.loop = loop
     self.path = path
     self.fingerprint = fingerprint
+
     var bytes = (0..<4).map { UInt8(truncatingIfNeeded: fingerprint >> ($0 * 8)) }
     func append(_ number: Int) {
       var rest = number
@@ -28,12 +30,14 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
       }
       bytes.append(UInt8(rest))
     }
+
     append(path.initial)
     for choice in path.choices {
       append(choice.action)
       append(choice.ordinal)
     }
     if let loop { append(loop) }
+
     var text: [UInt8] = []
     var (buffer, filled) = (0, 0)
     for byte in bytes {
@@ -49,12 +53,12 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
     description = String(decoding: text, as: UTF8.self)
   }
 
-  /// The same choices in another system.
+  /// Returns a token with the same choices, and the fingerprint of another system.
   package func forSystem(_ system: TransitionSystem) -> ReplayToken {
     ReplayToken(path, failing: nil, loop: loop, fingerprint: system.fingerprint)
   }
 
-  /// Reads a token; nil when the text is none.
+  /// Parses a token. Returns nil if the text is not a valid token.
   public init?(_ text: String) {
     var bytes: [UInt8] = []
     var (buffer, filled) = (0, 0)
@@ -68,8 +72,10 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
         buffer &= (1 << filled) - 1
       }
     }
+
     guard bytes.count > 4, buffer == 0 else { return nil }
     fingerprint = (0..<4).reduce(0) { $0 | UInt32(bytes[$1]) << ($1 * 8) }
+
     var numbers: [Int] = []
     var (number, shift) = (0, 0)
     for byte in bytes.dropFirst(4) {
@@ -81,6 +87,7 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
         (number, shift) = (0, 0)
       }
     }
+
     guard shift == 0, !numbers.isEmpty else { return nil }
     loop = numbers.count % 2 == 0 ? numbers.removeLast() : nil
     path = Path(
@@ -93,7 +100,7 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
 }
 
 extension TransitionSystem {
-  /// A system as 4f62dfaa made it: without the ends of connections, and without its last actions.
+  /// A system as release 4f62dfaa built it, without the ends of connections and without its last actions.
   package struct ReleasedForm {
     package let layout: Layout
     package let actionCount: Int
@@ -104,7 +111,7 @@ extension TransitionSystem {
     }
   }
 
-  /// The actions as c4f61c70 made them; nil if they are the same.
+  /// The system with the actions that release c4f61c70 built, or nil if they are the same as today's.
   package var uncorrected: TransitionSystem? {
     guard actions.contains(where: { $0.isCrashBeforeReply || $0.releasedFairness?.strength != nil }) else { return nil }
     var earlier = self
@@ -117,7 +124,7 @@ extension TransitionSystem {
     return earlier
   }
 
-  /// The actions as aa9174d5 made them; nil if they are the same.
+  /// The system with the actions that release aa9174d5 built, or nil if they are the same as today's.
   package var beforeHandlerCorrections: TransitionSystem? {
     guard actions.contains(where: { $0.isAddedCrash || $0.fairnessWithoutAlias != nil }) else { return nil }
 
@@ -130,16 +137,16 @@ extension TransitionSystem {
     return earlier
   }
 
-  /// Tells apart systems in which the same choices mean something else: other constants, actions, fairness, layout or
-  /// initial states.
+  /// A hash of the constants, actions, fairness, layout and initial states. It distinguishes systems in which the same
+  /// choices would mean different things.
   public var fingerprint: UInt32 {
-    // An execution is the same one whatever else the budget for faults allows.
+    // Leave out hidden fields, because an execution is the same whatever else the fault budget allows.
     let layout = ownLayout ?? layout
     return fingerprint(
       layout, ownLayout.map { Packing($0) } ?? packing, initialStates.lazy.map { Array($0.prefix(layout.words)) })
   }
 
-  /// Whether a token was made for this system, perhaps before the specification got its last constants.
+  /// Whether a token was made for this system, possibly before the last constants were added to the specification.
   package func accepts(_ token: ReplayToken) -> Bool {
     var earlier = self
     repeat {
