@@ -5,9 +5,9 @@ import Synchronization
 /// Sorts the changes to the projections of predicates into 63 classes, so that one word says which changes the steps of a
 /// state make. All workers share the classes.
 ///
-/// Each part of a projection has a range of classes. A change belongs to the first part that it changes, and gets the next
-/// class that is free for the value which this part has in the projection. The key of a projection tells these values, so with the
-/// key a class stands for one change.
+/// Each part of a projection has its own range of classes. A change belongs to the first part that it affects, and gets
+/// the next free class for that part's value in the projection. A projection's key determines these values, so a key
+/// and a class together identify one change.
 final class ChangeClasses {
   private struct Owner: Hashable {
     var predicate: Int
@@ -19,17 +19,17 @@ final class ChangeClasses {
     let changes: Mutex<[Owner: [UInt64]]> = Mutex([:])
   }
 
-  /// Stands for all changes that have got no class. No answer is remembered for this class.
+  /// The class of all changes that did not get a class of their own. No answer is cached for this class.
   static var unclassified: Int { 63 }
   private let shards: [Shard] = (0..<64).map { _ in Shard() }
   private let ownerCount: Atomic<Int> = Atomic(0)
-  /// By predicate, a bit for each part of its projection.
+  /// For each predicate, a bit for each part in its projection.
   private var parts: [UInt64] = []
 
   /// An estimate of the memory in use.
   var byteCount: Int { 128 * ownerCount.load(ordering: .relaxed) }
 
-  /// Forgets all classes, while no worker is at work. The caller has to forget all patterns and answers, too.
+  /// Forgets all classes. All workers must be idle, and the caller must forget all patterns and answers too.
   func reset(parts: [UInt64]) {
     self.parts = parts
     ownerCount.store(0, ordering: .relaxed)
@@ -40,9 +40,9 @@ final class ChangeClasses {
     shards[slot(hash: mix(owner.word, owner.predicate.word), of: shards.count)]
   }
 
-  /// The changes that some classes stand for in a state; nil if they stand for any change.
+  /// The changes that a set of classes stands for in a state, or nil if the set could stand for any change.
   ///
-  /// - Parameter key: Tells what a part of that state adds to the key of the predicate's projection.
+  /// - Parameter key: Returns the bits that a part of that state contributes to the key of the predicate's projection.
   func changes(in tally: UInt64, of predicate: Int, key: (Int) -> UInt64) -> Set<UInt64>? {
     guard tally >> Self.unclassified == 0 else { return nil }
     let parts = Array(parts[predicate].bits)
@@ -57,7 +57,8 @@ final class ChangeClasses {
   func `class`(of question: ce_question) -> Int {
     let change = question.change
     let owner = Owner(predicate: question.predicate, word: question.owner)
-    // An outcome can lead outside without changing the constraint's projection, while that projection lacks an atom.
+    // While the constraint's projection still lacks an atom, an outcome can leave the constraint without changing that
+    // projection.
     guard change != 0 else { return Self.unclassified }
     return shard(of: owner).changes.withLock { classes in
       let parts = parts[owner.predicate]

@@ -1,12 +1,14 @@
 internal import CDistCheckEngine
 import DistCheckKernel
 
-/// Which counters the value of a part has, as bits: for each kind of counters some ranks, and then the fresh counters of a step.
+/// Represents the counters in a part's value as a bit set. Each kind of counter has bits for its ranks, followed by
+/// bits for the fresh counters of a step.
 ///
-/// Renumbering reads every counter of a state, so rows hold steps without it. The descent renumbers a successor afterwards, if the
-/// union of these sets has a gap. Predicates only compare counters, so the projections of such a step decide their answers all the same.
+/// Renumbering reads every counter in a state, so rows hold steps without it. The descent renumbers a successor
+/// afterwards if the union of these sets has a gap. Predicates only compare counters, so the projections of an
+/// unrenumbered step still determine their answers.
 struct CounterSets {
-  /// How many fresh counters of a step there are bits for.
+  /// The maximum number of fresh counters of one kind in a step.
   private static let freshCount = 3
 
   private var sites: [(part: Int, kind: Int, site: Layout.Site)] = []

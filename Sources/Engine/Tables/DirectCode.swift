@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// The functions of a `TracedSystem` that the tables leave to the compiled code. The other functions keep their rows.
 package struct DirectCode {
-  /// The actions and predicates whose traces have met unknown code, numbered as in `TracedSystem.part(of:)`.
+  /// The actions and predicates whose traces reached unknown code, numbered as in `TracedSystem.part(of:)`.
   var untraceable: Set<Int> = []
   /// The actions that read so much that their rows are seldom used twice.
   var wasteful: Set<Int> = []
@@ -13,15 +13,16 @@ package struct DirectCode {
     untraceable.union(wasteful).sorted().map { code.part(of: $0).name(in: code.system) }
   }
 
-  /// Tables need the state constraint and at least one action.
+  /// The reason why the transition cache cannot be used, if any. It must be able to trace the state constraint and at
+  /// least one action.
   func obstacle(in code: TracedSystem) -> TableObstacle? {
     if untraceable.contains(code.actions.count) { return .untraceable(.constraint, in: code.system) }
     return untraceable.isSuperset(of: code.actions.indices) ? .untraceable(.action(0), in: code.system) : nil
   }
 
-  /// The few actions without which the tables would seldom miss; empty if the misses are spread over all.
+  /// The few actions that cause most of the cache misses. Empty if the misses are spread over all actions.
   ///
-  /// - Parameter traces: By action, how often it was traced for these sources.
+  /// - Parameter traces: How often each action was traced for these source states.
   package static func wastefulActions(traces: [Int], sources: Int) -> Set<Int> {
     let wasteful = Set(traces.indices.filter { 2 * traces[$0] > sources })
     let others = traces.indices.reduce(0) { $0 + (wasteful.contains($1) ? 0 : traces[$1]) }

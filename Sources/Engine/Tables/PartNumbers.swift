@@ -4,18 +4,21 @@ import DistCheckRuntime
 import DistCheckSymmetry
 import Synchronization
 
-/// Numbers for the values of each part, and the keys that these values add to each projection. All workers share the numbers.
+/// Assigns numbers to the values of each part, and computes the bits that each value contributes to the key of each
+/// projection. All workers share the numbers.
 ///
-/// Nobody knows beforehand how many values a part will have. So a part takes the next free bit of the numbered state whenever
-/// its values have doubled. Earlier states have 0 there, and stay as they are. The key of a projection gets its bits in the same way.
+/// The number of values of a part is not known in advance. So a part takes the next free bit of the numbered state
+/// whenever its number of values doubles. Earlier states have 0 in that bit, so they stay valid. The key of a
+/// projection gets its bits in the same way.
 final class PartNumbers {
-  /// A `ValueTable`, and the bits that its numbers have got so far.
+  /// A `ValueTable`, and the bits that have been assigned to its numbers so far.
   private struct Share {
     var values: ValueTable
     var bits = ce_numbers()
   }
 
-  /// Parts that symmetry maps to each other; without symmetry, one part. A new value comes with its images, so they share a lock.
+  /// A set of parts that symmetry maps to each other, or a single part if there is no symmetry. A new value is added
+  /// together with its images, so these parts share a lock.
   private final class Orbit {
     let lock: Mutex<Void> = Mutex(())
     let parts: [Int]
@@ -40,26 +43,26 @@ final class PartNumbers {
   let directBits: Int
   /// Whether a value could not be numbered.
   let isExhausted = Atomic(false)
-  /// A bit for each projection whose keys have run out of bits, and are wrong from then on.
+  /// A bit for each projection whose keys have run out of bits, and are therefore no longer valid.
   let wideProjections = Atomic<UInt64>(0)
-  /// Elements of split lists that have no count.
+  /// The elements of split lists that do not have a count yet.
   let unknownElements = Mutex(SplitList.Elements())
-  /// The words of a state with the counts of its split lists, and without them.
+  /// The number of words in a state with the counts of its split lists, and without them.
   let words: Int
   private let stateWords: Int
   private let splitLists: UnsafeMutableBufferPointer<SplitList>
 
   /// The orbit of each part.
   private var orbits: [Orbit] = []
-  /// Guards the handing out of bits, which happens only when the values of a part have doubled.
+  /// Protects the assignment of bits, which happens only when a part's number of values has doubled.
   private let bitLock: Mutex<Void> = Mutex(())
   private let partition: Partition
   private let thresholds: TableThresholds
   private let values: UnsafeMutablePointer<ValueTable>
   private var valueTableCount = 0
-  /// The share of each part in each projection; nil where a projection has nothing of a part.
+  /// The share of each part in each projection, or nil if the projection contains nothing from the part.
   private let shares: UnsafeMutablePointer<Share?>
-  /// For each projection, the bits of the key that no part has got yet.
+  /// For each projection, the bits of the key that have not been assigned to a part yet.
   private let freeBits: UnsafeMutablePointer<Range<Int>>
   private var records: [PagedMemory] = []
   private var usedBits = 0
@@ -68,7 +71,7 @@ final class PartNumbers {
   let counterSets: CounterSets
   /// For each permutation, the part that each part becomes.
   private let imageParts: [[Int?]]
-  /// Some state, so that the other parts have valid values while one part is permuted.
+  /// An arbitrary state, which gives the other parts valid values while one part is permuted.
   private let example: [UInt64]
 
   init(
@@ -80,9 +83,11 @@ final class PartNumbers {
     (partCount, splitLists) = (partition.owners.count, partition.splitLists)
     (words, stateWords) = (partition.significantBits.count, system.packing.stateWords)
     example = system.initialStates[0] + Array(repeating: 0, count: words - stateWords)
+
     // For states of up to 56 bits, the store's keys are no wider than a packed state.
     mostBits = system.packing.bits <= 56 ? system.packing.bits : thresholds.numberBits
     directBits = system.packing.bits <= 56 ? 56 : thresholds.directBits
+
     let group = system.symmetry.map(SmallGroup.init)
     imageCount = group.map { $0.count + 1 } ?? 0
     imageParts = (0..<(group?.count ?? 0)).map { permutation in
@@ -91,9 +96,11 @@ final class PartNumbers {
         return partition.owners.firstIndex(of: .identity(kind, group!.image(of: index, kind, under: permutation)))
       }
     }
+
     (parts, values) = (.allocate(capacity: partCount), .allocate(capacity: partCount))
     shares = .filled(with: nil, count: projectionCount * partCount)
     freeBits = .allocate(capacity: projectionCount)
+
     for part in 0..<partCount {
       let orbit = Set(imageParts.compactMap { $0[part] } + [part]).sorted()
       orbits.append(orbit[0] < part ? orbits[orbit[0]] : Orbit(parts: orbit, system.symmetry))
@@ -104,6 +111,7 @@ final class PartNumbers {
       records.append(images)
       let counters = try PagedMemory.reserve(values: most, bytes: 4)
       records.append(counters)
+
       let capacity = min(
         most, projections.byteCount / (8 * projectionCount), counters.byteCount / 4,
         images.byteCount / max(1, 24 * imageCount))
@@ -133,17 +141,18 @@ final class PartNumbers {
   /// A running estimate of the memory in use.
   let byteCount = Atomic(0)
 
-  /// Gives a part of a state the value with a number. Needs no lock.
+  /// Writes the value with the given number into one part of a state. Needs no lock.
   @inline(__always)
   func write(_ number: Int, of part: Int, to state: UnsafeMutablePointer<UInt64>) {
     values[part].write(number, to: state)
   }
 
-  /// Writes the split lists of a state whose parts were written.
+  /// Rebuilds the split lists of a state from its counts, after its parts have been written.
   @inline(__always)
   func composeLists(in state: UnsafeMutablePointer<UInt64>) { for list in splitLists { list.compose(in: state) } }
 
-  /// Counts the elements of a state's split lists. Returns false if one is unknown, which exhausts the numbers.
+  /// Counts the elements of a state's split lists. If an element is unknown, marks the numbers as exhausted and returns
+  /// false.
   func countElements(in state: UnsafeMutablePointer<UInt64>) -> Bool {
     guard words > stateWords else { return true }
     (state + stateWords).update(repeating: 0, count: words &- stateWords)
@@ -157,13 +166,14 @@ final class PartNumbers {
     return areKnown
   }
 
-  /// Exhausts the numbers, so that new tables with a count for the element take over.
+  /// Records an unknown element and marks the numbers as exhausted, so that new tables with a count for the element
+  /// take over.
   func note(unknown element: UInt64, of list: ce_split) {
     unknownElements.withLock { _ = $0[list.offset, default: []].insert(element) }
     isExhausted.store(true, ordering: .releasing)
   }
 
-  /// The number of the value that a part has in a state; nil if it is new and cannot get one.
+  /// The number of a part's value in a state, or nil if the value is new and cannot be numbered.
   func number(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
     if let number = values[part].number(in: state), number < values[part].publishedCount { return number }
     return orbits[part].locked {
@@ -212,7 +222,7 @@ final class PartNumbers {
   // MARK: Under the lock of an orbit
 
   private func findOrAdd(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
-    // A value may have been left without its images.
+    // Once the numbers are exhausted, a value may have been added without its images.
     if imageCount > 0 && isExhausted.load(ordering: .relaxed) { return nil }
     return values[part].number(in: state) ?? add(part, state)
   }
@@ -224,6 +234,7 @@ final class PartNumbers {
       isExhausted.store(true, ordering: .releasing)
       return nil
     }
+
     let number = values[part].add(state)
     EngineBug.require(number >> parts[part].bits.count == 0, "the number of a value does not fit the bits of its part")
     byteCount.add(values[part].bytesPerValue + 8 * projectionCount + 24 * imageCount, ordering: .relaxed)
@@ -231,6 +242,7 @@ final class PartNumbers {
     for projection in 0..<projectionCount {
       parts[part].projections[number * projectionCount + projection] = makeKey(of: projection, part, in: state)
     }
+
     guard let group = orbits[part].group else { return number }
     var (value, image) = (example, example)
     write(number, of: part, to: &value)
@@ -239,6 +251,7 @@ final class PartNumbers {
       parts[part].images[number * imageCount + index] = ce_deposit_number(other.word, parts[target].bits)
       parts[part].ranks[number * imageCount + index] = Self.rank(of: other, in: target)
     }
+
     note(image: 0, part, number)
     for permutation in imageParts.indices {
       group.permute(value, by: permutation, into: &image)
@@ -253,8 +266,9 @@ final class PartNumbers {
     return number
   }
 
-  /// The rank of an image has the numbers of its parts as four digits of 15 bits, the first part's highest. The image with the
-  /// least rank thus has its identities sorted, so that fewer combinations of values need rows. Ties and overflows do no harm.
+  /// The rank of an image holds the numbers of its parts as four 15-bit digits, with the first part's digit highest.
+  /// The image with the lowest rank therefore has its identities sorted, so fewer combinations of values need rows.
+  /// Ties and overflows are harmless.
   private static func rank(of number: Int, in part: Int) -> UInt64 { number.word << (15 * (3 - part % 4)) }
 
   /// Gives a part another bit, if its next number needs one.
@@ -282,6 +296,7 @@ final class PartNumbers {
   private func makeKey(of projection: Int, _ part: Int, in state: UnsafePointer<UInt64>) -> UInt64 {
     let share = shares + (projection &* partCount &+ part)
     guard share.pointee != nil else { return 0 }
+
     var number = share.pointee!.values.number(in: state)
     if number == nil {
       let count = share.pointee!.values.count
@@ -308,6 +323,7 @@ final class PartNumbers {
       let bits = (0..<partCount).compactMap { shares[projection * partCount + $0]?.bits.low }
       EngineBug.require(bits.reduce(0, |) == bits.reduce(0, &+), "two parts share a bit of a projection")
     }
+
     var state = example
     for part in 0..<partCount {
       for number in stride(from: values[part].count - 1, through: 0, by: -1 - values[part].count / 8) {
@@ -323,10 +339,11 @@ final class PartNumbers {
     }
   }
 
-  /// Says which atoms a projection consists of, and computes its keys anew.
+  /// Sets the atoms that a projection consists of, and recomputes its keys.
   func define(projection: Int, atoms: Set<Int>, keyBits: Int) throws(OutOfMemory) {
     freeBits[projection] = 0..<min(keyBits, thresholds.projectionBits)
     wideProjections.bitwiseAnd(~(1 << projection), ordering: .relaxed)
+
     var state = example
     for part in 0..<partCount {
       let (index, bits) = (projection * partCount + part, partition.bits(of: part, where: atoms.contains))
@@ -338,6 +355,7 @@ final class PartNumbers {
       if bits.contains(where: { $0 != 0 }) {
         shares[index] = Share(values: try ValueTable(bits: bits, capacity: thresholds.mostValues))
       }
+
       for number in 0..<values[part].count {
         write(number, of: part, to: &state)
         parts[part].projections[number * projectionCount + projection] = makeKey(of: projection, part, in: state)

@@ -4,21 +4,23 @@ import DistCheckRuntime
 
 /// How the bytes of a state are divided into *parts*, whose values get numbers, and into *fields*, of which projections consist.
 ///
-/// All that maps and roles hold for one identity is a part. So is each network, bag or set, and each other large variable. Small
-/// variables share a part if one action writes them together. A field is a variable across all keys of its maps: `log` of all servers. The
-/// length of a list is a field of its own, since a state constraint often reads nothing else.
+/// Everything that maps and roles hold for one identity forms a part. So does each network, bag or set, and every other
+/// large variable. Small variables share a part if one action writes them together. A field is a variable across all
+/// keys of its maps, such as the `log` of all servers. The length of a list is a separate field, because a state
+/// constraint often reads nothing else.
 ///
-/// Without symmetry, the division decides only how often rows are used again. Under symmetry, the image of a part must depend on no
-/// other part. The order of permuted messages depends on the transport, so a network then has its transport in its own part.
+/// Without symmetry, the division only affects how often rows are reused. Under symmetry, the image of a part must not
+/// depend on any other part. The order of permuted messages depends on the transport, so each network's transport is
+/// then in the same part as its messages.
 final class Partition {
   enum Owner: Hashable {
     case identity(Layout.IdentityKind, Int)
     case variable(offset: Int)
-    /// Small variables, by the offset of one of them.
+    /// A group of small variables, identified by the offset of one of them.
     case small(offset: Int)
     /// Bytes that every step reads and none changes: the transports of networks, and the marks of erased values.
     case constants
-    /// The elements of a split list that are of one case and name no identity.
+    /// The elements of a split list that belong to one enum case and mention no identity.
     case elements(offset: Int, case: Int?)
   }
 
@@ -27,7 +29,7 @@ final class Partition {
     /// The atom's part; -1 for the bytes of a split list, which belong to no part.
     var part: Int
     var field: Int
-    /// The offset of an element's count; each is an atom of its own.
+    /// The offset of an element's count. Each count is a separate atom.
     var element: Int?
   }
 
@@ -38,7 +40,7 @@ final class Partition {
   let atoms: [Atom]
   /// The taint of each byte of a state; 0 for a byte without significant bits.
   let taints: [UInt8]
-  /// A mask over a state and the counts behind it.
+  /// A mask over a state and the counts that follow it.
   let significantBits: [UInt64]
   let splitLists: UnsafeMutableBufferPointer<SplitList>
   /// The field that holds the totals of the split lists.
@@ -48,7 +50,7 @@ final class Partition {
   /// Fails if a state has too many parts or fields.
   ///
   /// - Parameters:
-  ///   - elements: Nil where no list is to be split.
+  ///   - elements: The known elements of the lists to split, or nil if no list should be split.
   ///   - writes: The bytes that each action was seen to change.
   init?(_ system: TransitionSystem, _ elements: SplitList.Elements?, writes: [Set<Int>]) {
     var bits = Packing.significantBits(CounterSets.widened(system.layout)).withUnsafeBytes(Array.init)
@@ -60,13 +62,16 @@ final class Partition {
       places.visit(system.layout, at: 0, owner: nil, field: "")
     }
     places.joinSmallVariables(writes)
+
     var lists = elements.map { places.splitLists($0, example: system.initialStates[0]) } ?? []
     splitNetworks = places.lists.filter { $0.list.links != nil && places.bytes[$0.offset].owner == nil }
     if system.isSymmetric { places.joinTransportsWithMessages() }
+
     // The last element of a list is read as a whole word.
     let padding = lists.isEmpty ? 0 : 8 + -places.bytes.count & 7
     bits += Array(repeating: 255, count: places.bytes.count - bits.count) + Array(repeating: 0, count: padding)
     significantBits = bits.withUnsafeBytes { Array($0.bindMemory(to: UInt64.self)) }
+
     let used = bits.indices.filter { bits[$0] != 0 }.map { places.bytes[$0] }
     let (all, fields) = (used.compactMap(\.owner).withoutRepetitions, used.map(\.field).withoutRepetitions)
     let owners = all.filter(\.isIdentity) + all.filter { !$0.isIdentity }
@@ -77,6 +82,7 @@ final class Partition {
         part: places.bytes[byte].owner.flatMap(owners.firstIndex) ?? -1,
         field: fields.firstIndex(of: places.bytes[byte].field)!, element: isElement ? byte : nil)
     }
+
     let atoms = atomOfByte.compactMap { $0 }.withoutRepetitions
     (self.owners, self.atoms, totals) = (owners, atoms, fields.firstIndex(of: Places.totals))
     taints = atomOfByte.map { $0.map { UInt8(clamping: atoms.firstIndex(of: $0)! + 1) } ?? 0 }
@@ -90,12 +96,12 @@ final class Partition {
     splitLists.deallocate()
   }
 
-  /// Whether all split networks have a growing transport. Counts say nothing of an order.
+  /// Whether all split networks have a growing transport. This is required because counts do not record an order.
   func keepsSets(in state: UnsafeRawPointer) -> Bool { splitNetworks.allSatisfy { $0.list.isSet(state + $0.offset) } }
 
   func atoms(ofField field: Int?) -> Set<Int> { Set(atoms.indices.filter { atoms[$0].field == field }) }
 
-  /// The significant bits of some atoms, by word of a state.
+  /// The significant bits of the selected atoms of a part, as one mask for each word of a state.
   func bits(of part: Int, where isWanted: (_ atom: Int) -> Bool = { _ in true }) -> [UInt64] {
     var bits = significantBits
     let wanted = [false] + atoms.indices.map { atoms[$0].part == part && isWanted($0) }
@@ -135,14 +141,16 @@ private struct Places {
     for byte in offset..<offset + size { bytes[byte] = (owner, field) }
   }
 
-  /// A split network has no part, and only one kind of transport.
+  /// Puts each transport into the same part as its messages. A split network has no part and only one kind of
+  /// transport, so its transport stays with the constants.
   mutating func joinTransportsWithMessages() {
     for (transport, length) in transports {
       for byte in transport { bytes[byte].owner = bytes[length].owner ?? .constants }
     }
   }
 
-  /// Variables that no action was seen to change share a part, too.
+  /// Joins the small variables that an action writes together into one part. Variables that no action was seen to
+  /// change also share a part.
   mutating func joinSmallVariables(_ writes: [Set<Int>]) {
     func smallOwners(_ offsets: some Sequence<Int>) -> Set<Partition.Owner> {
       Set(offsets.compactMap { if case .small? = bytes[$0].owner { bytes[$0].owner } else { nil } })
@@ -165,6 +173,7 @@ private struct Places {
         return nil
       }
       assign(offset, size, nil, "list \(offset)")
+
       let (elements, first) = (known[offset, default: []].sorted(), bytes.count)
       for var element in elements {
         var survey = ElementSurvey()
@@ -172,6 +181,7 @@ private struct Places {
         let owner = survey.identities.first(where: parts.contains) ?? .elements(offset: offset, case: survey.firstCase)
         bytes.append((owner, "element \(offset) \(survey.firstCase ?? -1)"))
       }
+
       let owners = bytes[first...].map(\.owner)
       let distinct = owners.withoutRepetitions
       let totals = owners.map { bytes.count + distinct.firstIndex(of: $0)! }
@@ -180,7 +190,7 @@ private struct Places {
     }
   }
 
-  /// - Parameter owner: Nil as long as no map encloses the value, and no variable with a part of its own.
+  /// - Parameter owner: Nil until the value is inside a map, or inside a variable that has its own part.
   mutating func visit(_ layout: Layout, at offset: Int, owner given: Partition.Owner?, field: String) {
     var owner = given
     if given == nil {
@@ -196,6 +206,7 @@ private struct Places {
           bits > Self.mostSmallBits || layout.feature == .processes ? .variable(offset: offset) : .small(offset: offset)
       }
     }
+
     switch layout.kind {
     case .record(let fields):
       for (index, inner) in fields.enumerated() {

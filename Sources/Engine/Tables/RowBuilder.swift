@@ -1,13 +1,14 @@
 internal import CDistCheckEngine
 import DistCheckRuntime
 
-/// Gathers the outcomes, steps and edges of a row, and writes the row as `tables.h` draws it. Each thread has its own builder.
+/// Gathers the outcomes, steps and edges of a row, and writes the row in the layout that `tables.h` describes. Each
+/// thread has its own builder.
 struct RowBuilder {
-  /// The most outcomes of a row, and the most instances that it passes on to its edges.
+  /// The maximum number of outcomes in a row, and of instances that a row passes on to its edges.
   static var capacity: Int { Int(CE_MOST_OUTCOMES) }
-  /// Words that a worker takes from the tables at a time.
+  /// The number of words that a worker reserves from the tables at a time.
   private static var chunk: Int { 1024 }
-  /// Words of outcomes and their questions.
+  /// The maximum number of words for outcomes and their questions.
   private static var mostWords: Int { 8 * capacity }
 
   /// For each projection, how the next outcome changes the key.
@@ -26,7 +27,7 @@ struct RowBuilder {
   private let pattern = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords + 2 * capacity)
   private let lists = UnsafeMutablePointer<Int>.allocate(capacity: Int(CE_MOST_DIMENSIONS))
   private var free = (patterns: 0..<0, bodies: 0..<0, entries: 0)
-  /// The words that the direct rows of each batch use again.
+  /// The words that are reused for the direct rows of each batch.
   private var directMemory: Range<Int> = 0..<0
 
   func deallocate() {
@@ -51,7 +52,7 @@ struct RowBuilder {
   mutating func discard() { isUnfit = true }
 
   mutating func add(_ instances: Instances, toEdge dimension: Int) {
-    // A path with the same dimension twice would have no end.
+    // A path that used the same dimension twice would never end.
     guard deferredCount < Self.capacity, known &>> dimension.word & 1 == 0 else { return isUnfit = true }
     deferred[deferredCount] = (instances, dimension)
     deferredCount &+= 1
@@ -65,6 +66,7 @@ struct RowBuilder {
     guard header.outcomeCount < Self.capacity, outcomeWords &+ 2 * Int(CE_MOST_DIMENSIONS) < Self.mostWords else {
       return isUnfit = true
     }
+
     if projections & 1 == 0 { questions[0] = ce_question() }
     let kind = change.map { $0.low | $0.high == 0 ? CE_UNCHANGED : CE_STEP } ?? CE_OUTSIDE
     var outcome = ce_outcome(
@@ -77,10 +79,12 @@ struct RowBuilder {
       next &+= 2
       outcome.questionCount &+= 1
     }
+
     outcomes[outcomeWords] = unsafeBitCast(outcome, to: UInt64.self)
     outcomeWords = next
     header.outcomeCount &+= 1
     if change == nil { header.outsideCount &+= 1 }
+
     guard let change, kind == CE_STEP else { return }
     steps[Int(header.stepCount)] = ce_step(
       change: change, constraintChange: UInt32(questions[0].change), action: UInt32(action))
@@ -104,7 +108,7 @@ struct RowBuilder {
 
   /// Writes a row without edges for one source. Its pattern would seldom recur, so it is not shared, and its changes get no classes.
   ///
-  /// - Parameter used: The words of the direct rows that are still needed.
+  /// - Parameter used: The number of words occupied by direct rows that are still needed.
   mutating func writeDirect(to tables: TransitionTables, used: inout Int) -> Row? {
     let tallyWords = tables.shared.pointee.tallyCount &* ce_tally.words
     let patternWords = describe(tables.shared)
@@ -116,6 +120,7 @@ struct RowBuilder {
       guard let first = tables.allocate(words: size) else { return nil }
       directMemory = first..<first + size
     }
+
     let start = directMemory.lowerBound &+ used
     used &+= words
     let row = Row(pattern: start &+ tallyWords, body: start &+ tallyWords &+ patternWords)
@@ -153,12 +158,14 @@ struct RowBuilder {
     return next
   }
 
-  /// The offset of a pattern that equals `pattern`. Few rows have a new one, so patterns stay in the processor's cache.
+  /// Finds or adds a shared pattern that equals `pattern`, and returns its offset. Few rows have a new pattern, so
+  /// patterns stay in the processor's cache.
   private mutating func share(_ count: Int, _ tables: TransitionTables) -> Int? {
     let (rows, tallyCount) = (tables.shared.pointee.rows!, tables.shared.pointee.tallyCount)
     let tag = RowTag(hashOfPattern: hash(pattern, width: count)).word
     let found = Int(ce_find_row(tables.shared, tag))
     if found != 0 && equal(rows + found, pattern, width: count) { return found }
+
     let tallyWords = tallyCount * ce_tally.words
     guard let start = Self.take((tallyWords + count + 7) & -8, from: &free.patterns, tables) else { return nil }
     (rows + start).update(repeating: 0, count: tallyWords)

@@ -1,7 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckKernel
 
-/// Checks that the index and the rows are as `tables.h` draws them, because C reads them without bounds. No worker is at work.
+/// Checks that the index and the rows have the layout that `tables.h` describes, because the C code reads them without
+/// bounds checks. All workers must be idle.
 struct RowCheck {
   let tables: ce_tables
   let usedWords: Int

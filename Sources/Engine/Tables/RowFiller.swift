@@ -2,12 +2,12 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Runs the specification for what a descent does not find in the tables. Each thread has its own filler.
+/// Runs the specification whenever a descent misses in the transition cache. Each thread has its own filler.
 ///
-/// A row belongs to an edge and to the value of that edge's dimension. The row knows the dimensions on its path from the
-/// first edge, and runs the instances that the edge lists. An instance that touches nothing else does the same in all
-/// states with these values, so it becomes an outcome of the row, or is disabled for good. Every other instance goes to
-/// a new edge. The choice of that edge decides only how many rows there will be.
+/// A row belongs to an edge and to a value of that edge's dimension. The row knows the dimensions on its path from the
+/// first edge, and runs the instances that the edge lists. An instance that touches nothing else behaves the same in
+/// all states with these values, so it either becomes an outcome of the row or is known to be disabled. Every other
+/// instance is passed to a new edge. The choice of that edge affects only the number of rows.
 struct RowFiller {
   private enum Task {
     case fill(tag: RowTag)
@@ -24,7 +24,7 @@ struct RowFiller {
   private(set) var filledRows = 0
   /// Successors in the last descent that violate an invariant or reach a goal.
   private(set) var findings: [(property: Int, state: [UInt64])] = []
-  /// How often the answer of each predicate was not known.
+  /// For each predicate, how often its answer was not cached.
   let evaluations = UnsafeMutableBufferPointer<Int>.copy(of: Array(repeating: 0, count: Int(CE_MOST_DIMENSIONS)))
   /// How often each action was traced since the rows were cleared.
   let traceCounts: UnsafeMutablePointer<Int>
@@ -43,7 +43,7 @@ struct RowFiller {
   private let siblings: UnsafeMutableBufferPointer<UInt64>
   private let partCount: Int
   private let memory: ScratchMemory = ScratchMemory()
-  /// The state that was needed last, and the numbers of its parts.
+  /// The most recently restored state, and the numbers of its parts.
   private let state: UnsafeMutablePointer<UInt64>
   private let stateNumbers: UnsafeMutablePointer<UInt64>
   private var row = RowBuilder()
@@ -124,6 +124,7 @@ struct RowFiller {
         filler.pointee.performTask($0)
       }
     }
+
     if isDone { return filler.pointee.result }
     var element: UInt64 = 0
     if ce_trace_is_incomplete(), let list = ce_unlisted_element(&element) {
@@ -175,7 +176,7 @@ struct RowFiller {
     return true
   }
 
-  /// Computes the successor of an outcome once more. False if the specification is not deterministic.
+  /// Recomputes the successor of an outcome. Returns false if the specification turns out to be nondeterministic.
   private mutating func take(_ offset: UInt32) -> Bool {
     let outcome = descent.pointee.outcome(at: offset)
     let (action, ordinal) = (Int(outcome.action), Int(outcome.ordinal))
@@ -193,10 +194,12 @@ struct RowFiller {
     if !isStep { renumber?(tracer.successor) }
     tracer.know(1 << (partCount &+ predicate))
     var (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
+
     guard touched != nil else {
       if holds == tables.code.predicates[predicate].isUsuallyTrue { return CE_YES }
       return predicate == 0 || outcome != 0 && noteFinding(predicate) ? CE_NO : CE_NO_ANSWER
     }
+
     guard isExploring else { return CE_NO_ANSWER }
     var wanted = Set<Int>()
     while let atom = touched, !wanted.contains(atom) {
@@ -205,14 +208,17 @@ struct RowFiller {
       tracer.ignoreAtoms(where: wanted.contains)
       (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
     }
-    // A wish that adds nothing would be made for ever.
+
+    // A wish that adds nothing would be repeated forever.
     if wanted.isSubset(of: tables.projections[predicate]) { tables.giveUp() }
     wish(.predicate(predicate, reads: wanted))
-    // The descent goes on, so that it makes all its wishes at once. This answer is forgotten when the wishes are granted.
+    // Let the descent continue, so that it makes all its wishes at once. This answer is forgotten when the wishes are
+    // granted.
     return holds || predicate > 0 ? CE_YES : CE_NO
   }
 
-  /// Returns false for a step property, whose finding has to name the instance in the canonical form of the source.
+  /// Records a finding in the successor. Returns false for a step property, because its finding has to name the
+  /// instance in the canonical form of the source state.
   private mutating func noteFinding(_ predicate: Int) -> Bool {
     guard predicate < tables.code.firstStepProperty, let property = tables.code.predicates[predicate].property else {
       return false
@@ -234,7 +240,7 @@ struct RowFiller {
     return true
   }
 
-  /// Evaluates the step properties among some predicates, or the others.
+  /// Evaluates either the step properties or the state properties among the given predicates.
   private mutating func evaluate(directly predicates: UInt64, areOfSteps: Bool) -> Bool {
     let steps = UInt64.max << tables.code.firstStepProperty
     return (predicates & (areOfSteps ? steps : ~steps)).bits.allSatisfy { predicate in
@@ -257,6 +263,7 @@ struct RowFiller {
     for instances in list {
       guard isDirect ? runDirectly(instances.action, tables) : run(instances, list.known, tables) else { return nil }
     }
+
     guard !row.isUnfit else {
       tables.giveUp()
       return nil
@@ -282,7 +289,7 @@ struct RowFiller {
     return true
   }
 
-  /// Adds some instances to the row: as outcomes, or to its edges.
+  /// Adds instances to the row, either as outcomes or on its edges.
   private mutating func run(_ instances: Instances, _ known: UInt64, _ tables: TransitionTables) -> Bool {
     let (action, limit) = (instances.action, instances.isOpen ? Int.max : instances.first &+ 1)
     var first = instances.first
@@ -291,13 +298,14 @@ struct RowFiller {
       traceCounts[action] &+= 1
       let run = tracer.run(action, from: first, to: limit)
       guard run.ordinal == nil || tables.numbers.countElements(in: tracer.successor) else { return false }
+
       if let atom = run.unknownAtom {
         if instances.isOpen { return split(action, from: first, known) }
         row.add(instances, toEdge: dimension(for: atom, of: instances, run, known))
         return true
       }
       if let ordinal = run.ordinal {
-        // A projection can show what is written, but the change needs the number of the whole part.
+        // A projection may cover what is written, but computing the change needs the number of the whole part.
         let changed = changedDimensions
         let unknownParts = changed & ~known & (1 << partCount &- 1)
         if unknownParts != 0 {
@@ -311,7 +319,7 @@ struct RowFiller {
     return true
   }
 
-  /// Takes the instances of an action one by one, if the known dimensions say how many there are.
+  /// Handles the instances of an action one by one, if the known dimensions determine how many there are.
   private mutating func split(_ action: Int, from first: Int, _ known: UInt64) -> Bool {
     let count = max(first, tracer.instanceCount(of: action))
     let beyond = tracer.run(action, from: count, to: .max)
@@ -327,8 +335,9 @@ struct RowFiller {
     return (first..<count).allSatisfy { run(Instances(action: action, first: $0), known, tables) }
   }
 
-  /// The dimension that an instance gets to know next: the part of the atom that it has touched. But an instance that
-  /// reads a field of several identities gets a projection of that field, since the same combination of their parts seldom recurs.
+  /// Chooses the next dimension for an instance. This is usually the part of the atom that it touched. However, an
+  /// instance that reads one field of several identities gets a projection of that field, because the same combination
+  /// of their parts seldom recurs.
   private mutating func dimension(for atom: Int, of instance: Instances, _ run: Tracer.Run, _ known: UInt64) -> Int {
     let (part, field) = (atoms[atom].part, atoms[atom].field)
     guard part >= 0 else {
@@ -336,6 +345,7 @@ struct RowFiller {
       row.discard()
       return 0
     }
+
     if siblings[part] == 0 || run.ordinal != nil && changedDimensions >> part & 1 == 1 { return part }
     let isElement = atoms[atom].element != nil
     if !isElement && siblings[part] & known & ~tables.constantParts == 0 {
@@ -346,6 +356,7 @@ struct RowFiller {
         return part
       }
     }
+
     let projections = tables.projections
     let projection = projections[tables.code.predicates.count...].firstIndex { $0.contains(atom) }
     let asked = isElement ? tracer.askedAtoms.filter { atoms[$0].field == field } : []
@@ -372,13 +383,15 @@ struct RowFiller {
     return changed
   }
 
-  /// A successor outside the constraint gets no numbers. Most values would otherwise belong to no state that is stored.
+  /// Adds an instance's outcome to the row. A successor outside the constraint gets no numbers, because most values
+  /// would otherwise belong to no stored state.
   private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64, _ tables: TransitionTables) -> Bool
   {
     packing.clearUnusedPayloads(tracer.successor)
     let (numbers, questions) = (tables.numbers, row.questions)
     let asked = changed &>> partCount.word & (descent.pointee.tables.pointee.askedPredicates | 1)
     for projection in asked.bits { questions[projection] = ce_question() }
+
     let isNumbered = changed == 0 || tables.numbersAll || tracer.evaluate(0, isStep: false, isTraced: false).holds
     var change = ce_numbers()
     for part in (changed & (1 &<< partCount.word &- 1)).bits {
@@ -397,6 +410,7 @@ struct RowFiller {
           before[projection] ^ (after?[projection] ?? numbers.key(of: projection, part, in: tracer.successor))
       }
     }
+
     row.add(
       action, ordinal, change: isNumbered ? change : nil, projections: asked,
       firstStepProperty: tables.code.firstStepProperty

@@ -27,7 +27,7 @@ extension RowTag {
   init(hashOfPattern hash: UInt64) { word = 1 << CE_KEY_BITS | hash >> CE_OFFSET_BITS }
 }
 
-/// One instance of an action, or all from one ordinal on if the range `isOpen`.
+/// One instance of an action or, if `isOpen` is true, all instances from `first` onwards.
 struct Instances {
   let word: UInt64
   var first: Int { Int(UInt32(truncatingIfNeeded: word)) }
@@ -112,7 +112,7 @@ extension ce_tables {
     UnsafeMutableRawPointer(rows + row.body + pattern(of: row).edgeCount) + number &* MemoryLayout<ce_step>.size
   }
 
-  /// Where the record of a source has the value of a dimension.
+  /// The position of a dimension's value in the record of a source state.
   func position(of dimension: Int) -> UInt32 {
     UInt32(
       tallyCount &* ce_tally.words &+ (dimension < partCount ? projectionCount &+ dimension : dimension &- partCount))

@@ -4,9 +4,9 @@ import DistCheckRuntime
 
 /// A set or a bag that only grows, and whose elements the tables treat as variables; see `tracing.h`.
 ///
-/// Behind the state there is a byte for each known element, which says how often the list has it. One more byte for
-/// each owner of elements has their total. The totals belong to the projection of the state constraint, so the
-/// specification's code takes each step that makes the list longer than before, and fails where it is full.
+/// The state is followed by one byte for each known element, which counts its occurrences in the list. One more byte
+/// for each owner of elements holds their total. The totals belong to the state constraint's projection. So the
+/// specification's code runs for each step that makes the list longer than ever before, and fails if the list is full.
 struct SplitList {
   /// The elements that each list is known to hold in some state, by the list's offset.
   typealias Elements = [Int: Set<UInt64>]
@@ -72,7 +72,7 @@ struct ElementSurvey {
   private(set) var identities: [Partition.Owner] = []
   private(set) var firstCase: Int?
 
-  /// Overwrites the value.
+  /// Collects the identities and the first case in a value. The value is overwritten in the process.
   mutating func visit(_ layout: Layout, at value: UnsafeMutableRawPointer) {
     if let kind = layout.identity { return identities.append(.identity(kind, Int(value.load(as: UInt8.self)))) }
     var fields: [Layout.Field] = []

@@ -2,7 +2,8 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckSymmetry
 
-/// Tests the facts on which the tables rely against the compiled code, in single states. Each thread has its own comparison.
+/// Tests the facts that the transition cache relies on, by comparing single states with the compiled code. Each thread
+/// has its own comparison.
 package final class TableComparison {
   /// The raw value names the fact in a report.
   package enum Fact: String {
@@ -10,13 +11,15 @@ package final class TableComparison {
     case splitLists = "the elements of a set"
     /// The image of a state consists of the images of its parts, and all images have one representative.
     case images = "the images of a state under symmetry"
-    /// An instance does the same in all states that agree in the dimensions of its row. Counters are renumbered part by part.
+    /// An instance behaves the same in all states that agree on the dimensions of its row. Counters are renumbered part
+    /// by part.
     case steps = "the steps of a state"
     /// The tallies of a state count its steps by action.
     case counts = "the number of enabled instances"
-    /// With the key of a projection, a class stands for one change, and the tallies of a state have the classes of all its steps.
+    /// A projection's key and a class together identify one change, and the tallies of a state contain the classes of
+    /// all its steps.
     case classes = "how a step changes what a property reads"
-    /// The key of a projection decides the value of its property.
+    /// The key of a projection determines the value of its property.
     case answers = "the value of a property"
   }
 
@@ -32,7 +35,7 @@ package final class TableComparison {
     var choice: Path.Choice
     var target: [UInt64]
     var kind: Int
-    /// Whether another block has found the target, and has reported its findings.
+    /// Whether another block has already stored the target and reported its findings.
     var isStored: Bool = false
   }
 
@@ -67,7 +70,7 @@ package final class TableComparison {
     let result = unlessFailing { [self] in
       falseFact(at: source, Array(listed), tallies).map(Result.contradicts) ?? .agrees
     }
-    // Another worker can have outdated the tables meanwhile.
+    // Another worker may have made the tables outdated in the meantime.
     return worker.isReliable ? result ?? .contradicts(.steps) : .postponed
   }
 
@@ -106,7 +109,7 @@ package final class TableComparison {
 
   // MARK: Split lists and symmetry
 
-  /// A state with new counts; nil if it has an element that the tables have never met.
+  /// Recomputes the element counts of a state. Returns nil if the state has an element that the tables have never seen.
   private func counted(_ given: [UInt64]) -> [UInt64]? {
     var state = Array(given.prefix(packing.stateWords) + repeatElement(0, count: numbers.words - packing.stateWords))
     var areKnown = true
@@ -138,7 +141,7 @@ package final class TableComparison {
 
   // MARK: Steps
 
-  /// The check of temporal properties follows the listed outcomes.
+  /// Compares the steps with the listed outcomes, which the liveness check follows.
   private func match(_ steps: [Step], _ listed: [ce_listed]) -> Bool {
     let outcomes = listed.map { (listed: $0, instance: descent.pointee.outcome(at: $0.outcome)) }
       .sorted { ($0.instance.action, $0.instance.ordinal) < ($1.instance.action, $1.instance.ordinal) }
@@ -149,7 +152,7 @@ package final class TableComparison {
     }
   }
 
-  /// The search stores the successors of the descent.
+  /// Compares the steps with the successors of the descent, which the search stores.
   private func match(_ steps: inout [Step], withSuccessorsOf source: Int) -> Bool {
     var found = (0..<descent.pointee.stepCount).filter { descent.pointee.source(ofStep: $0) == source }.map { step in
       var packed = [UInt64](repeating: 0, count: packing.width)

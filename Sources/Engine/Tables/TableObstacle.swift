@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Why a search cannot have tables, in words for its user.
+/// The reason why a search cannot use the transition cache, worded for the user.
 package struct TableObstacle: Error {
   package let text: String
 

@@ -1,11 +1,12 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Decides whether tables pay in a search. The trial compares processor times, because other processes may share the cores.
+/// Decides whether the transition cache pays off in a search. The trial compares processor times, because other
+/// processes may share the cores.
 ///
 /// *Work* is the number of states that the search has explored or generated so far.
 package final class TableTrial {
-  /// Totals since the tables were begun.
+  /// Totals since the cache was turned on.
   private struct Account {
     var time: Duration = .zero
     var work: Int = 0
@@ -15,12 +16,12 @@ package final class TableTrial {
 
   package let thresholds: TableThresholds
   private let clock: () -> Duration
-  /// The processor time that tables may lose in any case.
+  /// The processor time that the cache is always allowed to lose.
   private let grace: Duration
   private var isBegun = false
-  /// The time of the search from which on tables are tried; zero for the first attempt.
+  /// The search time after which the cache is tried again. It is zero for the first attempt.
   private var nextAttempt: Duration = .zero
-  /// The time for a unit of work in each of the last levels without tables.
+  /// The time per unit of work in each of the last few levels that ran without the cache.
   private var plainTimes: [Duration] = []
   private var mark = (time: Duration.zero, work: 0)
   private var spent: Account = Account()
@@ -31,14 +32,15 @@ package final class TableTrial {
   private var lateAttempt: Duration { thresholds.grace * 500 }
   private var plain: Duration { plainTimes.min() ?? .zero }
 
-  /// - Parameter workers: The number of threads. The grace grows with it, because a waiting thread also uses processor time.
+  /// - Parameter workers: The number of threads. The grace period grows with it, because a waiting thread also uses
+  ///   processor time.
   package init(_ thresholds: TableThresholds, workers: Int, clock: (() -> Duration)? = nil) {
     self.thresholds = thresholds
     self.clock = clock ?? Self.processorTime
     grace = thresholds.grace * workers
   }
 
-  /// Starts the clock for a level. Returns true when tables are to be tried.
+  /// Starts the clock for a level. Returns true if the search should now try the cache.
   ///
   /// - Parameter isTypical: Whether the time of this level says anything about later ones.
   package func beginLevel(size: Int, storedStates: Int, work: Int, isTypical: Bool) -> Bool {
@@ -68,11 +70,11 @@ package final class TableTrial {
     }
   }
 
-  /// Leaves out the time since the last mark, because giving the tables up would not bring it back.
+  /// Ignores the time since the last mark, because turning the cache off would not recover it.
   package func skipTime() { mark.time = clock() }
 
-  /// Ends the tables for good if converting the states takes over half of the interval between checkpoints. The cost grows
-  /// with the states, and delays the end of a stopped search too.
+  /// Turns the cache off permanently if converting the states takes more than half of the checkpoint interval. That
+  /// cost grows with the number of states, and also delays the end of a stopped search.
   package func noteConversion(taking time: Duration, every interval: Duration) {
     if thresholds.use == .auto && time > min(interval, .seconds(300)) / 2 { isTooCostly = true }
   }
@@ -82,25 +84,29 @@ package final class TableTrial {
     thresholds.use == .auto && values * values > 1000 * states
   }
 
-  /// How soon `isLost` should be asked again; nil while the tables are ahead.
+  /// How soon `isLost` should be called again, or nil while the cache is saving time.
   package var reviewInterval: Duration? {
     thresholds.use == .auto && spent.time >= plain * spent.work ? max(grace, spent.time) / 4 : nil
   }
 
-  /// Tables are slowest at first, when every row is new. So they may lose some time: the more, the fewer lookups miss.
+  /// Returns whether the cache has lost too much time. It is slowest at first, when every row is new, so it may lose
+  /// some time. The fewer lookups miss, the more it may lose.
   package func isLost(work: Int, lookups: Int, rows: Int) -> Bool {
     note(work: work)
     spent.lookups = lookups
     spent.rows = rows
     if isTooCostly { return true }
+
     let recent = spent.time - reviewed.time
     guard thresholds.use == .auto, recent > max(grace, spent.time) / 8 else { return false }
     defer { reviewed = spent }
-    // A long search without tables is faster than its first levels, and may get a sieve.
+
+    // Without the cache, a long search is faster than its first levels, and may get the guard filter.
     let plain = spent.time > grace * 32 ? plain * 4 / 5 : plain
     let recentPlain = plain * (spent.work - reviewed.work)
-    // The first lookups miss in any tables.
+    // The first lookups always miss, so ignore them.
     let misses = lookups < 8000 ? 0 : Double(rows - reviewed.rows) / Double(max(1, lookups - reviewed.lookups))
+
     // The costlier a step is, the longer the first rows take, and the more there is to gain.
     let patience = max(grace, min(plain * (work - spent.work), thresholds.grace * 3))
     let isPromising = misses < 0.1 || recent <= recentPlain * 1.5
@@ -108,7 +114,8 @@ package final class TableTrial {
     return recent > recentPlain && spent.time - plain * spent.work > allowed
   }
 
-  /// Judges the tables afresh, if `change` has removed the cause of their loss. A short search cannot afford to lose twice.
+  /// Restarts the trial if `change` has removed the cause of the lost time. The first attempt is never restarted,
+  /// because a short search cannot afford to lose time twice.
   package func restart(after change: () -> Bool) -> Bool {
     guard !isTooCostly, nextAttempt != .zero, change() else { return false }
     spent = Account(lookups: spent.lookups, rows: spent.rows)
@@ -116,7 +123,7 @@ package final class TableTrial {
     return true
   }
 
-  /// Ends an attempt. A search that goes on much longer can afford a more patient one.
+  /// Ends an attempt. If the search runs much longer, it can afford another attempt with more patience.
   package func end(work: Int, lookups: Int, rows: Int) {
     isBegun = false
     nextAttempt = max(lateAttempt, plain * work * 16)

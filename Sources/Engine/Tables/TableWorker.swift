@@ -8,21 +8,22 @@ import DistCheckSystem
 package final class TableWorker {
   /// The result of exploring a block of sources.
   package enum Outcome {
-    /// `descent` has the successors of the sources. After `checkDirectly`, `findings` has all that is to be reported.
+    /// `descent` holds the successors of the source states. After `checkDirectly`, `findings` holds everything to
+    /// report.
     case done
-    /// The sources are to be tried again once the tables were maintained.
+    /// The source states must be tried again after the tables have been maintained.
     case needsMaintenance
     /// The compiled code has to explore the sources.
     case needsCode
   }
 
-  /// The sources, and what was found for them.
+  /// The source states, and the successors that were found for them.
   package let descent = UnsafeMutablePointer<ce_descent>.allocateLines(capacity: 1)
 
   unowned(unsafe) let tables: TransitionTables
   unowned(unsafe) let numbers: PartNumbers
   let packing: Packing
-  /// The filler lies behind a pointer, because an evaluation error leaves its methods by a jump.
+  /// The filler is stored behind a pointer, because an evaluation error jumps out of its methods.
   let filler: UnsafeMutablePointer<RowFiller>
   private let lists: PagedMemory
   let symmetry: Symmetry?
@@ -31,7 +32,7 @@ package final class TableWorker {
   private let scratch: UnsafeMutablePointer<UInt64>
   /// How often an invariant and a step property would have been evaluated without the memo, since the memo was last emptied.
   private(set) var occasions = (states: 0, steps: 0)
-  /// The sources that were explored since the rows were cleared.
+  /// The number of source states explored since the rows were cleared.
   private(set) var sourceCount: Int = 0
   private let constraintAnswers: Range<Int> = 0..<Int(CE_SHORT_CONSTRAINT_KEYS)
 
@@ -44,6 +45,7 @@ package final class TableWorker {
       lists.release()
       return nil
     }
+
     let system = tables.code.system
     (self.tables, numbers, packing, self.lists) = (tables, tables.numbers, system.packing, lists)
     symmetry = system.symmetry
@@ -57,6 +59,7 @@ package final class TableWorker {
       defer { next += (count * MemoryLayout<Element>.stride + 383) & -64 }
       return next.bindMemory(to: Element.self, capacity: count)
     }
+
     let tallyCount = tables.shared.pointee.tallyCount
     let (actions, recordWords) = (
       tallyCount * Int(CE_TALLIED_ACTIONS), tallyCount * ce_tally.words + Int(CE_MOST_DIMENSIONS)
@@ -71,6 +74,7 @@ package final class TableWorker {
     (made.edges, made.stepItems, made.scratch, made.listed) = (list(items), list(items), list(items), list(items))
     (made.successors, made.steps, made.keys, made.labels) = (list(items), list(items), list(items), list(items))
     for (index, action) in system.actions.enumerated() where !action.isCrash { made.progress[index] = .max }
+
     descent.initialize(to: made)
     RowFiller.connect(filler, to: descent)
     forgetAnswers(shrinking: true)
@@ -134,7 +138,7 @@ package final class TableWorker {
 
   // MARK: Successors
 
-  /// Makes short numbered states the sources of `descent`, and returns all their bits.
+  /// Makes short numbered states the sources of `descent`, and returns the bitwise OR of the states.
   package func load(_ states: UnsafePointer<UInt64>, count: Int) -> UInt64 {
     descent.pointee.sourceCount = count
     let sources = descent.pointee.sources!
@@ -142,8 +146,8 @@ package final class TableWorker {
     return UnsafeBufferPointer(start: states, count: count).reduce(0, |)
   }
 
-  /// Finds the successors of the sources of `descent`, asks the properties, and looks for deadlocks. A search then labels
-  /// the successors, and calls `checkDirectly`.
+  /// Finds the successors of the sources of `descent`, checks the properties, and looks for deadlocks. The search then
+  /// labels the successors, and calls `checkDirectly`.
   package func explore() -> Outcome {
     let isDone = begin(isExploring: true) && ce_find_successors(descent, true)
     occasions.states += descent.pointee.sourceCount + descent.pointee.outsideCount
@@ -154,7 +158,7 @@ package final class TableWorker {
     return outcome(isDone)
   }
 
-  /// Evaluates the properties whose answers are not remembered.
+  /// Evaluates the properties whose answers are not cached.
   package func checkDirectly() -> Outcome { outcome(RowFiller.evaluateDirectly(filler)) }
 
   /// Evaluates `mayStop` in a source of the last descent. An evaluation error counts as false.
@@ -172,13 +176,13 @@ package final class TableWorker {
     }
   }
 
-  /// Compares a source of the last descent, which was `done`, with the compiled code.
+  /// Compares a source state of the last descent with the compiled code. That descent must have ended with `done`.
   package func compare(source: Int) -> TableComparison.Result { comparison.result(at: source) }
 
-  /// The successors that violate an invariant or reach a goal, in no canonical form.
+  /// The successors that violate an invariant or reach a goal. They are not canonicalised.
   package var findings: [(property: Int, state: [UInt64])] { filler.pointee.findings }
 
-  /// The outcomes of a state; nil if that needs the compiled code. No property is asked.
+  /// The outcomes of a state, or nil if finding them needs the compiled code. No property is evaluated.
   package func outcomes(of state: ce_numbers) -> UnsafeBufferPointer<ce_listed>? {
     descent.pointee.sources[0] = state
     return begin(isExploring: false) ? listOutcomes(of: 0) : nil
@@ -195,7 +199,8 @@ package final class TableWorker {
     return isDone ? .done : .needsCode
   }
 
-  /// Tables can become unreliable in the midst of a descent: a projection can run out of bits, and a part can get its second value.
+  /// Whether the tables are still valid. They can become invalid in the middle of a descent, if a projection runs out
+  /// of bits or a part gets its second value.
   var isReliable: Bool { !tables.isGivenUp && !tables.isOutdated }
 
   private func begin(isExploring: Bool) -> Bool {
@@ -204,7 +209,7 @@ package final class TableWorker {
     return isReliable
   }
 
-  /// The sources of `descent` that lead to one of some states; nil if that needs the compiled code.
+  /// The sources of `descent` that lead to one of the targets, or nil if finding them needs the compiled code.
   ///
   /// - Parameter areOutside: Whether one of the states may lie outside the constraint. Every step that leaves the constraint then counts.
   package func sources(leadingTo targets: [ce_numbers], areOutside: Bool) -> Set<Int>? {
@@ -225,7 +230,7 @@ package final class TableWorker {
     return found
   }
 
-  /// The part of the specification that has failed in the last descent, or was taken out of an endless loop.
+  /// The part of the specification that failed in the last descent, or was interrupted in an endless loop.
   package var failedPart: SpecificationPart? {
     filler.pointee.hasFailed ? tables.code.part(of: filler.pointee.tracer.running) : nil
   }

@@ -2,11 +2,11 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The actions and predicates of a system by the addresses of their code, each with its traced twin.
+/// The actions and predicates of a system as code addresses, each with its instrumented copy (its *twin*).
 ///
 /// Counters are not renumbered after these actions, and a step property sees the successor in that form.
 ///
-/// Calls by address count no references, so the workers do not hold each other up.
+/// Calling by address avoids reference counting, so the workers do not slow each other down.
 final class TracedSystem {
   struct Function {
     var plain: Closure
@@ -23,7 +23,7 @@ final class TracedSystem {
     var holds: Function
     /// The predicate's index among the properties; nil for the constraint.
     var property: Int?
-    /// The value that the search has nothing to report about.
+    /// The predicate's value when there is nothing to report.
     var isUsuallyTrue = true
   }
 
@@ -36,9 +36,10 @@ final class TracedSystem {
   private let wrappers: [ActionTable]
 
   /// - Parameter goals: The indices of the goals that have no witness yet.
-  /// - Throws: Where something has no twin.
+  /// - Throws: `TableObstacle` if an action or a predicate has no instrumented copy.
   init(_ system: TransitionSystem, goals: [Int], isTracedByHand: Bool) throws(TableObstacle) {
     guard isTracedByHand || ce_has_twins() else { throw .noTwins }
+
     let checks = PropertyChecks(system)
     var predicates: [Predicate] = []
     let steps = checks.steps.map { check -> (holds: Closure, index: Int) in
@@ -54,18 +55,21 @@ final class TracedSystem {
       predicates.append(
         Predicate(holds: Function(plain: plain, twin: twin), property: property, isUsuallyTrue: isUsuallyTrue))
     }
+
     let wrappers = try system.actions.enumerated().map { index, action throws(TableObstacle) in
       guard let twin = isTracedByHand ? action : Self.twin(of: action, in: system) else {
         throw .untraceable(.action(index), in: system)
       }
       return twin
     }
+
     try add(Closure(of: system.isWithinConstraint), nil)
     for invariant in checks.invariants { try add(Closure(of: invariant.holds), invariant.index) }
     for goal in checks.goals where goals.contains(goal.index) {
       try add(Closure(of: goal.holds), goal.index, isUsuallyTrue: false)
     }
     for step in steps { try add(step.holds, step.index) }
+
     (self.system, self.wrappers) = (system, wrappers)
     self.predicates = .copy(of: predicates)
     firstStepProperty = predicates.count - checks.steps.count
@@ -91,7 +95,8 @@ final class TracedSystem {
     let changes = UnsafeMutableBufferPointer.copy(
       of: Array(repeating: 0 as UInt64, count: actions.count * packing.stateWords))
     defer { changes.deallocate() }
-    // The search meets the same evaluation errors, and reports them.
+
+    // Ignore evaluation errors here. The search will hit them again and report them.
     ignoringTraps {
       for state in states {
         scan.forEachSuccessor(of: state) { choice, successor in
@@ -100,6 +105,7 @@ final class TracedSystem {
         }
       }
     }
+
     packing.clearPadding(changes.baseAddress!, count: actions.count)
     let (bytes, size) = (UnsafeRawBufferPointer(changes), 8 * packing.stateWords)
     return actions.indices.map { action in Set((0..<size).filter { bytes[action * size + $0] != 0 }) }
@@ -110,14 +116,15 @@ final class TracedSystem {
     predicates.deallocate()
   }
 
-  /// An action that can be traced. The code of a budget for faults is the engine's, and has no twin. So the budget is put
-  /// around the twin of the action, and says itself what it reads.
+  /// Returns a version of an action that can be traced. The code for the fault budget belongs to the engine and has no
+  /// instrumented copy. So the budget wraps the action's instrumented copy, and declares its own reads.
   private static func twin(of action: ActionTable, in system: TransitionSystem) -> ActionTable? {
     guard system.renumber == nil || action.unnumbered != nil && action.bare != nil else { return nil }
     guard let limits = system.faultLimits else {
       if let bare = action.bare { return Closure(of: bare).twin.map { _ in action } }
       return Closure(of: action.expand).twin.map { _ in action }
     }
+
     // `flatMap` would wrap the closure in another one, which has no twin.
     guard let plain = action.bare, let expand = Closure(of: plain).twin else { return nil }
     var twin = action
@@ -130,18 +137,21 @@ final class TracedSystem {
       if let isFaulty = Closure(ofInstance: plain).twin {
         twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
       } else if action.fault != .duplication || action.messageOffset == nil {
-        // A receipt of a program needs no twin of `isFaulty`, which reads only the transport, as the action itself does.
+        // A program's receiving step needs no instrumented `isFaulty`, which reads only the transport, as the action
+        // itself does.
         return nil
       }
     }
+
     let (offset, count, unlimited) = (system.layout.size - limits.counterCount, limits.counterCount, twin)
     let limited = limits.limiting(twin, offset: offset)
     guard twin.fault != nil else {
       twin.expand = limited
       return twin
     }
+
     twin.expand = { state, buffer, first, limit in
-      // The counts of faults matter only where a fault is enabled.
+      // The fault counts matter only if a fault is enabled.
       var ordinal = unlimited.firstEnabled(in: state, from: first, limit)
       while ordinal >= 0, unlimited.isFaulty?(state, ordinal) == false {
         ordinal = unlimited.firstEnabled(in: state, from: ordinal + 1, limit)
@@ -158,7 +168,8 @@ extension Closure {
     ce_twin(UnsafeRawPointer(bitPattern: code)).map { Closure(code: UInt(bitPattern: $0), context: context) }
   }
 
-  /// Calls an action. The buffer lies on the stack, where a twin would take old taints for reads of the state.
+  /// Calls an action. The buffer is on the stack, so its taints are cleared first. Otherwise instrumented code would
+  /// mistake stale taints for reads of the state.
   @inline(__always)
   func expand(_ state: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>, _ first: Int, _ limit: Int)
     -> Int

@@ -2,9 +2,10 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Runs actions and predicates, and tells whether they have touched a byte outside some dimensions. Each thread has its own tracer.
+/// Runs actions and predicates, and reports whether they touched a byte outside the known dimensions. Each thread has
+/// its own tracer.
 ///
-/// `source` and `successor` lie on the stack, and are good only within `withStates`.
+/// `source` and `successor` are on the stack, and are valid only inside `withStates`.
 struct Tracer {
   /// The result of running a range of instances.
   struct Run {
@@ -19,7 +20,7 @@ struct Tracer {
   let words: Int
   private(set) var source: UnsafeMutablePointer<UInt64>
   var successor: UnsafeMutablePointer<UInt64> { source + words }
-  /// The action or the predicate that was called last, with the predicates behind the actions.
+  /// The number of the action or predicate that was called last. Predicates are numbered after the actions.
   private(set) var running = 0
   private let actions: UnsafeMutableBufferPointer<TracedSystem.Action>
   private let predicates: UnsafeMutableBufferPointer<TracedSystem.Predicate>
@@ -33,7 +34,7 @@ struct Tracer {
   private var trace: UnsafeMutablePointer<ce_trace>!
 
   private static var recentCount: Int { 64 }
-  /// Turns a write below the taints, by an endless recursion, into a segmentation fault.
+  /// The size of a guard region below the taints. If endless recursion writes there, it causes a segmentation fault.
   private static var guardBytes: Int { 1 << 20 }
 
   init?(_ tables: TransitionTables) {
@@ -90,7 +91,7 @@ struct Tracer {
     known = nil
   }
 
-  /// Taints the bytes outside some dimensions.
+  /// Taints all bytes outside the given dimensions.
   mutating func know(_ dimensions: UInt64) {
     guard dimensions != known else { return }
     let entry = recent + slot(hash: hash(dimensions), of: Self.recentCount) &* (words &+ 1)
@@ -104,7 +105,7 @@ struct Tracer {
     known = dimensions
   }
 
-  /// Takes the taints of some atoms away, until `know` is called.
+  /// Removes the taints of the selected atoms, until `know` is called again.
   mutating func ignoreAtoms(where isIgnored: (Int) -> Bool) {
     for byte in 0..<16 * words where sourceTaints[byte] != 0 && isIgnored(Int(sourceTaints[byte]) - 1) {
       sourceTaints[byte] = 0

@@ -4,17 +4,17 @@ import DistCheckRuntime
 import DistCheckSymmetry
 import Synchronization
 
-/// Remembers what the steps of a system do to the parts of a state, so that each local step is computed once. All
-/// workers share the tables, each through a `TableWorker`.
+/// The transition cache. It remembers what the steps of a system do to the parts of a state, so that each local step is
+/// computed only once. All workers share the cache, each through a `TableWorker`.
 ///
 /// `Partition` divides a state into parts, and `PartNumbers` numbers their values. A *projection* is what one predicate
 /// reads, or one field of all identities. A *dimension* is the number of a part or the key of a projection. The rows form a
 /// decision tree over dimensions, which `RowFiller` fills on first use and `ce_find_successors` descends.
 ///
-/// (Blom, van de Pol, Weber, "LTSmin: Distributed and Symbolic Reachability", 2010, caches transitions in this way.
-/// There a static matrix says what each step reads; here each row is traced when it is filled.)
+/// LTSmin caches transitions in the same way (Blom, van de Pol, Weber, "LTSmin: Distributed and Symbolic Reachability",
+/// 2010). It uses a static matrix of what each step reads, whereas here each row is traced when it is filled.
 package final class TransitionTables {
-  /// A change that some worker needs.
+  /// A change to the tables that a worker requests, to be made at the next maintenance.
   enum Wish: Hashable {
     /// The projection of a predicate lacks these atoms.
     case predicate(Int, reads: Set<Int>)
@@ -34,14 +34,15 @@ package final class TransitionTables {
   let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
   /// The atoms of each projection. The projections of the predicates come first.
   private(set) var projections: [Set<Int>]
-  /// A bit for each property that reads so much that its answers are not remembered.
+  /// A bit for each property that reads so much that its answers are not cached.
   private(set) var directPredicates: UInt64 = 0
   private var directCode: DirectCode
-  /// A bit for each part that had only one value when the rows were begun. All rows assume that value.
+  /// A bit for each part that had only one value when the rows were last cleared. All rows assume that value.
   private(set) var constantParts: UInt64 = 0
   private let elements: SplitList.Elements?
   private let writes: [Set<Int>]
-  /// Whether successors outside the constraint get numbers, too. The rows need these numbers if a step leaves it from only some sources.
+  /// Whether successors outside the constraint get numbers too. Rows need these numbers if a step leaves the constraint
+  /// from only some of its source states.
   private(set) var numbersAll = false
   private let wantsAllNumbered = Atomic(false)
   /// A number that grows whenever the rows are cleared.
@@ -50,9 +51,9 @@ package final class TransitionTables {
   private let rows: PagedMemory
   private var index: PagedMemory
   private let usedWords = Atomic(0)
-  /// Counted only if `mostRows` sets a limit.
+  /// The number of rows. It is counted only if `mostRows` sets a limit.
   private let rowCount = Atomic(0)
-  /// The rows and patterns in the index, and the slots that workers have reserved.
+  /// The number of rows and patterns in the index, plus the slots that workers have reserved.
   private let entryCount = Atomic(0)
   private var mostUsedWords = 0
   private var mostWords: Int
@@ -76,6 +77,7 @@ package final class TransitionTables {
     guard system.symmetry?.permutationCount ?? 1 <= Double(CE_MOST_IMAGES) else {
       throw TableObstacle("the symmetry has more than \(CE_MOST_IMAGES) permutations")
     }
+
     let code = try TracedSystem(system, goals: goals, isTracedByHand: thresholds.isTracedByHand)
     let writes = code.writes(in: sample)
     let direct = DirectCode(wasteful: Set(code.actions.indices.filter { ($0 + 1) % thresholds.directInterval == 0 }))
@@ -86,8 +88,8 @@ package final class TransitionTables {
     return tables
   }
 
-  /// Tables to use after these were given up. The new tables count the elements that were met meanwhile, or else split no
-  /// lists. Returns nil if no list is split.
+  /// Creates tables to use after these have been given up. The new tables either count the elements that were
+  /// discovered in the meantime, or split no lists. Returns nil if these tables have no split list.
   package func replacement() -> TransitionTables? {
     guard let elements, !partition.splitLists.isEmpty else { return nil }
     let more = numbers.unknownElements.withLock { elements.merging($0) { $0.union($1) } }
@@ -116,11 +118,13 @@ package final class TransitionTables {
       rows.release()
       return nil
     }
+
     (self.code, self.partition, self.numbers, self.thresholds) = (code, partition, numbers, thresholds)
     (self.rows, self.index, mostWords, workerCount) = (rows, index, mostBytes / 8, workers)
     (projections, self.elements, self.writes) = (code.predicates.map { _ in [] }, elements, writes)
     self.directCode = directCode
     dimensionsOfByte = .copy(of: partition.taints.map { _ in 0 })
+
     shared.initialize(
       to: ce_tables(
         parts: numbers.parts, partCount: numbers.partCount, projectionCount: projectionCount, usedProjectionCount: 0,
@@ -131,6 +135,7 @@ package final class TransitionTables {
         askedPredicates: (1 << code.predicates.count - 1) & ~1, rows: rows.base.assumingMemoryBound(to: UInt64.self),
         index: nil, indexBits: 0, hasDirectActions: false,
         sharedAnswers: workers > 1 ? .allocate(capacity: 1 << CE_SHARED_ANSWER_BITS) : nil))
+
     guard (try? grant([.predicate(0, reads: partition.atoms(ofField: partition.totals))])) != nil else {
       return nil
     }
@@ -158,18 +163,19 @@ package final class TransitionTables {
 
   private var sharedAnswerBytes: Int { workerCount > 1 ? 8 << CE_SHARED_ANSWER_BITS : 0 }
 
-  /// Rows that were ever filled.
+  /// The total number of rows filled, including rows that have since been cleared.
   package var filledRows: Int { workers.reduce(0) { $0 + $1.filler.pointee.filledRows } }
   package var comparisonInterval: Int { thresholds.comparisonInterval }
   package var hasDirectPredicates: Bool { directPredicates != 0 }
   package var directNames: [String] { directCode.names(in: code) }
   package var valueCount: Int { numbers.valueCount }
 
-  /// Whether the tables can give no more successors. States can still be numbered, unless the numbers are exhausted.
+  /// Whether the tables can no longer produce successors. States can still be numbered, unless the numbers are
+  /// exhausted.
   package var isGivenUp: Bool {
     givesUp.load(ordering: .acquiring) || wideProjections & ~(shared.pointee.askedPredicates) != 0 || isExhausted
   }
-  /// Why the tables are given up.
+  /// The reason why the tables were given up.
   package var obstacle: TableObstacle { cause.withLock { $0 } ?? .noRoom }
   package var isExhausted: Bool { numbers.isExhausted.load(ordering: .acquiring) }
 
@@ -185,14 +191,14 @@ package final class TransitionTables {
   private var indexSlots: Int { 1 << shared.pointee.indexBits }
 
   private var isFull: Bool {
-    // The index takes at least five words an entry.
+    // The index takes at least five words per entry.
     usedWords.load(ordering: .relaxed) + 5 * entryCount.load(ordering: .relaxed) > min(mostWords, rows.byteCount / 9)
       || rowCount.load(ordering: .relaxed) > thresholds.mostRows
   }
 
   private var wideProjections: UInt64 { numbers.wideProjections.load(ordering: .acquiring) }
 
-  /// Whether rows or answers can be wrong until the tables are maintained.
+  /// Whether rows or answers may be wrong until the tables are maintained.
   var isOutdated: Bool {
     wideProjections != 0 || constantParts.bits.contains { numbers.parts[$0].bits.count > 0 }
       || wantsAllNumbered.load(ordering: .relaxed) != numbersAll
@@ -212,7 +218,8 @@ package final class TransitionTables {
 
   func add(_ wish: Wish) { wishes.withLock { _ = $0.insert(wish) } }
 
-  /// The offset of unused words; nil if there are none. A level may go on for a while before it finds the tables full.
+  /// Allocates words and returns their offset, or nil if none are left. Allocation may exceed the limit, because a
+  /// level can continue for a while before it notices that the tables are full.
   func allocate(words: Int) -> Int? {
     guard usedWords.load(ordering: .relaxed) < 2 * mostWords + (1 << 16) else { return nil }
     let end = usedWords.add(words, ordering: .relaxed).newValue
@@ -220,7 +227,8 @@ package final class TransitionTables {
     return end + 64 < rows.byteCount / 8 ? end - words : nil
   }
 
-  /// Reserves some slots of the index, so that workers seldom write to its counter. Returns how many.
+  /// Reserves several slots of the index at once, so that workers seldom write to its counter. Returns the number
+  /// reserved.
   func reserveEntries() -> Int {
     let count = min(32, max(1, indexSlots / 16 / workerCount))
     return entryCount.add(count, ordering: .relaxed).newValue <= indexSlots / 4 * 3 ? count : 0
@@ -240,11 +248,13 @@ package final class TransitionTables {
       numbers.checkInvariants()
       RowCheck(tables: shared.pointee, usedWords: usedWords.load(ordering: .relaxed), code: code).checkIndex()
     }
+
     mostWords = mostBytes / 8
     let wishes = wishes.withLock { wishes in
       defer { wishes = [] }
       return wishes
     }
+
     do throws(OutOfMemory) {
       let (changesProjections, wasOutdated) = (!wishes.isEmpty || wastefulPredicates != 0, isOutdated)
       if changesProjections { try grant(wishes) }
@@ -273,7 +283,7 @@ package final class TransitionTables {
     for worker in workers { worker.forgetAnswers(shrinking: true) }
   }
 
-  /// Stops asking about all goals but the given ones.
+  /// Stops evaluating all goals except the given ones.
   package func keep(goals: [Int]) {
     for (number, predicate) in code.predicates.enumerated()
     where !predicate.isUsuallyTrue && !goals.contains(predicate.property ?? -1) {
@@ -285,7 +295,7 @@ package final class TransitionTables {
     }
   }
 
-  /// The properties whose answers are too many, or are seldom used twice.
+  /// A bit for each property that has too many distinct answers, or whose cached answers are seldom reused.
   private var wastefulPredicates: UInt64 {
     shared.pointee.askedPredicates.bits.reduce(wideProjections & shared.pointee.askedPredicates) { all, predicate in
       let isWasteful = workers.contains { worker in
@@ -311,6 +321,7 @@ package final class TransitionTables {
       case .untraced(let function): directCode.untraceable.insert(function)
       }
     }
+
     if let obstacle = directCode.obstacle(in: code) { return giveUp(obstacle) }
     for predicate in 0..<first where directCode.contains(code.actions.count + predicate) { direct |= 1 << predicate }
     guard direct & 1 == 0 else { return giveUp() }
@@ -319,6 +330,7 @@ package final class TransitionTables {
     directPredicates |= direct & shared.pointee.askedPredicates
     shared.pointee.askedPredicates &= ~direct
     shared.pointee.usedProjectionCount = projections.count
+
     for projection in 0..<max(projections.count, before.count)
     where projections.dropFirst(projection).first != before.dropFirst(projection).first {
       let isStep = (code.firstStepProperty..<first).contains(projection)
@@ -329,17 +341,19 @@ package final class TransitionTables {
       try numbers.define(
         projection: projection, atoms: projections.dropFirst(projection).first ?? [], keyBits: Int(bits))
     }
+
     for (byte, taint) in partition.taints.enumerated() where taint != 0 && partition.atoms[Int(taint) - 1].part >= 0 {
       dimensionsOfByte[byte] = projections.indices.reduce(1 << partition.atoms[Int(taint) - 1].part) {
         projections[$1].contains(Int(taint) - 1) ? $0 | 1 << (numbers.partCount + $1) : $0
       }
     }
+
     classes.reset(parts: projections.map { $0.reduce(0) { $0 | 1 << partition.atoms[$1].part } })
     shared.pointee.sharedAnswers?.update(repeating: 0, count: 1 << CE_SHARED_ANSWER_BITS)
     for worker in workers { worker.forgetAnswers() }
   }
 
-  /// Leaves only the first edge and the direct one, which have all actions between them.
+  /// Removes all rows. Only the first edge and the direct edge remain, and each action belongs to one of them.
   private func clear() {
     generation += 1
     numbersAll = wantsAllNumbered.load(ordering: .relaxed)
@@ -348,6 +362,7 @@ package final class TransitionTables {
     mostUsedWords = max(mostUsedWords, usedWords.load(ordering: .relaxed))
     index.base.initializeMemory(as: UInt8.self, repeating: 0, count: index.byteCount)
     useIndex()
+
     constantParts = (0..<numbers.partCount).reduce(0) { $0 | (numbers.parts[$1].bits.count == 0 ? 1 << $1 : 0) }
     var end = Int(CE_FIRST_EDGE) + 1
     for edge in [Int(CE_FIRST_EDGE), Int(CE_DIRECT_EDGE)] {
@@ -359,6 +374,7 @@ package final class TransitionTables {
       }
       end += list.wordCount
     }
+
     shared.pointee.hasDirectActions = code.actions.indices.contains(where: directCode.contains)
     usedWords.store((end + 7) & -8, ordering: .relaxed)
     for worker in workers { worker.forgetCounts() }
@@ -369,6 +385,7 @@ package final class TransitionTables {
     // Moving the entries takes time, so a small index grows fast.
     while slots < (slots < 1 << 17 ? 6 : 4) * entryCount.load(ordering: .relaxed) { slots *= 2 }
     guard let larger = PagedMemory(byteCount: slots * MemoryLayout<ce_slot>.size) else { throw OutOfMemory() }
+
     let (old, oldSlots) = (index, indexSlots)
     defer { old.release() }
     index = larger

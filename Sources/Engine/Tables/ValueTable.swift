@@ -2,9 +2,10 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Numbers for the values that some bits of a state have, in the order in which they come.
+/// Assigns consecutive numbers to the values of selected bits of a state, in order of first appearance.
 ///
-/// One thread at a time may add values. Meanwhile others can look up and write values: neither values nor indices ever move.
+/// Only one thread at a time may add values. Other threads can look up and write values meanwhile, because values and
+/// indices never move.
 struct ValueTable {
   private struct Word {
     var index: Int
@@ -13,7 +14,8 @@ struct ValueTable {
 
   private let words: UnsafeMutableBufferPointer<Word>
   private let memory: PagedMemory
-  /// All indices so far. The one with n slots begins at slot n. Slot 0 has the latest n, and slot 1 the published values.
+  /// Every hash index built so far. The index with n slots begins at slot n. Slot 0 holds the size of the latest index,
+  /// and slot 1 holds the number of published values.
   private let indices: PagedMemory
   private(set) var count = 0
   let capacity: Int
@@ -41,10 +43,10 @@ struct ValueTable {
     indices.release()
   }
 
-  /// The average memory of a value, with its slots in all indices.
+  /// The average number of bytes per value, including its slots in all indices.
   var bytesPerValue: Int { 8 * words.count + 24 }
 
-  /// The number of the value that a state has; nil for a new value.
+  /// The number of the state's value, or nil if the value is new.
   @inline(__always)
   func number(in state: UnsafePointer<UInt64>) -> Int? {
     let size = Int(ce_load32(slots))
@@ -75,7 +77,7 @@ struct ValueTable {
     return count - 1
   }
 
-  /// Tells other threads that the keys and images of all values so far are written.
+  /// Tells other threads that the keys and images of all values so far have been written.
   func publish() { ce_store32(slots + 1, UInt32(count)) }
 
   var publishedCount: Int { Int(ce_load32(slots + 1)) }
@@ -87,7 +89,7 @@ struct ValueTable {
     return Int(truncatingIfNeeded: hash)
   }
 
-  /// Gives these bits of a state a value, and leaves its other bits alone.
+  /// Writes a numbered value into the selected bits of a state, and leaves the other bits unchanged.
   @inline(__always)
   func write(_ number: Int, to state: UnsafeMutablePointer<UInt64>) {
     let value = values + number &* words.count
@@ -96,7 +98,8 @@ struct ValueTable {
 }
 
 extension PagedMemory {
-  /// Address space for an array that grows in place; less where the system refuses that much.
+  /// Reserves address space for an array that grows in place. The reservation is smaller if the system refuses the full
+  /// size.
   static func reserve(values: Int, bytes: Int) throws(OutOfMemory) -> PagedMemory {
     guard let memory = reserve(max(1 << 24, values * bytes), largePages: false) else { throw OutOfMemory() }
     return memory
