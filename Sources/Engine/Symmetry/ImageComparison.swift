@@ -1,10 +1,11 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Tests whether images of a state have its properties, and have exactly the images of its steps. For one thread.
+/// Tests whether the images of a state satisfy the same properties, and whether their steps are exactly the images of
+/// its steps. Each thread needs its own instance.
 ///
-/// That is more than symmetry needs, but nearly every symmetric specification satisfies it. The test needs no canonical form
-/// and allocates nothing.
+/// This is stricter than symmetry requires, but nearly every symmetric specification passes. The test needs no
+/// canonical form, and allocates nothing.
 struct ImageComparison {
   private final class Condition {
     let holds: (UnsafeRawPointer) -> Bool
@@ -12,10 +13,10 @@ struct ImageComparison {
   }
 
   private struct Image {
-    /// As in `Permuter`.
+    /// The permutation, in the format that `Permuter` uses.
     var identities: UnsafePointer<UInt8>
     var table: UnsafePointer<PermutationTable>?
-    /// The sum of hashes that the steps of the image have to give.
+    /// The expected sum of the hashes of the image's steps.
     var steps: UInt64 = 0
   }
 
@@ -24,18 +25,18 @@ struct ImageComparison {
   private let steps: JudgedSteps
   private let renumber: ((UnsafeMutableRawPointer) -> Void)?
   private let memory: ScratchMemory = ScratchMemory()
-  /// The state constraint is the last.
+  /// The predicates about a single state. The state constraint comes last.
   private let conditions: UnsafeMutableBufferPointer<Unmanaged<Condition>>
   /// The invariants and goals, which a search also evaluates in the successors outside the state constraint.
   private let outsideConditions: UnsafeMutableBufferPointer<Unmanaged<Condition>>
   private let mask: UnsafeMutableBufferPointer<UInt64>
   private let salts: UnsafeMutableBufferPointer<UInt64>
   private let images: UnsafeMutablePointer<Image>
-  /// The state, and behind it its images.
+  /// The state, followed by its images.
   private let states: UnsafeMutablePointer<UInt64>
   private let scratch: UnsafeMutablePointer<UInt64>
 
-  /// - Parameter capacity: The most permutations in one comparison.
+  /// - Parameter capacity: The maximum number of permutations in one comparison.
   init(_ symmetry: Symmetry, _ system: TransitionSystem, capacity: Int) {
     permuter = Permuter(symmetry)
     packing = system.packing
@@ -62,7 +63,7 @@ struct ImageComparison {
     memory.deallocate()
   }
 
-  /// - Parameter permutations: One after another, each as in `Permuter`.
+  /// - Parameter permutations: The permutations, stored one after another in the format that `Permuter` uses.
   func agrees(_ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int) -> Bool {
     let count = findImages(of: state, under: permutations, count: count)
     if count == 0 { return true }
@@ -120,7 +121,8 @@ struct ImageComparison {
     }
   }
 
-  /// A hash of the invariants and goals in a state outside the constraint; nil for a state within it.
+  /// A hash of the values of the invariants and goals in a state outside the constraint. Nil for a state within the
+  /// constraint.
   private func evaluateOutside(_ state: UnsafeRawPointer) -> UInt64? {
     evaluating {
       let constraint = conditions[conditions.count - 1]
@@ -131,7 +133,8 @@ struct ImageComparison {
     }
   }
 
-  /// - Parameter body: Gets a successor in canonical bytes, and a hash of its action and of what the properties say of the step.
+  /// - Parameter body: Called with each successor in canonical bytes, and with a hash of its action and of the
+  ///   properties' values for the step.
   @inline(__always)
   private func forEachStep(of state: UnsafePointer<UInt64>, _ body: (UnsafePointer<UInt64>, UInt64) -> Void) {
     steps.forEach(of: state) { action, successor, failures in
@@ -142,7 +145,8 @@ struct ImageComparison {
     }
   }
 
-  /// Unlike in `hash`, the words do not wait for each other. Each is mixed twice, because one product is nearly linear.
+  /// Hashes a state. Unlike in `hash`, the words are mixed independently, so the processor can overlap the work. Each
+  /// word is mixed twice, because a single multiplication is nearly linear.
   @inline(__always)
   private func digest(_ state: UnsafePointer<UInt64>, _ label: UInt64) -> UInt64 {
     var sum = label

@@ -1,13 +1,13 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Finds what is not symmetric in a specification, by comparing states with their images.
+/// Finds asymmetries in a specification by comparing states with their permuted images.
 ///
-/// Exploring one state of each orbit is right when all states of an orbit have the same properties, and successors in
-/// the same orbits. That is what is compared, on the states that it is asked about: it is a test, not a proof. A
-/// difference that shows in other states only is not found. Nor is one that shows in other images only.
+/// Exploring one state per orbit is sound if all states of an orbit satisfy the same properties, and have successors in
+/// the same orbits. This check compares exactly that, but only for the states that it is given, so it is a test and not
+/// a proof. It misses a difference that appears only in other states or other images.
 ///
-/// `ImageComparison` settles most states. Orbits are compared only where that test fails.
+/// `ImageComparison` is enough for most states. Orbits are compared only if that test fails.
 package final class SymmetryCheck {
   private let symmetry: Symmetry
   private let system: TransitionSystem
@@ -16,11 +16,11 @@ package final class SymmetryCheck {
   private let packer: StatePacker
   private let scan: SuccessorScan
   private let comparison: ImageComparison
-  /// The generators and then the latest shuffle, as in `Permuter`.
+  /// The generators of the group, followed by the latest shuffle, each in the format that `Permuter` uses.
   private let permutations: UnsafeMutablePointer<UInt8>
-  /// A kind of n identities has n - 1 exchanges and a rotation.
+  /// A kind with n identities has n - 1 swaps and one rotation.
   private var generatorCount: Int { symmetry.identityCount }
-  /// Whether an evaluation was left because the search is stopping.
+  /// Whether an evaluation was abandoned because the search is stopping.
   private var isInterrupted: Bool = false
 
   package init(_ symmetry: Symmetry, _ system: TransitionSystem) {
@@ -45,25 +45,29 @@ package final class SymmetryCheck {
     permutations.deallocate()
   }
 
-  /// Compares a state with images of it: properties, constraint, `mayStop`, and the orbits of the successors of each
-  /// action, with what the step properties say of them. A state outside the constraint is not expanded.
+  /// Compares a state with its images. The comparison covers the properties, the constraint, `mayStop`, the orbits of
+  /// each action's successors, and the values of the step properties for those steps. A state outside the constraint is
+  /// not expanded.
   ///
   /// The search evaluates invariants and goals just outside the constraint too, so successors there are compared as well.
   ///
   /// - Parameters:
-  ///   - state: As it is before packing.
-  ///   - thorough: Compare with the image under every generator of the group: exchanges of neighbours, and a rotation.
-  ///   - seed: Chooses a permutation with whose image the state is compared.
-  /// - Returns: nil when nothing differs.
+  ///   - state: The unpacked state.
+  ///   - thorough: Whether to compare with the image under every generator of the group, that is, each swap of
+  ///     neighbours and a rotation.
+  ///   - seed: Selects a permutation to compare with.
+  /// - Returns: Nil if no difference is found.
   package func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
     guard !symmetry.kinds.isEmpty else { return nil }
     isInterrupted = false
+
     setPermutation(generatorCount, to: shuffle(seed: seed))
     let first = thorough ? 0 : generatorCount
     let agrees = attempt { [self] in
       comparison.agrees(state, under: permutations + first * symmetry.identityCount, count: generatorCount + 1 - first)
     }
     if agrees == true { return nil }
+
     let words = Array(UnsafeBufferPointer(start: state, count: symmetry.words))
     var flaw = compareOrbits(words, thorough: thorough, seed: seed)
     for successor in successorsOutsideConstraint(of: words) where flaw == nil {
@@ -72,7 +76,8 @@ package final class SymmetryCheck {
     return isInterrupted ? nil : flaw
   }
 
-  /// If an action fails, this returns the successors that were found before. The search reports that error itself.
+  /// The successors outside the state constraint. If an action fails, this returns the ones found so far, and the
+  /// search reports the error itself.
   private func successorsOutsideConstraint(of state: [UInt64]) -> [[UInt64]] {
     var found: [[UInt64]] = []
     _ = attempt { [self] in
@@ -109,20 +114,20 @@ package final class SymmetryCheck {
     return difference(state, before, shuffle(seed: seed))
   }
 
-  /// An asymmetry that shows under a permutation, which is given as a sequence of exchanges.
+  /// Finds an asymmetry under a permutation, which is given as a sequence of swaps.
   private func difference(_ state: [UInt64], _ before: Observation, _ exchanges: [Exchange]) -> Flaw? {
     guard let last = exchanges.last else { return nil }
     var images = [state]
     for exchange in exchanges { images.append(image(of: images.last!, under: exchange)) }
     guard difference(before, observe(images.last!), last) != nil else { return nil }
-    // When it makes a difference, one of the exchanges does.
+    // If the whole permutation makes a difference, so does one of its swaps.
     for (k, exchange) in exchanges.enumerated() {
       if let difference = difference(observe(images[k]), observe(images[k + 1]), exchange) { return difference }
     }
     return nil
   }
 
-  /// Whether the initial states are closed under permutation.
+  /// Returns a flaw if the initial states are not closed under permutation.
   package func asymmetryOfInitialStates() -> Flaw? {
     let initial = Set(system.initialStates.map { packing.pack($0) })
     for state in system.initialStates {
@@ -160,12 +165,12 @@ package final class SymmetryCheck {
     }
   }
 
-  /// Each identity becomes the next one.
+  /// The swaps that map each identity of a kind to the next one.
   private func rotation(of kind: Int) -> [Exchange] {
     (1..<symmetry.kinds[kind].count).map { Exchange(kind: kind, first: 0, second: $0) }
   }
 
-  /// Every permutation is as likely as any other (Fisher, Yates). In a small group, consecutive seeds go through all.
+  /// A uniformly random permutation (Fisher–Yates). In a small group, consecutive seeds enumerate all permutations.
   private func shuffle(seed: Int) -> [Exchange] {
     var random = UInt64(truncatingIfNeeded: seed)
     let isLarge = symmetry.permutationCount > 720
@@ -192,15 +197,17 @@ package final class SymmetryCheck {
 
   /// The results that must be equal in all states of an orbit. A result is nil if its evaluation fails.
   ///
-  /// Each fails on its own, because the search does not evaluate all: a failure that it never meets must not hide the others.
+  /// Each result can fail separately. The search does not evaluate them all, so a failure that it would never hit must
+  /// not hide the other results.
   private struct Observation {
-    /// By property, all that it says of the state alone, a bit each.
+    /// For each property, one bit for each of its predicates about a single state.
     var holds: [UInt64?]
     var isWithinConstraint: Bool?
     var mayStop: Bool?
     var steps: Steps?
 
-    /// The search reports the errors of a state, but it never explores an image.
+    /// Whether an evaluation fails here but not in `other`. The search reports the errors of a state, but never
+    /// explores an image.
     func fails(unlike other: Observation, in system: TransitionSystem) -> Bool {
       func isLost<Value>(_ own: Value?, _ theirs: Value?) -> Bool { own == nil && theirs != nil }
       let isStuck = steps.map { steps in system.isStuck { steps.counts[$0] > 0 } } ?? false
@@ -209,12 +216,12 @@ package final class SymmetryCheck {
     }
   }
 
-  /// A sum of hashes stands for a set of successors.
+  /// A summary of a state's steps, in which a sum of hashes represents a set of successors.
   private struct Steps {
-    /// By action: how many successors there are, and which.
+    /// For each action, the number of successors, and a hash of their orbits.
     var counts: [Int]
     var successors: [UInt64]
-    /// By property, for step properties: what it says of which successors.
+    /// For each property about steps, a hash of its values together with the successors' orbits.
     var verdicts: [UInt64]
   }
 
@@ -243,6 +250,7 @@ package final class SymmetryCheck {
       counts: system.actions.map { _ in 0 }, successors: system.actions.map { _ in 0 },
       verdicts: system.properties.map { _ in 0 })
     var packed = [UInt64](repeating: 0, count: packing.width)
+
     scan.forEachSuccessor(of: state) { choice, successor in
       packer.pack(successor, into: &packed)
       let orbit = hash(packed, width: packing.width)
@@ -276,7 +284,8 @@ package final class SymmetryCheck {
       return asymmetry("symmetry", "causes an evaluation error", subject: "the specification")
     }
 
-    // Actions before properties: what they do wrong shows in the properties, too, where it is harder to understand.
+    // Check actions before properties. An asymmetric action also affects the properties, where the cause is harder to
+    // see.
     for (index, action) in system.actions.enumerated() {
       guard let old = before.steps?.counts[index], let new = after.steps?.counts[index],
         old != new || before.steps?.successors[index] != after.steps?.successors[index]
