@@ -42,10 +42,10 @@ struct Command: AsyncParsableCommand {
     return try subcommand(for: arguments) ?? parseAsRoot(arguments)
   }
 
-  /// Parses a usual command line without the root, which would collect all options of `check` twice more. That takes a third
-  /// of a short run in a debug build.
+  /// Parses an ordinary command line without going through the root command, which would collect all options of `check`
+  /// twice more. In a debug build, that takes a third of a short run.
   ///
-  /// - Returns: nil for mistakes and for help, whose messages need the root.
+  /// - Returns: Nil for invalid command lines and requests for help, whose messages need the root command.
   private static func subcommand(for arguments: [String]) -> (any ParsableCommand)? {
     guard let first = arguments.first, first != "help", !first.hasPrefix("-") else { return nil }
     let named = configuration.subcommands.first { $0.configuration.commandName == first }
@@ -63,7 +63,7 @@ package enum Main {
     Command.exit(withError: error)
   }
 
-  /// The error or exit code with which the command ends; nil where all is well.
+  /// Runs the command, and returns its error or exit code, or nil on success.
   private static func run() async -> (any Error)? {
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())
@@ -72,6 +72,7 @@ package enum Main {
         return nil
       }
       if try Manual.show(askedFor: arguments) { return nil }
+
       var command = try Command.parsed(arguments)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()
@@ -96,26 +97,26 @@ package enum Main {
   static func refusal(for error: any Error) -> CommandError {
     if error is CommandError || error is CocoaError { return CommandError(error) }
     let message = Command.message(for: error)
-    // An option's own refusal of a value names both already, so the parser's words before it are left out.
+    // An option's own error message already names the option and the value, so drop the parser's prefix.
     let own = message.firstMatch(of: /(?s)' is invalid for '[^']*': (--.*)/).map { String($0.1) }
     return CommandError(.usage, "\(own ?? message) (see distcheck --help)")
   }
 }
 
-/// Options that were given twice: of two values one would be ignored.
+/// Rejects an option that is given twice, because one of the two values would be ignored.
 enum Repetitions {
-  /// Each of these adds to those before.
+  /// The options that can be repeated, because each occurrence adds a value.
   private static let lists: Set<Substring> = [
     "--model", "--witness", "--with", "--config", "--goal", "--show", "--field", "--function", "--ignore", "--line",
     "--hidden",
   ]
-  /// These give a verdict on one model, which must not pass for a verdict on two.
+  /// The commands that give a verdict on a single model, which must not be mistaken for a verdict on two.
   private static let commandsOfOneModel: Set<String> = ["prove", "verify", "drive"]
 
   static func refuse(_ arguments: some Collection<String>) throws(CommandError) {
     let lists = lists.subtracting(commandsOfOneModel.contains(arguments.first ?? "") ? ["--model"] : [])
     var seen: Set<Substring> = []
-    // A value that begins with a dash is joined to its option by "=", so what begins so is an option.
+    // A value that begins with a dash must be joined to its option with "=", so any such argument is an option.
     for argument in arguments.prefix(while: { $0 != "--" }) where argument.hasPrefix("--") {
       let name = argument.prefix { $0 != "=" }
       if !lists.contains(name) && !seen.insert(name).inserted {

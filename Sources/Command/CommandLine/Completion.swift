@@ -2,9 +2,10 @@ import ArgumentParser
 import DistCheckDriver
 import Foundation
 
-/// The parser's scripts for shells know of no default command. These put `check` into a command line that names none.
+/// ArgumentParser's completion scripts do not know about the default command. These wrappers insert `check` into a
+/// command line that names no command.
 enum CompletionScript {
-  /// Nil for a command line that asks for no script, or names no shell that has one.
+  /// Returns the requested script, or nil if the command line asks for none or names an unsupported shell.
   static func text(askedFor arguments: [String]) -> String? {
     let words = arguments.flatMap { $0.split(separator: "=") }
     guard words.first == "--generate-completion-script", words.count <= 2,
@@ -12,7 +13,7 @@ enum CompletionScript {
     else { return nil }
     let script = Command.completionScript(for: shell)
     if shell == .fish {
-      // It would offer commands as the value of an option, too.
+      // The generated script would also offer commands as the value of an option.
       let isFirstArgument = #"__distcheck_should_offer_completions_for_positional "distcheck" -eq 1"#
       return "\(script.replacing(isFirstArgument, with: "test (count (commandline -opc)) -eq 1"))\n\(fish)\n"
     }
@@ -65,7 +66,7 @@ enum CompletionScript {
 extension CompletionKind {
   static var swiftFile: CompletionKind { .file(extensions: ["swift"]) }
 
-  /// The models of the specifications on the command line. Nothing is compiled for that.
+  /// Completes the model names of the specifications on the command line, without compiling anything.
   static var models: CompletionKind {
     .custom { words, _, _ in
       words.map { NSString(string: $0.shellWords.first ?? "").expandingTildeInPath }.filter { $0.hasSuffix(".swift") }
@@ -77,7 +78,7 @@ extension CompletionKind {
     .custom { _, _, _ in (try? Installation.names(in: "Specs", suffix: ".swift")) ?? [] }
   }
 
-  /// The script for bash has the shell expand what it is given, and that for zsh takes a colon for a separator.
+  /// Escapes a name. The bash script lets the shell expand its input, and the zsh script treats a colon as a separator.
   ///
   /// - Returns: Nil for a name that bash would insert without quoting it.
   private static func escaped(_ name: String) -> String? {
@@ -90,7 +91,8 @@ extension CompletionKind {
       Dictionary(uniqueKeysWithValues: special.unicodeScalars.map { ($0, "\\\($0)") }))
   }
 
-  /// Before a file was checked, only names that stand in it as they are can be known.
+  /// The names of a file's models. Until the file has been checked, only names that appear literally in its source are
+  /// known.
   private static func modelNames(in file: SpecificationFile) -> [String] {
     if let models = try? ModelRunner(file, optimization: .auto).cachedModels { return models.map(\.name) }
     return file.joinedSource.matches(of: /\b(?:Model|Scenario)\(\s*"([^"\\]*)"/).map { String($0.1) }

@@ -4,8 +4,8 @@ import Foundation
 
 /// `distcheck help TOPIC`: the installed pages of `Documentation`.
 enum Manual {
-  /// Prints the page that a command line asks for. The help of a command goes before a page of the same name, unless that
-  /// is written as the page is: `outcomes`, `Outcomes`.
+  /// Prints the page that a command line asks for. A command's help takes precedence over a page with the same name,
+  /// unless the name is capitalised like the page: `outcomes` is the command, and `Outcomes` is the page.
   ///
   /// - Returns: False for any other command line.
   static func show(askedFor arguments: [String]) throws(CommandError) -> Bool {
@@ -17,7 +17,7 @@ enum Manual {
     return true
   }
 
-  /// Topics that are a section of a page: the page, and the heading.
+  /// The page and the heading of each topic that is a section of a page.
   private static let sections: [String: (page: String, heading: String)] = [
     "exit-codes": ("Commands", "Exit codes"), "time": ("Faults", "Time"), "outcomes": ("Liveness", "Outcomes"),
     "explanations": ("Exploring", "Why an action is not enabled"), "scenarios": ("Validation", "Scenarios"),
@@ -29,7 +29,7 @@ enum Manual {
     "sieve": ("Tables", "The sieve"),
   ]
 
-  /// The README's list of the pages, which is the only one.
+  /// The groups of pages, read from the README, which holds the only list of them.
   static var groups: [(title: Substring, pages: [(topic: Substring, subject: Substring, file: URL)])] {
     get throws(CommandError) {
       let readme = try Installation.shared("README.md")
@@ -56,7 +56,8 @@ enum Manual {
     }
   }
 
-  /// Pages link to each other as `Proofs.md` or `Engine/Tables.md`, so these are names too.
+  /// Returns the text of a topic. Pages link to each other as `Proofs.md` or `Engine/Tables.md`, so those forms are
+  /// accepted too.
   static func page(_ name: String) throws(CommandError) -> String {
     let wanted = name.lowercased().replacing(/^engine\/|\.md$/, with: "")
     let section = sections[wanted]

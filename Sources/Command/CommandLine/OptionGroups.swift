@@ -1,8 +1,9 @@
-/// The options of `check` by what a user wants to do.
+/// Groups the options in the help of `check` by task.
 ///
-/// ArgumentParser can group only options that are declared together, and lists the others last. So this sorts its finished text.
+/// ArgumentParser can group only options that are declared together, and lists the others last. So this type rearranges
+/// its finished help text.
 enum OptionGroups {
-  /// Nil for the help of a command with other options.
+  /// Returns the help text with grouped options, or nil if the command does not have the options of `check`.
   static func sorted(_ help: String) -> String? {
     guard let start = help.firstRange(of: "\nOPTIONS:\n"), help.contains("\n  --why-large") else { return nil }
     var entries: [(name: Substring, text: String)] = []
@@ -10,6 +11,7 @@ enum OptionGroups {
       if line.hasPrefix("  -") || entries.isEmpty { entries.append((line.dropFirst(2).prefix { $0 != " " }, "")) }
       entries[entries.count - 1].text += line + "\n"
     }
+
     var text = String(help[..<start.lowerBound])
     for (title, names) in CheckCommand.helpGroups {
       text += "\n\(title):\n"

@@ -7,17 +7,17 @@ import DistCheckReporting
 import DistCheckSystem
 import Foundation
 
-/// `distcheck doctor`: what this machine has of what distcheck needs, or can use.
+/// `distcheck doctor` reports which of distcheck's required and optional dependencies this machine has.
 struct DoctorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "doctor", abstract: "Say what distcheck finds on this machine, and what each part is for.")
 
-  /// The state of one part, with its line of the report.
+  /// The status of one dependency, with its line in the report.
   private enum Finding {
     case found(String)
-    /// distcheck works without it.
+    /// The dependency is missing, but distcheck works without it.
     case absent(String)
-    /// Nothing works without it.
+    /// The dependency is missing or unusable, and distcheck cannot work without it.
     case broken(String)
   }
 

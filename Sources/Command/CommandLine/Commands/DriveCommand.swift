@@ -6,7 +6,7 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// `distcheck drive`: a specification chooses steps, and real code takes them.
+/// `distcheck drive` does model-based testing: a specification chooses steps, and real code takes them.
 struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "drive", abstract: "Test real code with the steps of a specification, and shrink what differs.",
@@ -93,6 +93,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     ] where !range.contains(value) {
       throw ValidationError("\(name) \(value): must be in \(range)")
     }
+
     if mapping != nil, choice.model != nil || !hidden.isEmpty {
       throw ValidationError(
         "--log: the mapping has the constants and the hidden actions; leave out --model and --hidden")
@@ -100,6 +101,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     if replay != nil, walks != nil || seed.given != nil || drivers > 1 || save != nil || !weights.isEmpty {
       throw ValidationError("--replay: runs only that file; leave out --walks, --weight, --seed, --drivers and --save")
     }
+
     let inputs = (command + [choice.path, mapping, replay]).compactMap {
       $0.map { URL(filePath: $0).resolvingSymlinksInPath().path }
     }
@@ -110,6 +112,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     if let save, let obstacle = ExportOptions.obstacle(to: save), save != "/dev/null" {
       throw ValidationError("--save \(save): \(obstacle)")
     }
+
     if json.isSet, exports.takesOutput {
       throw ValidationError("--json and --trace-format both want standard output; give --trace-to")
     }
@@ -126,6 +129,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       return ""
     }
     guard stub == nil else { return }
+
     guard case .driven(let report)? = events.last else { throw CommandError.noReport }
     let file = replay ?? saved(report)
     let replayCommand = file.map(replayCommand)
@@ -136,6 +140,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       for line in report.text(Terminal.outputStyle, drawing: exports.lanes ? lanes : nil) { Terminal.print(line) }
       if let replayCommand, replay == nil { for line in ["", "  replay: \(replayCommand)"] { Terminal.print(line) } }
     }
+
     try Status.mostSerious([report.status] + exports.write(Run(report, replayCommand: replayCommand)))
       .exitUnlessSuccess()
   }
@@ -147,6 +152,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     )
     (options.hidden, options.hiddenSteps) = (hidden, hiddenSteps)
     options.weights = Dictionary(weights) { _, last in last }
+
     if let replay {
       try requireFile(replay)
       do throws(LogError) {
@@ -159,6 +165,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
         options.replay = text
       } catch { throw CommandError(.notASpecification, error.description) }
     }
+
     var request = Request.Driving(command: command, options: options)
     (request.drivers, request.replyMilliseconds) = (drivers, replyTimeout?.milliseconds)
     return request
@@ -169,6 +176,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       let chosen = try await choice.compile(for: "drive", faults: environment.faults, prefersHolding: true).chosen
       return (chosen.runner, chosen.program, chosen.subject)
     }
+
     var file = try SpecificationFile.file(at: choice.path, with: choice.compilation.companions, command: "drive")
     let plain = try ModelRunner(file, optimization: .never)
     try file.addMapping(mapping)
@@ -176,6 +184,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     let (values, names) = (
       try ConstantSetting.values(choice.constants.settings, command: "drive"), file.mapping?.sizeNames ?? []
     )
+
     var sizes: [Int] = []
     for name in names {
       let size =
@@ -187,6 +196,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       }
       sizes.append(size)
     }
+
     let constants = values.filter { !names.contains($0.name) }.map { Request.Constant(name: $0.name, text: $0.value) }
     let program = try await runner.builds.program(
       Build(runner.kind, sizes: Build.Sizes(of: file.mapping?.name ?? "", sizes)))
@@ -196,10 +206,11 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     )
   }
 
-  /// - Returns: The file; nil if there is nothing to replay, or if it cannot be written.
+  /// Saves a failed run.
+  /// - Returns: The path of the file, or nil if there is nothing to replay or the file cannot be written.
   private func saved(_ report: DriveReport) -> String? {
     guard let text = report.replay, save != nil || report.finding?.trace != nil, save != "/dev/null" else { return nil }
-    // Named by its content, so that it replaces no other failure.
+    // Name the file after its content, so that it never overwrites a different failure.
     let path =
       save
       ?? "\(URL(filePath: choice.path).deletingPathExtension().lastPathComponent)-\(Checksum.name(of: text).prefix(8)).replay"

@@ -4,7 +4,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckSystem
 
-/// `distcheck explore`: a model, step by step, by hand.
+/// `distcheck explore` lets the user step through a model by hand.
 struct ExploreCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "explore",
@@ -40,22 +40,25 @@ struct ExploreCommand: AsyncParsableCommand {
       let begun = try await Exploration(model, faults: environment.faults, start: start.name)
       replay = try await begun.look(Request.Exploring()).trace.token
     }
+
     if let replay, model.model == nil {
       let (chosen, all) = try await model.compile(for: "explore", faults: environment.faults)
       model.model = await chosen.runner.model(of: replay, among: all, chosen.values)
     }
+
     let choice = ExplorerServer.Choice(model: model, faults: environment.faults)
     let exploration = try await Exploration(model, faults: environment.faults)
     if terminal {
       var explorer = TerminalExplorer(exploration)
       return try await explorer.run(from: replay)
     }
+
     // An error in the token or the model is reported here, not in the browser.
     _ = try await exploration.look(Request.Exploring(token: replay))
     try await ExplorerServer(choice).run(port: port) { [replay] address in
       let page = address + (replay.map { "#\($0)" } ?? "")
       Terminal.print(page)
-      // Where there is no browser, the printed address is enough.
+      // If there is no browser, the printed address is enough.
       if !noBrowser, let opener = Platform.opener { ChildProcess(opener, [page]).start() }
     }
   }

@@ -4,7 +4,7 @@ import DistCheckKernel
 import DistCheckMessages
 import DistCheckReporting
 
-/// `distcheck fallacies`: what breaks a protocol of all that is often taken for granted.
+/// `distcheck fallacies` shows which of the fallacies of distributed computing break a protocol.
 struct FallaciesCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "fallacies",
@@ -51,7 +51,7 @@ struct FallaciesCommand: AsyncParsableCommand, TimeLimited {
   }
 }
 
-/// One of them, on a model that was compiled.
+/// Checks a compiled model under one fallacy.
 private struct FallacyCheck {
   let options: FallaciesCommand
   let chosen: CompiledModel
@@ -60,17 +60,20 @@ private struct FallacyCheck {
 
   func run(_ fallacy: Fallacy) async throws -> FallaciesReport.Outcome {
     if fallacy == .freeTransport { return try await costs() }
+
     var subject = chosen.subject
     subject.isChanged = true
     subject.faults = fallacy.faults.map { "\($0)=any" }.joined(separator: ",")
     let transport = transport(under: fallacy)
     if let transport { subject.constants.append(Request.Constant(name: transport.name, text: transport.value)) }
+
     var check = Request.Check()
     (check.fewestFaults, check.allowsUnknownFaults) = (options.mostFaults, true)
     check.options.checksLiveness = !options.safety
     check.timeoutMilliseconds = limit.milliseconds
     let events = try await chosen.ask(.check(subject, check), deadline: limit.deadline)
     guard let report = events.report, let faults = report.faults else { throw CommandError.noReport }
+
     switch report.verdict {
     case .violated, .specificationError:
       let changed = transport.map { ["\($0.name)=\($0.value)"] } ?? []
@@ -91,7 +94,7 @@ private struct FallacyCheck {
           ? .unknown("the state constraint leaves no room for such faults")
           : .holds(faults: faults.occurring, isLimited: faults.budget.total < .max)
       }
-      // Every service has an action for losses, also where its transport loses nothing.
+      // Every service has a loss action, even if its transport loses nothing.
       let declared = fallacy.faults.filter { fault in
         fault != .loss && report.actions.contains { $0.fault == fault.name }
       }
@@ -100,7 +103,7 @@ private struct FallacyCheck {
     }
   }
 
-  /// The constant that says what the network does, with the value that the fallacy calls for.
+  /// The network's transport constant, with the value that the fallacy calls for.
   private func transport(under fallacy: Fallacy) -> (name: String, value: String)? {
     guard let (name, value) = network else { return nil }
     let order = value.prefix { $0 != "." }

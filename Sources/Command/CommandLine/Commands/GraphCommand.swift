@@ -4,7 +4,7 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// `distcheck graph`: the reachable states of a small model as a drawing.
+/// `distcheck graph` draws the reachable states of a small model.
 struct GraphCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "graph",
@@ -58,12 +58,14 @@ struct GraphCommand: AsyncParsableCommand {
     guard Toolchain.find("dot") != nil else {
       throw CommandError(.internalError, "the program dot is not on PATH; install graphviz, or \(other)")
     }
+
     let result: ChildProcess.Result
     do { result = try await ChildProcess("dot", ["-T\(format)"], role: .disposable).run(input: Array(text.utf8)) } catch
     {
       throw CommandError(.internalError, "the program dot cannot be run: \(error)")
     }
     if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted while dot was drawing") }
+
     let said = result.errors.split(whereSeparator: \.isNewline).first
     guard result.isSuccess, !result.bytes.isEmpty else {
       throw CommandError(

@@ -6,7 +6,7 @@ import DistCheckLogs
 import DistCheckReporting
 import Foundation
 
-/// `distcheck history`: which consistency models the recorded history of a store satisfies.
+/// `distcheck history` reports which consistency models the recorded history of a store satisfies.
 struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "history",
@@ -76,11 +76,13 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     let deadline = timeout.limit.map { ContinuousClock.now + $0.duration }
     var history = try read(path, name: name, until: deadline)
     let limit = deadline.map { max($0 - .now, .zero) } ?? Self.defaultLimit
+
     defer { library?.endHistory() }
     if let library, history.reading.stoppedAtLine == nil {
       library.beginHistory(name, limit: limit)
       do { try history.use(library) } catch { throw CommandError(.notASpecification, error.description) }
     }
+
     var early: HistoryReport?
     let report = HistoryReport(
       checking: history, file: name, models: try models(for: history, path), limit: limit,
@@ -91,6 +93,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
       early = first
     }
     if let refusal = report.refusal { throw CommandError(.notASpecification, "\(name): \(refusal)") }
+
     if json.isSet {
       Terminal.print(JSON(parsing: report.json) ?? .null)
     } else {

@@ -2,7 +2,7 @@ import ArgumentParser
 import DistCheckDriver
 import DistCheckMessages
 
-/// `distcheck log`: logs that a specification would write.
+/// `distcheck log` writes logs from the behaviours of a specification.
 struct LogCommand: AsyncParsableCommand, StateLimited {
   static let configuration = CommandConfiguration(
     commandName: "log",

@@ -4,7 +4,7 @@ import DistCheckExports
 import DistCheckReporting
 import Foundation
 
-/// `distcheck merge`: one verdict from the shards of a job.
+/// `distcheck merge` combines the shards of a job into one verdict.
 struct MergeCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "merge", abstract: "Join the results of all shards of a job into one verdict and report.",
@@ -42,16 +42,19 @@ struct MergeCommand: ParsableCommand {
     let paths = verbose.isSet || coverage.isSet ? nil : merged.wholeFiles
     let printers = Terminal.recorders(writesJSON: json.isSet, options, summarizing: paths, ledger: ledger)
     let recorders = [collector] + (exports.takesOutput ? [] : printers)
+
     for event in merged.events {
       if case .notChecked(let model) = event { Terminal.complain(model.message) }
       if case .ended = event { ledger.endOutput(recorders) } else { recorders.record(event) }
     }
+
     if merged.job.command == .swarm && !json.isSet && !exports.takesOutput {
       Terminal.print("each model had \(merged.count) lossy searches; the counts are those of the one that is shown")
     }
     if merged.otherStatus != .success {
       Terminal.complain("a shard has not compared its verdicts with an unoptimized build; its own errors say why")
     }
+
     ledger.write(collector.run, to: exports)
     try ledger.status.exitUnlessSuccess()
   }

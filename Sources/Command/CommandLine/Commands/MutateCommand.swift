@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckExports
 import DistCheckReporting
 
-/// `distcheck mutate`: what the properties of a specification do not check.
+/// `distcheck mutate` does mutation testing, which shows what the properties of a specification fail to check.
 struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   static let configuration = CommandConfiguration(
     commandName: "mutate",
@@ -43,13 +43,15 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     let runner = try ModelRunner(file, optimization: compilation.optimization.value)
     let all = try await runner.models()
     let chosen = try choose(from: all, runner)
+
     let tree = try await SyntaxTree(runner.builds)
     let found = MutantFinder.mutants(in: tree)
     let wanted = try onLines(found, in: tree)
-    // All mutants are compiled, so that one program in the cache serves any lines.
+    // Compile all mutants, so that one cached program works for any value of --line.
     let (program, compiled) = try await runner.program(with: found, in: tree)
     let ofAllShards = compiled.filter { wanted.contains($0.number) }
     let mutants = ofAllShards.indices.filter { shard.value?.contains($0) ?? true }.map { ofAllShards[$0] }
+
     let trial = try await MutantTrial(
       chosen, isChosen: !models.names.isEmpty, runner, program, limit: limit.duration)
     if trial.models.isEmpty {
@@ -57,6 +59,7 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       throw CommandError(
         .usage, "\(path): each model that is expected to hold has more than \(most) states; name one with --model")
     }
+
     var report = MutationReport(
       specification: path,
       models: trial.models.map { .init(name: $0.model.name, distinctStates: $0.report.distinctStates) }, mutants: [])
@@ -88,7 +91,8 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     return Set(found.indices.filter { lines.isEmpty || lines.contains(found[$0]) }.map { $0 + 1 })
   }
 
-  /// The models that have to hold: where one is to fail, a mutant would be noticed by what is missing.
+  /// Chooses among the models that are expected to hold. In a model that is expected to fail, a mutant could only show
+  /// up as a missing failure.
   private func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
     let named = try runner.choose(from: all, named: models.names, setsConstants: false)
     if !models.names.isEmpty, let other = named.first(where: { $0.expectation != "holds" }) {

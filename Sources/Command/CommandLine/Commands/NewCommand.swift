@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckReporting
 import Foundation
 
-/// `distcheck new`: a first specification to change.
+/// `distcheck new` writes a starter specification to edit.
 struct NewCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "new", abstract: "Write a specification that runs, to start from.",
@@ -27,7 +27,8 @@ struct NewCommand: ParsableCommand {
     completion: .catalogue)
   var from: String?
 
-  /// Names that the templates use, or that what is compiled with it does: a struct of that name would take their place.
+  /// Names used by the templates, or by the code that they are compiled with. A struct with such a name would shadow
+  /// them.
   private static let taken: Set<String> = [
     "Action", "Actions", "Always", "Any", "BitwiseCopyable", "Bool", "CheckedSpecificationMain", "Client", "DistCheck",
     "ID", "Initial", "Int", "Kind", "Message", "Model", "Models", "Network", "NetworkMessage", "Optional", "Properties",
@@ -46,7 +47,8 @@ struct NewCommand: ParsableCommand {
     let url = URL(fileURLWithPath: path)
     let original = try from.map(Self.catalogued)
     var files = [(path: path, text: original.map(Self.withoutCounts) ?? (style ?? .program).template(type: type))]
-    // The specifications that it is compiled with go beside it, unless they are there already.
+
+    // Copy the files that the specification is compiled with into the same folder, unless they are already there.
     for directive in files[0].text.matches(of: SpecificationFile.directive) {
       let other = String((path.lastIndex(of: "/").map { path[...$0] } ?? "") + directive.path)
       if other == path {
@@ -55,21 +57,24 @@ struct NewCommand: ParsableCommand {
       let text = try Self.catalogued(String(directive.path)).joinedSource
       if (try? String(contentsOfFile: other, encoding: .utf8)) != text { files.append((other, text)) }
     }
-    // A dangling link exists, too.
+
+    // A dangling symbolic link also counts as an existing file.
     if let file = files.first(where: { (try? FileManager.default.attributesOfItem(atPath: $0.path)) != nil }) {
       throw CommandError(.usage, "\(file.path): exists already; nothing was changed")
     }
+
     for file in files {
       do { try Data(file.text.utf8).write(to: URL(fileURLWithPath: file.path), options: .withoutOverwriting) } catch {
         throw CommandError(.internalError, "\(file.path): cannot be written: \(systemReason(error))")
       }
     }
+
     writeEditorFlags(in: url.deletingLastPathComponent())
     let others = files.count > 1 ? ", with \(files.dropFirst().map(\.path).joined(separator: " and "))" : ""
     Terminal.print("\(path) is written\(others); check it with: distcheck \(path.shellPath)")
   }
 
-  /// The text without its expected counts of states, which the first edit would make false.
+  /// The source without its expected state counts, which the first edit would invalidate.
   private static func withoutCounts(_ file: SpecificationFile) -> String {
     file.joinedSource.replacing(/`?Companions\/[\w-]+\.swift`?(?=[ ,.])/, with: "the rest of this file")
       .replacing("The folder Companions", with: "The rest of this file").replacing(
@@ -108,8 +113,8 @@ struct NewCommand: ParsableCommand {
 
   /// Tells sourcekit-lsp how the Swift files of a folder are compiled, in `compile_flags.txt`.
   ///
-  /// An earlier file of ours is replaced, because the library may have moved. The specification is there already, so a
-  /// failure is only mentioned.
+  /// A file that distcheck wrote earlier is replaced, because the library may have moved. The specification has already
+  /// been written, so a failure here is only a warning.
   private func writeEditorFlags(in folder: URL) {
     let file = folder.appending(path: "compile_flags.txt")
     let common = ["-swift-version", "6", "-parse-as-library", "-module-name", "CheckedSpecification"]

@@ -6,10 +6,10 @@ import DistCheckSystem
 import Foundation
 import Synchronization
 
-/// The type of `distcheck history --object`, compiled to a shared library and loaded into the command.
+/// The user's type for `distcheck history --object`, compiled to a shared library and loaded into the command.
 ///
-/// The search calls the type once for each step, which another process would make too slow. So if the user's code traps or
-/// never returns, the command says at which operation, and ends.
+/// The search calls the type once for each step, which would be too slow in a separate process. So if the user's code
+/// traps or never returns, the command names the operation and exits.
 final class ObjectLibrary: ExternalObject {
   private typealias Add = @convention(c) (UnsafePointer<CChar>, UnsafeMutablePointer<Int>) -> UnsafePointer<CChar>
   private typealias Forget = @convention(c) (Bool) -> Void
@@ -21,11 +21,12 @@ final class ObjectLibrary: ExternalObject {
   private let forget: Forget
   private let step: Step
 
-  /// One thread checks histories. The watchdog and the signal handler read these only while the user's code is at work.
+  /// Only one thread checks histories. The watchdog and the signal handler read these properties only while the user's
+  /// code is running.
   nonisolated(unsafe) private var lines: [Int] = []
   nonisolated(unsafe) private var history = ""
   nonisolated(unsafe) private static var current: ObjectLibrary?
-  /// The operation that the user's code is working on, or -1; and how many calls there have been.
+  /// The operation that the user's code is running, or -1 if there is none, and the number of calls so far.
   private let running = Atomic(-1)
   private let calls = Atomic(0)
   private let deadline = Mutex<ContinuousClock.Instant?>(nil)
@@ -50,7 +51,7 @@ final class ObjectLibrary: ExternalObject {
     Thread.detachNewThread { self.watch() }
   }
 
-  /// Is called on the thread that checks the history.
+  /// Prepares for a new history. This must be called on the thread that checks the history.
   func beginHistory(_ file: String, limit: Duration) {
     (history, lines) = (file, [])
     deadline.withLock { $0 = .now + limit }
@@ -93,7 +94,8 @@ final class ObjectLibrary: ExternalObject {
     _exit(Int32(status.rawValue))
   }
 
-  /// A call that lasts for a second after the time is up, or after a signal, is taken for an endless loop.
+  /// Watches for endless loops. A call counts as endless if it has run for a second once the time is up or a signal has
+  /// arrived.
   private func watch() {
     var last = -1
     while true {
@@ -106,7 +108,7 @@ final class ObjectLibrary: ExternalObject {
   }
 
   private func catchTraps() {
-    // A stack of its own lets the handler run after endless recursion.
+    // An alternate stack lets the handler run after a stack overflow.
     let size = 1 << 18
     var stack = stack_t()
     (stack.ss_sp, stack.ss_size) = (UnsafeMutableRawPointer.allocate(byteCount: size, alignment: 16), size)

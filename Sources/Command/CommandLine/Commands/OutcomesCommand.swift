@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 
-/// `distcheck outcomes`: which goals can still be reached, and where that is decided.
+/// `distcheck outcomes` reports which goals can still be reached, and which steps decide that.
 struct OutcomesCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "outcomes",

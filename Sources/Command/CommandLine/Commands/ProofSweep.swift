@@ -7,18 +7,18 @@ struct ProofSweep {
     case open = "not proved"
   }
 
-  /// A label is such as `nodes=3`.
+  /// The verdict for each size, with a label such as `nodes=3`.
   private var results: [(label: String, verdict: Verdict)] = []
-  /// Each set of invariants that was found: where, and for which sizes it was enough.
+  /// Each set of inferred invariants, and the sizes that it proved, starting with the size at which it was inferred.
   private var inferences: [(lemmas: [String], labels: [String])] = []
 
-  /// The next proof begins with these.
+  /// The invariants inferred so far, which the next proof starts from.
   var lemmas: [String] {
     var seen: Set<String> = []
     return inferences.flatMap(\.lemmas).filter { seen.insert($0).inserted }
   }
 
-  /// - Returns: The size whose invariants were enough for this one, if there is one.
+  /// - Returns: The earlier size whose invariants were enough for this size, if any.
   mutating func add(_ report: ProofReport, as label: String) -> String? {
     let isViolated = report.properties.contains { $0.isViolated == true }
     results.append((label, report.isProved ? .proved : isViolated ? .violated : .open))

@@ -4,7 +4,7 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// `distcheck prove`: invariants for any number of steps.
+/// `distcheck prove` proves invariants for any number of steps.
 struct ProveCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "prove",
@@ -125,10 +125,12 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     (proving.infers, proving.knownLemmas) = (!skipsInference, sweep.lemmas)
     proving.questions = queriesFile.map { URL(filePath: $0).path }
     proving.timeoutMilliseconds = timeout.limit?.milliseconds
+
     let events = try await chosen.ask(.prove(chosen.subject, proving), deadline: timeout.limit?.deadline) { event in
       guard case .searched(let progress) = event, let activity = progress.activity else { return "" }
       return "  \(chosen.model.name): \(activity), \(Int(progress.seconds)) s"
     }
+
     let label = choice.constants.settings.joined(separator: ", ")
     switch events.last {
     case .proved(var report)?:

@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckMessages
 import Foundation
 
-/// `distcheck serve`: a specification that a program in any language steps beside its own.
+/// `distcheck serve` lets a program in any language step through a specification alongside its own execution.
 struct ServeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "serve",
@@ -21,7 +21,7 @@ struct ServeCommand: AsyncParsableCommand {
     let input = try ForwardedInput(from: nil)
     input.begin()
     _ = try await chosen.ask(.serve(chosen.subject, path: input.path)) { event in
-      // At once, as somebody waits for it.
+      // Write without buffering, because the client is waiting for the reply.
       if case .line(let line) = event { FileHandle.standardOutput.write(Data("\(line)\n".utf8)) }
       return ""
     }

@@ -2,7 +2,7 @@ import DistCheckDriver
 import DistCheckReporting
 import Foundation
 
-/// The comparisons of builds that a command has begun: in the background while searches run, one at a time.
+/// The comparisons of builds that a command has started. They run one at a time, in the background of the searches.
 final class Comparisons: @unchecked Sendable {
   /// One comparison and its outcome.
   final class Entry: @unchecked Sendable {
@@ -19,7 +19,7 @@ final class Comparisons: @unchecked Sendable {
     /// The report that was shown before the outcome was known.
     var shown: (report: Report, context: RunEvent.Context)?
 
-    /// nil while it is not known.
+    /// Nil until the comparison has finished.
     var outcome: Outcome? { lock.withLock { done } }
 
     /// Whether the comparison was completed, and has neither failed nor been interrupted.
@@ -32,7 +32,7 @@ final class Comparisons: @unchecked Sendable {
 
     func wait() async { await task?.value }
 
-    /// Ends the search of the model as soon as a difference is known.
+    /// Runs the search of the model, and stops it as soon as a difference is found.
     func during(_ search: () async throws -> Report) async rethrows -> Report {
       lock.withLock { isSearching = true }
       defer { lock.withLock { isSearching = false } }
@@ -48,11 +48,13 @@ final class Comparisons: @unchecked Sendable {
   }
 
   private var subjects: Set<String> = []
-  /// Files of which a comparison has failed: the next would, too. Only the comparison at work touches it.
+  /// The error for each file whose comparison has failed, because the next one would fail too. Only the running
+  /// comparison accesses it.
   private var failures: [String: CommandError] = [:]
   private(set) var entries: [Entry] = []
 
-  /// Begins a comparison, unless it was done before, or for the same program and model with other constants.
+  /// Starts a comparison. Returns nil if it was done in an earlier run, or has been started for the same program and
+  /// model with any constants.
   func begin(_ compiled: CompiledModel) -> Entry? {
     let comparison = OptimizerCheck(compiled: compiled)
     guard !comparison.wasDone, subjects.insert(comparison.identity).inserted else { return nil }
@@ -78,10 +80,10 @@ final class Comparisons: @unchecked Sendable {
     }
   }
 
-  /// Waits for all.
+  /// Waits for all comparisons to finish.
   func finish() async { await entries.last?.wait() }
 
-  /// Ends what is under way.
+  /// Cancels the comparisons that have not finished.
   func stop() async {
     for entry in entries { entry.task?.cancel() }
     await finish()

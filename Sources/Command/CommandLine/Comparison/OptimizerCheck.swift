@@ -4,14 +4,15 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// The comparison of the first states of a model in the build that is searched with an unoptimised one: optimisers have
-/// bugs, and what they do to a specification would else be taken for what it says.
+/// Compares the first states of a model in the searched build with those in an unoptimised build. Optimisers have bugs,
+/// and a miscompiled specification would otherwise be mistaken for the real one.
 struct OptimizerCheck: Sendable {
-  /// In the build that is searched.
+  /// The model in the build that is searched.
   let compiled: CompiledModel
   private var program: URL { compiled.program }
 
-  /// Does the unoptimised build's share for a model with its own constants, which needs no optimised build.
+  /// Runs the unoptimised build's half of the comparison in advance, for a model with its own constants. This needs no
+  /// optimised build.
   static func prepare(_ model: ModelRunner.Model, _ runner: ModelRunner) async throws {
     let early = Self(compiled: try await runner.configure(model, [], .unoptimized))
     runner.builds[earlyBlocksOf: model.index] = try await early.blocks(
@@ -20,22 +21,23 @@ struct OptimizerCheck: Sendable {
 
   /// How long the unoptimised build explores.
   private static let milliseconds = 200
-  /// Seconds. If optimised code takes longer, a timeout of the unoptimised build does not prove a difference.
+  /// A time in seconds. If the optimised code takes longer than this, a timeout of the unoptimised build does not prove
+  /// a difference.
   private static let atOnce = 0.02
 
   // MARK: What was compared before
 
-  /// Stands beside the program once the builds were found to agree: they would again.
+  /// A marker file next to the program. It records that the builds agreed, so they need not be compared again.
   private var note: URL { CacheEntry.file(CacheEntry.notePrefix, about: compiled) }
 
   var wasDone: Bool { FileManager.default.fileExists(atPath: note.path) }
 
-  /// Which program and model this is about, whatever the constants.
+  /// Identifies the program and the model, regardless of the constants.
   var identity: String { "\(program.path) \(compiled.model.index)" }
 
   // MARK: The comparison
 
-  /// In what the builds differ, in one line; nil where they agree.
+  /// A one-line description of how the builds differ, or nil if they agree.
   func difference() async throws -> String? {
     let other = try await compiled.built(.unoptimized, .background).program
     var found = compiled.values.isEmpty ? compiled.runner.builds[earlyBlocksOf: compiled.model.index] : nil
@@ -48,6 +50,7 @@ struct OptimizerCheck: Sendable {
     guard let left = try await blocks(program, .blocks(states: right.states)) else {
       return failsAtOnce("the optimized")
     }
+
     if let difference = try await difference(left, right, other) { return difference }
     _ = FileManager.default.createFile(atPath: note.path, contents: nil)
     return nil
@@ -76,7 +79,7 @@ struct OptimizerCheck: Sendable {
     let (left, right) = (try await states(program, ofBlock: block), try await states(other, ofBlock: block))
     for (index, (hashes, others)) in zip(left, right).enumerated() where hashes != others {
       let differing = zip(hashes, others).enumerated().filter { $1.0 != $1.1 }.map(\.offset)
-      // The last but one is the state constraint: what lies outside has no actions.
+      // The second-to-last part is the state constraint. Blame it first, because a state outside it has no actions.
       let part = differing.contains(hashes.count - 2) ? hashes.count - 2 : differing[0]
       return try await describe(state: block * ComparisonBlock.size + index, part: part, other)
     }
@@ -88,7 +91,7 @@ struct OptimizerCheck: Sendable {
       try await details(program, state: state, part: part), try await details(other, state: state, part: part))
   }
 
-  /// - Parameter unoptimized: Nil where it does not come to its end.
+  /// - Parameter unoptimized: Nil if the evaluation does not finish in the unoptimised build.
   private func describe(_ optimized: Details?, _ unoptimized: Details?) -> String {
     let details = optimized ?? unoptimized
     let (left, right) = (Self.results(optimized), Self.results(unoptimized))
@@ -113,8 +116,8 @@ struct OptimizerCheck: Sendable {
 
   /// How the reports of both builds differ, for `--self-check`; nil if they agree.
   ///
-  /// Sums over all transitions and over the truth values of all predicates are compared, level by level. So a
-  /// difference of a single bit in a single successor shows.
+  /// The comparison uses checksums of all transitions and of the values of all predicates, level by level. So it
+  /// detects even a single differing bit in a single successor.
   static func difference(of report: Report, to unoptimized: Report) -> String? {
     let actions = report.actions.map { "action \($0.name)" }
     let properties = report.properties.filter { $0.kind != .deadlock }.map { "property \"\($0.name)\"" }
@@ -124,6 +127,7 @@ struct OptimizerCheck: Sendable {
       return "\(part) is not the same in an unoptimized build, in some state at depth \(max(1, level)); "
         + "or it is not deterministic"
     }
+
     if report.verdict != unoptimized.verdict {
       return "an unoptimized build has another verdict: \(unoptimized.verdict.rawValue)"
     }

@@ -2,14 +2,14 @@ import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 
-/// A model that somebody explores by hand. Each question is put to a new process, so that nothing is lost with one that fails or
-/// does not come to its end.
+/// A model that the user explores by hand. Each request runs in a new process, so nothing is lost if one fails or never
+/// finishes.
 struct Exploration: Sendable {
   private let chosen: CompiledModel
   private let allModels: [ModelRunner.Model]
   private let choice: ModelChoice
 
-  /// How long a single question may take, beside a search that was asked for.
+  /// How long a single request may take, in addition to any search that it asks for.
   private static let patience = Duration.seconds(10)
 
   init(_ choice: ModelChoice, faults: String?, start: String? = nil) async throws {
@@ -39,7 +39,7 @@ struct Exploration: Sendable {
   var path: String { chosen.runner.file.path }
   var modelName: String { chosen.model.name }
 
-  /// Where an execution has come to, after what the request asks for.
+  /// Carries out a request, and returns the state that the execution has reached.
   func look(_ request: Request.Exploring) async throws -> ExplorationReport {
     let searches = request.property != nil || request.condition != nil
     let limit = searches ? .milliseconds(request.timeoutMilliseconds) + Self.patience : Self.patience
@@ -65,7 +65,7 @@ struct Exploration: Sendable {
     )
   }
 
-  /// Why an action is not enabled, or a property is false, at the end of an execution.
+  /// Explains why an action is not enabled, or why a property is false, at the end of an execution.
   func explain(_ name: String, at token: String) async throws -> ExplanationReport {
     let explaining = Request.Explaining(code: try await chosen.code(), name: name, token: token)
     let events = try await chosen.built(.optimized).ask(
@@ -76,7 +76,7 @@ struct Exploration: Sendable {
     return report
   }
 
-  /// The command that shows an execution again.
+  /// The command that replays an execution.
   func replayCommand(_ token: String) -> String {
     chosen.runner.replayCommand(choice.constants.settings, choice.compilation.companions, token)
   }

@@ -5,10 +5,10 @@ import DistCheckReporting
 import FlyingFox
 import Foundation
 
-/// The explorer's page on loopback, and the answers to its questions.
+/// Serves the explorer's page on the loopback interface, and answers its requests.
 ///
-/// Whoever may open it has the address with its secret. Other sites in the same browser cannot read or send anything: the names
-/// in `Host` and `Origin` have to be those of this server.
+/// The page's address contains a secret, so only someone who has the address can open it. Other sites in the same
+/// browser cannot read or send anything, because `Host` and `Origin` must name this server.
 struct ExplorerServer: Sendable {
   /// The model that is explored, unless the page chooses another model or other constants.
   struct Choice: Sendable {
@@ -24,9 +24,9 @@ struct ExplorerServer: Sendable {
 
   init(_ choice: Choice) { self.choice = choice }
 
-  /// Serves until a signal comes.
+  /// Serves requests until the process is interrupted.
   ///
-  /// - Parameter ready: Is given the address of the page.
+  /// - Parameter ready: Called with the address of the page once the server is listening.
   func run(port: UInt16, ready: (String) -> Void) async throws {
     let server = HTTPServer(address: try .inet(ip4: "127.0.0.1", port: port), timeout: 120, logger: .disabled)
     await server.appendRoute("*") { request in await respond(to: request) }
@@ -40,6 +40,7 @@ struct ExplorerServer: Sendable {
     guard case .ip4(_, let port)? = await server.listeningAddress else {
       throw CommandError(.internalError, "the server has no address")
     }
+
     ready("http://127.0.0.1:\(port)/\(secret)/")
     while Interrupts.count == 0 { try? await Task.sleep(for: .milliseconds(100)) }
     await server.stop()
@@ -57,6 +58,7 @@ struct ExplorerServer: Sendable {
     else {
       return response(.forbidden, "text/plain", "distcheck explore has printed the whole address of its page.")
     }
+
     let path = request.path.dropFirst(secret.count + 2)
     if request.method == .GET {
       switch path {
@@ -67,6 +69,7 @@ struct ExplorerServer: Sendable {
       default: return response(.notFound, "text/plain", "There is no such page.")
       }
     }
+
     let body = (try? await request.bodyData) ?? Data()
     let question = JSON(parsing: String(decoding: body, as: UTF8.self)) ?? .null
     let answer: JSON
@@ -93,12 +96,14 @@ struct ExplorerServer: Sendable {
 
   private func answer(_ name: String, _ question: JSON) async throws -> JSON {
     if name == "version" { return .object(["version": .string(choice.savedFiles.version)]) }
+
     var choice = choice
     if let model = question["model"].string, !model.isEmpty { choice.model.model = model }
     if question["constants"] != .null {
       choice.model.constants.settings = question["constants"].array.compactMap(\.string)
     }
     if name == "load" { return try await load(question["text"].string ?? "", choice) }
+
     let exploration = try await Exploration(choice.model, faults: choice.faults)
     switch name {
     case "models":
@@ -121,7 +126,7 @@ struct ExplorerServer: Sendable {
     }
   }
 
-  /// Finds the model and the constants of a counterexample, of which somebody has copied the token or the whole `replay:` line.
+  /// Finds the model and the constants of a counterexample, given its token or its whole `replay:` line.
   private func load(_ text: String, _ choice: Choice) async throws -> JSON {
     var choice = choice
     choice.model.model = nil
@@ -146,7 +151,7 @@ struct ExplorerServer: Sendable {
         "changes": .string(step.changes.map { $0.text(.plain).visible() }.joined(separator: "\n")),
       ])
     }
-    // An "error" is that of a question without an answer.
+    // The page treats "error" as a failed request, so report an evaluation error as "failure" instead.
     return report.json.replacing("error", by: .null).with("failure", JSON(report.failure?.visible())).replacing(
       "trace", by: HTMLPage.data(of: report.trace)
     ).replacing("steps", by: .array(steps))

@@ -2,11 +2,11 @@ import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 
-/// The explorer in a terminal: a state, the steps that are possible there, and a line for what to do.
+/// The explorer in a terminal. It shows a state and its enabled steps, and prompts for a command.
 struct TerminalExplorer {
   private let exploration: Exploration
   private let style = Terminal.outputStyle
-  /// Executions that were seen, for the way back; the current one is the last.
+  /// The executions visited so far, for going back. The last one is current.
   private var history: [ExplorationReport] = []
 
   init(_ exploration: Exploration) { self.exploration = exploration }
@@ -54,6 +54,7 @@ struct TerminalExplorer {
       request.token = current.steps[number - 1].token
       return try await go(request)
     }
+
     switch command {
     case "b":
       if history.count == 1 { return Terminal.print("this is where it began") }
@@ -104,6 +105,7 @@ struct TerminalExplorer {
     case .undecided: return Terminal.print("none was found in time")
     case .found, nil: break
     }
+
     let known = history.last!.trace.steps.count
     history.append(report)
     for step in report.trace.steps.dropFirst(known) { show(step) }
@@ -115,6 +117,7 @@ struct TerminalExplorer {
     if !report.isWithinConstraint {
       Terminal.print(style.yellow("outside the state constraint: no search goes on from here"))
     }
+
     showSteps()
   }
 

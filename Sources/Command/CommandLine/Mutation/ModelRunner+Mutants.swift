@@ -2,7 +2,8 @@ import DistCheckDriver
 import Foundation
 
 extension ModelRunner {
-  /// One program with all mutants in it that the compiler takes, and these with the numbers that the program knows them by.
+  /// Builds one program that contains every mutant that compiles. Returns it with those mutants and their numbers in
+  /// the program.
   func program(
     with mutants: [Mutant], in tree: SyntaxTree
   ) async throws -> (program: URL, mutants: [(number: Int, mutant: Mutant)]) {
@@ -13,13 +14,14 @@ extension ModelRunner {
       let mutated = try file.with(source: String(decoding: source.text, as: UTF8.self))
       let (builds, build) = (try Builds(of: mutated), Build(kind == .optimized ? .mutated : kind))
       let wrong = builds.isCached(build) ? [] : try await refused(source, mutated)
-      // Warnings would be about a text that the user has not written.
+      // Compile quietly, because warnings would refer to code that the user has not written.
       if wrong.isEmpty { return (try await builds.program(build, .quiet), mutants) }
       mutants.removeAll { wrong.contains($0.number) }
     }
   }
 
-  /// The numbers of the mutants that have other types than what they replace, or are wrong in another way.
+  /// The numbers of the mutants that do not compile, for example because their type differs from the code that they
+  /// replace.
   private func refused(_ source: MutatedSource, _ file: SpecificationFile) async throws -> Set<Int> {
     let output = try await builds.examine(file, ["-emit-sil", "-Onone", "-suppress-warnings", "-o", "/dev/null"]).errors
     let errors = output.matches(of: /(?m)^(\/.+?):(\d+):(\d+): error:/).filter { $0.output.1 == file.url.path }

@@ -6,15 +6,16 @@ struct Mutant {
   var range: Range<Int>
   /// The replacement; empty if a statement is left out.
   var text: String
-  /// The same as it is compiled: see `NamedParameters`.
+  /// The replacement as it is compiled. See `NamedParameters`.
   var code: String
   var shape: Shape
-  /// The action, or the function, that it is in.
+  /// The action or function that contains the mutant.
   var scope: String
 
   /// The kind of the replaced code. It decides how the original and the mutant are combined in one program.
   enum Shape {
-    /// A condition. Each version is in a statement of its own, for the compiler takes too long over many in one expression.
+    /// A condition. Each version gets its own statement, because the compiler is too slow on many versions in one
+    /// expression.
     case condition
     /// A value of any type.
     case value
@@ -31,6 +32,7 @@ struct Mutant {
     var before = lines(source[start..<end])
     var after = lines(Array(source[start..<range.lowerBound]) + text.utf8 + source[range.upperBound..<end])
     var line = source[..<start].count { $0 == 10 } + 1
+
     while let first = before.first, before.count > 1, first == after.first {
       before.removeFirst()
       after.removeFirst()
@@ -40,6 +42,7 @@ struct Mutant {
       before.removeLast()
       after.removeLast()
     }
+
     let indent = before.map { $0.prefix { $0 == " " }.count }.min() ?? 0
     func shown(_ lines: [Substring]) -> [String] {
       lines.filter { !$0.allSatisfy(\.isWhitespace) }.map { String($0.dropFirst(indent)) }

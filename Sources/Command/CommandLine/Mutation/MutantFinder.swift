@@ -1,9 +1,9 @@
 import DistCheckReporting
 
-/// Looks for what can be changed in actions, and in the functions of the specification that they call.
+/// Finds possible mutants in actions, and in the specification's functions that actions call.
 ///
-/// Functions that the properties or the state constraint call stay as they are: a property that changes with them
-/// would notice nothing.
+/// Functions that the properties or the state constraint call are not mutated, because a property that changed along
+/// with the action would notice nothing.
 struct MutantFinder {
   private let tree: SyntaxTree
   private let named: NamedParameters
@@ -12,12 +12,12 @@ struct MutantFinder {
   /// Functions and computed variables, by the name that the compiler gives them.
   private var functions: [String: JSON] = [:]
   private var visited: Set<String> = []
-  /// By how much an integer changes, by where it begins; by 1 where nothing is said.
+  /// The amount by which to change each integer literal, keyed by its start offset. The default is 1.
   private var steps: [Int: Int] = [:]
   /// The local variables in scope that are declared without a value.
   private var uninitialized: Set<String> = []
 
-  /// A text twice: as the user would write it, and as it is compiled.
+  /// A piece of code in two forms: as the user would write it, and as it is compiled.
   private struct Text {
     var written: String
     var compiled: String
@@ -25,7 +25,7 @@ struct MutantFinder {
     func map(_ change: (String) -> String) -> Text { Text(written: change(written), compiled: change(compiled)) }
   }
 
-  /// In the order of the source.
+  /// Returns all mutants, in source order.
   static func mutants(in tree: SyntaxTree) -> [Mutant] {
     var finder = MutantFinder(tree: tree)
     finder.collectFunctions(tree.root)
@@ -50,7 +50,7 @@ struct MutantFinder {
 
   private func name(_ function: JSON) -> String { function["name"]["base_name"]["name"].string ?? "" }
 
-  /// All of this name, in the order of the source.
+  /// All declarations with this name, in source order.
   private func declarations(_ name: String) -> [JSON] {
     functions.values.filter { self.name($0) == name }.sorted { start($0) < start($1) }
   }
@@ -68,7 +68,7 @@ struct MutantFinder {
 
   /// - Parameters:
   ///   - scope: The action or function that the node is in.
-  ///   - isCode: Whether it runs at each step; what only declares actions is left as it is.
+  ///   - isCode: Whether the node runs at each step. Code that only declares actions is not mutated.
   private mutating func visit(_ node: JSON, in scope: String, isCode: Bool) {
     var (scope, isCode) = (scope, isCode)
     let outer = uninitialized
@@ -81,7 +81,7 @@ struct MutantFinder {
     if let name = node["decl"]["decl_usr"].string, let function = functions[name], visited.insert(name).inserted {
       visit(function, in: isCode ? self.name(function) : scope, isCode: isCode)
     }
-    // The conditions of branches and loops are changed as guards are.
+    // The conditions of branches and loops are mutated in the same way as guards.
     if node.kind == "argument", node["label"].string == "when" || !isCode { addGuard(node["expr"].written, scope) }
     if isCode { addChanges(to: node, scope) }
     for part in node.parts { visit(part, in: scope, isCode: isCode) }
@@ -131,12 +131,12 @@ struct MutantFinder {
     addNegation(of: condition, scope)
   }
 
-  /// One operand without the other, and each the other way round.
+  /// Adds mutants that keep only one operand of `&&` or `||`, and mutants that negate each operand.
   private mutating func addOperands(_ node: JSON, _ scope: String) {
     let operands = node.arguments
     guard operands.count == 2 else { return }
     add(node, text(operands[0]), scope)
-    // Of a && b && c, the first operand is a && b: its parts are left out one by one.
+    // In a && b && c, the first operand is a && b. Its parts are removed one at a time instead of together.
     if symbol(operands[0]) != symbol(node) { add(node, text(operands[1]), scope) }
     for operand in operands where !["&&", "||"].contains(symbol(operand)) { addNegation(of: operand, scope) }
   }
@@ -153,7 +153,7 @@ struct MutantFinder {
     add(condition, text.map { $0.hasPrefix("!") ? String($0.dropFirst()) : "!\($0)" }, scope)
   }
 
-  /// A binary expression with another operator.
+  /// The text of a binary expression with its operator replaced.
   private func text(_ node: JSON, with symbol: String) -> Text? {
     guard let range = tree.range(node), let old = self.symbol(node), let offset = node["fn"]["range"]["start"].integer
     else { return nil }
@@ -163,7 +163,8 @@ struct MutantFinder {
 
   // MARK: Numbers
 
-  /// Off by one. An integer beside the sign then goes the other way, for that would be the same change.
+  /// Adds an off-by-one mutant of a comparison. An integer operand is then mutated in the opposite direction, to avoid
+  /// an equivalent mutant.
   private mutating func addComparison(_ node: JSON, _ scope: String) {
     let neighbours = [
       "<": ("<=", -1), "<=": ("<", 1), ">": (">=", 1), ">=": (">", -1), "==": ("!=", 1), "!=": ("==", 1),
@@ -183,7 +184,7 @@ struct MutantFinder {
     add(node, literal("\(value + step < 0 ? value + 1 : value + step)"), scope, .value)
   }
 
-  /// One element less is enough.
+  /// Adds a mutant in which a majority needs one element fewer.
   private mutating func addMajority(_ node: JSON, _ scope: String) {
     guard let set = text(node["base"].written) else { return }
     add(node, set.map { "\($0).\(MutatedSource.nearMajority)" }, scope)
@@ -191,15 +192,16 @@ struct MutantFinder {
 
   // MARK: Statements
 
-  /// Without a statement that changes something.
+  /// Adds a mutant that omits a statement, if the statement changes something.
   private mutating func addOmission(_ statement: JSON, _ scope: String) {
     let isResult = statement.kind == "return_stmt" && statement.isImplicit
     let expression = (isResult ? statement["result"] : statement).written
-    // What a closure returns, such as a draw, cannot be left out.
+    // A closure's return value, such as a random draw, cannot be omitted.
     if isResult && expression["type"].string != "$sytD" { return }
     let changes = expression["args"]["args"].array + expression["fn"]["args"]["args"].array
     guard expression.kind == "assign_expr" || changes.contains(where: { $0["inout"].boolean == true }) else { return }
-    // The compiler would complain where the variable is read, and that does not tell which mutant it refuses.
+    // Keep initialisations. The compiler would report the error where the variable is read, which does not identify the
+    // mutant.
     let targets = expression["dest"].kind == "tuple_expr" ? expression["dest"]["elements"].array : [expression["dest"]]
     if targets.contains(where: { $0.kind == "declref_expr" && uninitialized.contains($0.declarationName ?? "") }) {
       return

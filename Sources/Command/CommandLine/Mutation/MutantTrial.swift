@@ -8,7 +8,7 @@ struct MutantTrial {
   private let runner: ModelRunner
   private let program: URL
   private let end: ContinuousClock.Instant
-  /// The smallest first, each with what is found of it as it is written.
+  /// The models, smallest first, each with its report for the unmutated specification.
   private(set) var models: [(model: ModelRunner.Model, report: Report)] = []
 
   /// The limits of one search.
@@ -16,11 +16,12 @@ struct MutantTrial {
     var states: Int?
     var milliseconds: Int?
 
-    /// Of models that the user has not named. It has no time, or the load of the machine would choose the models.
+    /// The budget for models that the user has not named. It has no time limit, so that the machine's load does not
+    /// affect which models are used.
     static let unasked = Budget(states: MutantTrial.mostStates)
   }
 
-  /// The limit for a model that the user has not named.
+  /// The state limit for a model that the user has not named.
   static let mostStates = 50_000
 
   /// - Parameter isChosen: Whether the user has named the models.
@@ -42,7 +43,7 @@ struct MutantTrial {
     self.models.sort { $0.report.generatedStates < $1.report.generatedStates }
   }
 
-  /// Whether the time is over, or somebody has interrupted.
+  /// Whether the time is up, or the command has been interrupted.
   private var isOver: Bool { Interrupts.count > 0 || ContinuousClock.now >= end }
 
   func outcome(of mutant: Int) async throws -> MutationReport.Outcome {
@@ -55,6 +56,7 @@ struct MutantTrial {
           isUnfinished = true
           continue
         }
+
         if report.verdict != .holds {
           return .noticed(report.fault.map { "\(report.finding): \($0.message)" } ?? report.finding)
         }
@@ -70,14 +72,15 @@ struct MutantTrial {
     return isOver ? .untried : isUnfinished ? .unfinished : differences.isEmpty ? .same : .unnoticed(differences)
   }
 
-  /// A mutant that reaches many more states, or has no last one, is given up.
+  /// The budget for a mutant, based on the original's report. A mutant with far more states, or infinitely many, is
+  /// abandoned.
   private func budget(like report: Report) -> Budget {
     Budget(
       states: report.distinctStates * 10 + 1000,
       milliseconds: Int((report.seconds + (report.markov?.seconds ?? 0)) * 10_000) + 2000)
   }
 
-  /// - Returns: Nil where the specification's code did not come to its end.
+  /// - Returns: Nil if the specification's code did not finish.
   private func search(_ model: ModelRunner.Model, _ mutant: Int, _ budget: Budget) async throws -> Report? {
     let rest = max(1, Int((end - ContinuousClock.now) / .milliseconds(1)))
     var subject = Request.Subject(model: model.index, name: model.name, isChanged: true)
@@ -86,6 +89,7 @@ struct MutantTrial {
     request.maxStates = budget.states
     request.timeoutMilliseconds = min(rest, budget.milliseconds ?? rest)
     request.options.sumsSteps = true  // in which every other step shows
+
     do {
       var solver = QuantitySolver()
       solver.shown = nil

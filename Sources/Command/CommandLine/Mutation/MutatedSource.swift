@@ -1,11 +1,12 @@
-/// A source with all mutants in it: in the compiled program `SpecificationProgram.isMutant` says which one is in force, so
-/// one compilation serves them all.
+/// Source code that contains all mutants, so that one compilation is enough. At run time,
+/// `SpecificationProgram.isMutant` says which mutant is active.
 ///
-/// Mutants are told apart by their numbers, which begin with 1.
+/// Mutants are identified by numbers, starting at 1.
 struct MutatedSource {
   private(set) var text: [UInt8] = []
   private let source: NamedParameters
-  /// Where in the text mutants stand: each for itself, and those of one site around what is there without them.
+  /// The locations of mutants in `text`. Each mutant has its own span, and each site has a span that also covers the
+  /// original code.
   private var spans: [(range: Range<Int>, numbers: [Int])] = []
 
   /// The mutants that replace the same source range.
@@ -14,7 +15,7 @@ struct MutatedSource {
     var mutants: [(number: Int, mutant: Mutant)]
   }
 
-  /// - Parameter mutants: In the order in which they begin, and of those that begin together the longer first.
+  /// - Parameter mutants: Sorted by start offset. If two start at the same offset, the longer one comes first.
   init(_ source: NamedParameters, _ mutants: [(number: Int, mutant: Mutant)]) {
     self.source = source
     var sites: [Site] = []
@@ -36,7 +37,7 @@ struct MutatedSource {
       """.utf8
   }
 
-  /// The property that replaces `isMajority` in a mutant for which one element less is enough.
+  /// The property that replaces `isMajority` in a mutant that needs one element fewer.
   static let nearMajority = "isMajorityWithOneMore"
 
   private mutating func write(_ range: Range<Int>, _ sites: ArraySlice<Site>) {
@@ -66,7 +67,8 @@ struct MutatedSource {
     spans.append((start..<text.count, site.mutants.map(\.number)))
   }
 
-  /// The mutants that an error of the compiler is about, by its source location: those of the smallest part of the text around it.
+  /// The mutants to blame for a compiler error at a source location. They are the mutants of the smallest span that
+  /// contains it.
   func mutants(line: Int, column: Int) -> [Int] {
     var start = 0
     for _ in 1..<line { start = text[start...].firstIndex(of: 10).map { $0 + 1 } ?? start }
@@ -75,10 +77,10 @@ struct MutatedSource {
   }
 }
 
-/// How the versions of one site stand beside each other.
+/// The code that combines the versions of one site.
 private struct Frame {
   var start: String
-  /// Of a mutant, which is in force where the condition is true.
+  /// Returns the code for one mutant, which is active if the condition is true.
   var version: (_ condition: String, _ text: String) -> String
   /// The code between the last mutant and the original text.
   var original: String

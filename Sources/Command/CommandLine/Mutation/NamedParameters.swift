@@ -1,9 +1,10 @@
 import DistCheckReporting
 
-/// A source in which closures name their parameters: `{ $0.isOn }` reads `{ __shorthand0 in __shorthand0.isOn }`.
+/// Source code in which closures name their parameters, so that `{ $0.isOn }` becomes
+/// `{ __shorthand0 in __shorthand0.isOn }`.
 ///
-/// The versions of a condition stand in a closure of their own, where `$0` would mean something else. Ranges are
-/// those of the source as it is written.
+/// The versions of a condition are wrapped in a new closure, where `$0` would mean something else. All ranges refer to
+/// the original source.
 struct NamedParameters {
   private let source: [UInt8]
   /// The texts that replace single bytes, by offset.
@@ -41,7 +42,7 @@ struct NamedParameters {
       && source[start...].dropFirst().first.map("0123456789".utf8.contains) == true
   }
 
-  /// - Parameter brace: Where the closure begins.
+  /// - Parameter brace: The offset of the closure's opening brace.
   private mutating func declare(_ count: Int, at brace: Int) {
     let names = (0..<count).map { "\(Self.name)\($0)" }.joined(separator: ", ")
     // A closure with a capture list or an attribute has its `in` already.

@@ -7,7 +7,7 @@ struct SyntaxTree {
   let text: [UInt8]
   let root: JSON
 
-  /// Has the compiler write it down.
+  /// Runs the compiler to dump the syntax tree, and parses its output.
   init(_ builds: Builds) async throws {
     let file = builds.file
     text = Array(file.source.utf8)
@@ -23,12 +23,12 @@ struct SyntaxTree {
     root = json
   }
 
-  /// Where a node stands; nil where it is not written, or where its end is not known.
+  /// The source range of a node, or nil if the node is not in the source or its end is unknown.
   func range(_ node: JSON) -> Range<Int>? {
     guard let start = node["range"]["start"].integer, let last = node["range"]["end"].integer, start <= last,
       text.indices.contains(last)
     else { return nil }
-    // The compiler tells where the last word or sign begins.
+    // The compiler reports where the last token begins, not where it ends.
     if ")]}!".utf8.contains(text[last]) { return start..<last + 1 }
     let length = text[last...].prefix { isWordByte($0) }.count
     return length == 0 ? nil : start..<last + length
@@ -59,7 +59,7 @@ extension JSON {
     }
   }
 
-  /// The expression as it is written, without what the compiler has put around it.
+  /// The expression as it was written, without the implicit nodes that the compiler wrapped around it.
   var written: JSON {
     var node = self
     while node.isImplicit, let inner = ["sub_expr", "single_expr_body"].map({ node[$0] }).first(where: { !$0.isNull }) {
@@ -71,6 +71,6 @@ extension JSON {
   /// The name of an operator or of a member.
   var declarationName: String? { self["decl"]["base_name"].string }
 
-  /// Of a call, the expressions that are handed over.
+  /// The argument expressions of a call.
   var arguments: [JSON] { self["args"]["args"].array.map { $0["expr"].written } }
 }

@@ -4,7 +4,7 @@ import DistCheckExports
 import DistCheckReporting
 import Foundation
 
-/// Files that a run leaves behind for other programs and people, for every command that runs models.
+/// The options that export results to files, shared by every command that runs models.
 struct ExportOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp("Write a page with verdicts, coverage and traces to step through.", valueName: "file"),
@@ -53,7 +53,7 @@ struct ExportOptions: ParsableArguments {
   @Flag(help: "Write what is wrong to standard error in the form of compilers, FILE:LINE: error: …, for editors.")
   var problems = false
 
-  /// The files by option.
+  /// The output file of each option that was given.
   var files: [(option: OptionName, path: String)] {
     let all: [(OptionName, String?)] = [
       (.html, html), (.junit, junit), (.sarif, sarif), (.markdown, markdown),
@@ -81,15 +81,15 @@ struct ExportOptions: ParsableArguments {
     return stat(folder, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR ? nil : "there is no folder \(folder)"
   }
 
-  /// All of them, as what other options may exclude.
+  /// The export options as settings, for checking conflicts with other options.
   var given: [Setting] {
     files.map { Setting($0.option, true) } + [Setting(.traceFormat, traceFormat), Setting(.problems, problems)]
   }
 
-  /// Whether standard output is for the counterexample alone.
+  /// Whether standard output is reserved for the counterexample.
   var takesOutput: Bool { traceFormat != nil && traceTo == nil }
 
-  /// Whether anything but the usual text is made of traces.
+  /// Whether traces are used for anything other than the usual text output.
   var readsTraces: Bool { lanes || given.contains(where: \.isGiven) || Terminal.isInGitHubActions }
 
   func textOptions(isFull: Bool, showsCoverage: Bool) -> TextRecorder.Options {
@@ -109,12 +109,12 @@ struct ExportOptions: ParsableArguments {
 
   // MARK: Writing
 
-  /// Writes all that was asked for, and under GitHub Actions annotations and the summary of the job.
+  /// Writes all requested exports. Under GitHub Actions, it also writes annotations and the job summary.
   ///
-  /// - Returns: `internalError` where something could not be written; each such file was told of.
+  /// - Returns: A failure status for each export that could not be written. Each failure has already been reported.
   func write(_ run: Run) -> [Status] {
     var run = run
-    // Where findings are shown beside lines, paths are relative; `resume` knows whole ones.
+    // Tools that show findings next to source lines need relative paths, but `resume` has absolute ones.
     let here = FileManager.default.currentDirectoryPath + "/"
     func relative(_ path: String) -> String { String(path.trimmingPrefix(here)) }
     for (index, model) in run.models.enumerated() {
@@ -142,6 +142,7 @@ struct ExportOptions: ParsableArguments {
         Terminal.complain("there is no counterexample to write")
       }
     }
+
     var statuses: [Status] = []
     if plot != nil, case let drawing = Plot(run) {
       if drawing.isEmpty {
@@ -152,12 +153,14 @@ struct ExportOptions: ParsableArguments {
         contents.append((.plot, plot, { drawing.svg }))
       }
     }
+
     for case (let option, let path?, let text) in contents {
       do { try writeOutput(Data(text().utf8), to: path, of: "\(option)") } catch {
         Terminal.complain(error.message)
         statuses.append(.internalError)
       }
     }
+
     if problems { for line in run.problems { Terminal.passOn(line) } }
     tellGitHub(run)
     return statuses
@@ -168,7 +171,7 @@ struct ExportOptions: ParsableArguments {
     guard Terminal.isInGitHubActions, !run.models.isEmpty else { return }
     run.annotations.forEach(Terminal.tellGitHub)
     guard let path = environment["GITHUB_STEP_SUMMARY"], let file = FileHandle(forWritingAtPath: path) else { return }
-    // A step has 1 MiB, and what goes beyond is refused as a whole.
+    // A step's summary is limited to 1 MiB, and GitHub rejects a larger one entirely.
     let used = (try? file.seekToEnd()) ?? 0
     try? file.write(contentsOf: Data(run.markdown(limit: 1_000_000 - Int(min(used, 1_000_000))).utf8))
   }

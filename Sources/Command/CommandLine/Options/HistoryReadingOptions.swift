@@ -74,12 +74,14 @@ struct HistoryReadingOptions: ParsableArguments {
     if let keys, ReadingOptions.Keys(rawValue: keys) == nil {
       throw ValidationError("--keys \(keys): write pairs or none; a field with the key is --field key=NAME")
     }
+
     for text in fields where Self.halves(text).flatMap({ ReadingOptions.Field(rawValue: $0.left) }) == nil {
       throw ValidationError("--field \(text): write FIELD=NAME, where FIELD is one of \(Self.fieldNames)")
     }
     for name in acknowledged where !ReadingOptions.functionNames.contains(name) {
       throw ValidationError("--ignore-reply \(name): is no function, such as add or remove")
     }
+
     let known = ReadingOptions.functionNames
     for text in functions where Self.halves(text).map({ object != nil || known.contains($0.right) }) != true {
       throw ValidationError(
@@ -106,6 +108,6 @@ struct HistoryReadingOptions: ParsableArguments {
     return parts.count == 2 ? (parts[0], parts[1]) : nil
   }
 
-  /// A keyword of EDN may keep its colon.
+  /// Removes the leading colon of an EDN keyword, if there is one.
   private static func name(_ text: Substring) -> String { String(text.hasPrefix(":") ? text.dropFirst() : text) }
 }

@@ -43,7 +43,8 @@ struct StartOption: ParsableArguments {
       "Begin at the end of a scenario, or of the execution that a token stands for.", valueName: "scenario or token"))
   var name: String?
 
-  /// The models to run: those that are named, or else the scenario itself, or the model that the token belongs to.
+  /// The models to run. These are the named models if there are any, and otherwise the scenario itself or the model
+  /// that the token belongs to.
   func models(
     _ named: [String], of path: String, _ constants: ConstantsOption, _ compilation: CompilationOptions
   ) async throws -> [String] {
@@ -63,7 +64,7 @@ struct StartOption: ParsableArguments {
   }
 }
 
-/// One model of one specification, as the command line names it.
+/// One model of one specification, as chosen on the command line.
 struct ModelChoice: ParsableArguments {
   @Argument(help: "A specification file.", completion: .swiftFile)
   var path: String
@@ -78,7 +79,7 @@ struct ModelChoice: ParsableArguments {
   /// Compiles the model with the constants that the command line gives, and lists all models of its file.
   ///
   /// - Parameters:
-  ///   - command: What errors call whoever asks.
+  ///   - command: The name of the calling command, for error messages.
   ///   - prefersHolding: Whether the default is the first model that is expected to hold, instead of the first.
   ///   - optimization: Overrides the command line.
   func compile(
@@ -100,7 +101,7 @@ extension ModelRunner {
   /// The name of the first model that an execution belongs to; nil if there is none.
   func model(of token: String, among models: [Model], _ values: ConstantValues) async -> String? {
     for model in models {
-      // A model that does not have these constants is not the one.
+      // Skip a model that does not have these constants.
       guard let compiled = try? await configure(model, values),
         let events = try? await compiled.ask(.replay(compiled.subject, token: token))
       else { continue }

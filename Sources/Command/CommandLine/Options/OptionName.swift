@@ -1,4 +1,5 @@
-/// The options that tables refer to, so that the compiler checks those tables. A case is spelt like its option, in camel case.
+/// The options that lists in the code refer to, as an enum so that the compiler checks those lists. Each case is the
+/// name of its option in camel case.
 enum OptionName: String, CaseIterable, CustomStringConvertible {
   case analyzeFirst, changePoints, checkpoint, checkpointEvery, codeQuality, constants, `continue`, coverage, depth
   case distributed, exact, explain, explainGuards, faults, fewestFaults, from, full, html, json, junit, keepLateRequests

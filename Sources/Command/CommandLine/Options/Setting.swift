@@ -1,17 +1,18 @@
 import ArgumentParser
 
-/// An option of a command with the value that it was given, and what that value is needed for.
+/// A command-line option with its value, and the traits that say how the value is used.
 struct Setting {
   enum Trait {
-    /// It has no meaning without a search.
+    /// The option has no meaning without a search.
     case search
-    /// All shards of a job must agree on it.
+    /// All shards of a job must agree on the option.
     case shared
-    /// A checkpoint records it for `distcheck resume`.
+    /// A checkpoint records the option for `distcheck resume`.
     case saved
-    /// It changes neither which states a search finds nor their order, so `--continue` accepts another value.
+    /// The option changes neither which states a search finds nor their order, so `--continue` accepts a different
+    /// value.
     case free
-    /// Its effect shows only in the reports on single models, which then replace the summary.
+    /// The option's effect appears only in the reports on individual models, which then replace the summary.
     case detailed
   }
 
@@ -47,7 +48,7 @@ extension [Setting] {
   /// The name of the first of these options that is given.
   subscript(options: OptionName...) -> String? { options.lazy.map(setting).first(where: \.isGiven)?.name }
 
-  /// The name of a given option with its value, if that value meets a condition.
+  /// The option's name and value if `isMet` is true and the option is given, and otherwise nil.
   subscript(option: OptionName, if isMet: Bool) -> String? { isMet ? setting(option).words(joinedBy: " ").first : nil }
 
   private func setting(_ option: OptionName) -> Setting { first { $0.option == option }! }

@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckExports
 import DistCheckReporting
 
-/// A command with `--shard`. It says what is divided.
+/// A command with a `--shard` option. The command supplies the help text that says what is divided.
 protocol Shardable {
   static var shardHelp: String { get }
 }
@@ -27,9 +27,10 @@ struct ShardOption<Command: Shardable>: ParsableArguments {
 }
 
 extension ShardedJob {
-  /// - Parameter files: Nil for one that cannot be read.
+  /// - Parameter files: The specification files, with nil for a file that cannot be read.
   init(_ command: Kind, files: [SpecificationFile?], options: [Setting]) {
-    // The values of an option stay together, since the order of the constants of a sweep is that of its searches.
+    // Keep the values of an option together and in order, because the order of a sweep's constants determines the order
+    // of its searches.
     let given = options.filter(\.isGiven).map { $0.words(joinedBy: " ").joined(separator: " ") }
     self.init(
       command: command, version: Product.version, specifications: files.map { $0?.fingerprint ?? "" }, options: given)

@@ -5,7 +5,8 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// `prove --any-size`. Single sizes suggest lemmas and confirm counterexamples; only the induction with open sizes proves.
+/// `prove --any-size` (parameterised verification). Runs at fixed sizes suggest lemmas and confirm counterexamples, but
+/// only the induction with symbolic sizes gives a proof.
 final class AnySizeProof {
   private let command: ProveCommand
   private var chosen: CompiledModel
@@ -15,14 +16,14 @@ final class AnySizeProof {
   private var summary: AnySizeReport = AnySizeReport()
   private var validations: [Validation] = []
   private var sampled: [Build.Kind: Set<Sizes>] = [:]
-  /// The sizes at which a search has run, complete or not.
+  /// The sizes at which a search has run, whether or not it was complete.
   private var searched: Set<Sizes> = []
-  /// The open sizes at which a complete search has found no violation.
+  /// The values of the symbolic parameters at which a complete search found no violation.
   private var exhausted: [Sizes] = []
-  /// The open sizes of `validations`.
+  /// The values of the symbolic parameters that `validations` covers.
   private var compared: Set<Sizes> = []
   private var violation: (sizes: Sizes, report: ProofReport)?
-  /// The best result of the prover for one size.
+  /// The best result of the fixed-size prover.
   private var fixedReport: ProofReport?
   private var lemmas: [GenericSystem.Claim] = []
   private var rejected: [String] = []
@@ -58,11 +59,13 @@ final class AnySizeProof {
           (first, violated) = try await sample(chosen)
           system = try translate(sil, first)
         }
-        // The compiler works on the other sizes while this thread compares.
+
+        // Compile the other sizes while this thread compares the formulas with the sample.
         let compilation = Task { [small = system.ladder.prefix(2).map { configuration(at: $0, .unoptimized) }] in
           for configure in small { _ = try await configure() }
         }
         defer { compilation.cancel() }
+
         try take(first, violated)
         report = try await decide()
         for name in system.givenNumbers.sorted() {
@@ -101,9 +104,10 @@ final class AnySizeProof {
     return try GenericSystem(input!, isStopped: isStopped)
   }
 
-  /// Passes the constants that equal their defaults as `-D` does, or programs for other sizes would use the defaults.
+  /// Pins the constants that equal their defaults by passing them as `-D` does. Otherwise the programs for other sizes
+  /// would use the defaults.
   ///
-  /// - Returns: Whether the sample was taken with another value, because `-D` has changed a size.
+  /// - Returns: Whether the sample was taken with a different value, because `-D` changed a size.
   private func pinConstants(_ sample: Sample) async throws -> Bool {
     let written = chosen.model.constants
     let pinned = try system.pinnedConstants.map { name in
@@ -128,19 +132,23 @@ final class AnySizeProof {
         "\(chosen.title): it has no size to leave open; write struct \(chosen.model.specification)<let nodes: Int>, and ID<Nodes, nodes>"
       )
     }
+
     guard let induction = try GenericInduction(system, isStopped: isStopped) else {
       throw CommandError(.internalError, SolverLibrary.absence)
     }
+
     (summary.openSizes, summary.conditions, summary.leftOut) = (system.openSizes, system.conditions, system.leftOut)
     (summary.fixed, summary.derived) = (system.fixedConstants + system.fixedTypes, system.derivedConstants)
+
     if chosen.model.expectation != "holds" { try await searchLonger() }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
+
     var sizes = system.start
     var hasNewLemmas = false
     var tried: Set<Sizes> = []
     while violation == nil, !isStopped() {
       let result: GenericInduction.Result
-      // Half of the time is kept for the prover for one size, until that prover has run.
+      // Reserve half of the time for the fixed-size prover, until that prover has run.
       do {
         result = try prove(induction, until: tried.isEmpty ? start + (deadline - start) / 2 : deadline)
       } catch is GenericInduction.Hesitation {
@@ -152,29 +160,32 @@ final class AnySizeProof {
         }
         continue
       }
+
       guard let end = result.gaps.firstIndex(where: { $0.claim.kind == .property }) else {
         return try success(result, induction)
       }
+
       let gaps = result.gaps[...end]
       summary.obstacles = gaps.prefix(3).enumerated().map { ($0 == 0 ? "" : "without that: ") + text($1) }
-      // The first lemma with a gap is blamed, since later gaps may be due to the loss of that lemma.
+      // Blame the first lemma that has a gap, because later gaps may be caused by losing that lemma.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
         try await sample(at: failing)
-        // One value can be enough to break a lemma, where the property needs two.
+        // One value can be enough to break a lemma, even if breaking the property needs two.
         let larger = failing.merging(system.start, uniquingKeysWith: max)
         if violation == nil { try await sample(at: larger) }
-        // Few walks find two quorums among many nodes, so large sizes need the optimised build.
+        // Few random walks find two quorums among many nodes, so large sizes need the optimised build.
         let isLarge = larger.contains { $1 > system.start[$0]! + 1 }
         if violation == nil, isLarge, !exhausted.contains(openPart(of: larger)) {
           try await sample(at: larger, .optimized)
         }
       }
+
       if try rejectFalseLemmas(induction) {
         sizes.merge(gap.sizes ?? [:], uniquingKeysWith: max)
       } else if !tried.isEmpty {
         if system.hasCapacities, hasNewLemmas, gap.sizes?.allSatisfy({ $1 <= sizes[$0]! }) == true {
-          // These lemmas were inferred with few messages under way. The same size now gets more.
+          // These lemmas were inferred with few messages in flight. Try the same size again with more.
         } else if let next = ([gap] + gaps).compactMap(\.sizes).first(where: { !tried.contains($0) }) {
           sizes = next
         } else {
@@ -182,19 +193,22 @@ final class AnySizeProof {
           reject([gap.claim.name])
         }
       }
+
       tried.insert(sizes)
       let known = lemmas.map(\.name)
       defer { hasNewLemmas = lemmas.contains { !known.contains($0.name) } }
       for round in 1... {
         try await infer(at: sizes)
         guard try rejectFalseLemmas(induction) else { break }
-        // A very small size has no end of lemmas that are true only there.
+        // A very small size has endless lemmas that are true only at that size.
         if round == 3 { sizes.merge(system.start, uniquingKeysWith: max) }
       }
     }
+
     // A run may need more nodes than a single step does.
     for sizes in system.ladder where violation == nil { try await sample(at: sizes) }
     if violation != nil { return try await smallestViolation() }
+
     if let last = rejected.last {
       summary.obstacles.append(
         "\(counted(rejected.count, "inferred lemma")) could not be kept for all sizes, last \(last)")
@@ -243,7 +257,7 @@ final class AnySizeProof {
     }
   }
 
-  /// Nil if a compilation fails, or is not done by the deadline.
+  /// Runs a compilation. Returns nil if it fails, or does not finish by the deadline.
   private func inTime<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async -> Value? {
     await cancelling(once: { [deadline] in .now > deadline }, { try? await work() })
   }
@@ -254,6 +268,7 @@ final class AnySizeProof {
     var request = given
     let limit = min(max(.seconds(1), deadline - .now), (deadline - start) / 2)
     (request.property, request.timeoutMilliseconds) = (command.property, Int(limit / .milliseconds(1)))
+
     let settings = model.values.map { ", \($0.name)=\($0.value)" }.joined()
     var lines: [JSON] = []
     let events = try await model.ask(.prove(model.subject, request), deadline: .init(limit: limit)) { event in
@@ -264,6 +279,7 @@ final class AnySizeProof {
         ""
       }
     }
+
     guard case .proved(var report)? = events.last else { return (lines, nil) }
     report.model += settings
     report.addReplayCommands(of: model, command.choice.compilation.companions)
@@ -279,7 +295,8 @@ final class AnySizeProof {
     return (Sample(json, sizeNames: sizeNames, holds: lines.last?.boolean), report)
   }
 
-  /// A specification need not run at every size: its types have limits, and its constants can fail.
+  /// Samples the specification at one size. Failures are ignored, because a specification need not run at every size:
+  /// its types have limits, and its constants can fail.
   private func sample(at sizes: Sizes, _ kind: Build.Kind = .unoptimized, searchSeconds: Int = 2) async throws {
     guard !isStopped(), sampled[kind, default: []].insert(openPart(of: sizes)).inserted else { return }
     show("trying \(label(sizes))")
@@ -315,6 +332,7 @@ final class AnySizeProof {
     guard let model = await model(at: sizes, .optimized), let code = await inTime({ try await model.code() }) else {
       return
     }
+
     var request = Request.Proving(code: code)
     (request.infers, request.knownLemmas, request.rejectedLemmas, request.hasRing) = (
       !command.skipsInference, lemmas.map(\.name), rejected, system.hasRing
@@ -324,6 +342,7 @@ final class AnySizeProof {
       quick.onlySuggests = true
       if let report = try? await ask(model, quick).report, await add(report.found) { return }
     }
+
     guard !isStopped(), let report = try? await ask(model, request).report else { return }
     if report.properties.contains(where: { $0.isViolated == true && !$0.isStrengthening }) {
       return violation = (sizes, report)
@@ -350,7 +369,8 @@ final class AnySizeProof {
     lemmas.removeAll { texts.contains($0.name) }
   }
 
-  /// - Returns: Whether a lemma is false in a reached state of some size, or may be false initially.
+  /// - Returns: Whether any lemma was rejected, because it is false in a reached state of some size or may be false
+  ///   initially.
   private func rejectFalseLemmas(_ induction: GenericInduction) throws -> Bool {
     let refuted = try lemmas.filter { lemma in
       try validations.contains { try $0.refutes(lemma) } || !induction.holdsInitially(lemma) && !isStopped()
@@ -367,6 +387,7 @@ final class AnySizeProof {
       known = violation!.sizes
       for name in system.openSizes { try await lower(name) }
     } while violation!.sizes != known
+
     let lower = system.openSizes.flatMap { system.lowering($0, in: known) }
     let skipped = lower.filter { !searched.contains(openPart(of: $0)) }.map(label)
     summary.obstacles = [
@@ -377,11 +398,13 @@ final class AnySizeProof {
       let more = skipped.count > 4 ? ["\(skipped.count - 4) more"] : []
       summary.obstacles.append("not searched: \((skipped.prefix(4) + more).joined(separator: "; "))")
     }
+
     violation!.report.properties.removeAll(where: \.isStrengthening)
     return violation!.report
   }
 
-  /// Each value costs a compilation, so the first values are tried in turn, and the others by bisection.
+  /// Looks for a violation at a smaller value of one size. Each value costs a compilation, so the first ten are tried
+  /// in order, and the rest by bisection.
   private func lower(_ name: String) async throws {
     let all = system.lowering(name, in: violation!.sizes)
     var open = all.indices
@@ -423,14 +446,16 @@ final class AnySizeProof {
         "\(chosen.title): no size is small enough to compare formulas and compiled code; make its ranges size parameters"
       )
     }
+
     var (result, (idle, failing)) = (first, try induction.examineActions(given: first.proved, validations))
-    // A lemma that no property needs can still show that an action does not fail.
+    // A lemma that no property needs may still show that an action has no evaluation error.
     if !failing.isEmpty, result.proved.count(where: { $0.kind != .inferred }) < system.claims.count,
       case let wider = try prove(induction, until: deadline, allWritten: true),
       !wider.gaps.contains(where: { $0.claim.kind == .property })
     {
       (result, (idle, failing)) = (wider, try induction.examineActions(given: wider.proved, validations))
     }
+
     show("evaluating the queries")
     try induction.validate(result)
     let hasStates = try induction.hasInitialStates()
@@ -440,6 +465,7 @@ final class AnySizeProof {
     summary.excludesSizes = try hasStates == false || !partial.isEmpty || induction.excludesSizes()
     summary.limits = try induction.limitsOfSizes()
     guard !isStopped() else { throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested") }
+
     var report = report(result.proved, .proved, induction)
     (report.found, report.idleActions, report.failures) = (
       result.proved.filter { $0.kind == .inferred }.map(\.name), idle, failing
@@ -447,10 +473,12 @@ final class AnySizeProof {
     (summary.isProved, summary.axioms, summary.obstacles) = (true, result.axioms, [])
     summary.conditions += system.assumptions.map { "if \"\($0)\"" }
     summary.leftOut += system.claims.map(\.name).filter { !result.proved.map(\.name).contains($0) }
+
     if !summary.limits.isEmpty {
       report.notes.append(
         "the assumptions, constants, types and initial states leave only \(summary.limits.joined(separator: ", "))")
     }
+
     for sizes in induction.validation.sizes {
       if induction.validation.incomplete.contains(sizes) {
         report.notes.append("some queries to Z3 are too large to be evaluated at \(label(sizes))")
@@ -458,6 +486,7 @@ final class AnySizeProof {
         summary.evaluated.append(label(sizes))
       }
     }
+
     if system.hasCapacities { report.notes.append("networks and sets of values have no capacity in this proof") }
     if system.hasConstraint { report.notes.append("no step is taken from a state outside the constraint") }
     return report

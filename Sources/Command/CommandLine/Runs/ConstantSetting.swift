@@ -5,7 +5,8 @@ import Foundation
 /// One value for each constant that the command line sets.
 typealias ConstantValues = [(name: String, value: String)]
 
-/// `-D name=value`, or for a sweep `-D name=3...6`, `-D name=false...true`, `-D name=1,3,5`.
+/// A `-D` setting. It is either `-D name=value`, or a sweep such as `-D name=3...6`, `-D name=false...true` or
+/// `-D name=1,3,5`.
 struct ConstantSetting: Sendable {
   var name: String
   var values: [String]
@@ -27,7 +28,7 @@ struct ConstantSetting: Sendable {
     if Set(values).count < values.count { throw CommandError(.usage, "-D \(text): a value is given twice") }
   }
 
-  /// The values of a range, or the one that it is.
+  /// Expands a range into its values. Any other item is a single value.
   private static func values(_ item: String, of text: String) throws(CommandError) -> [String] {
     let bounds = item.components(separatedBy: "...")
     if bounds == ["false", "true"] { return bounds }
@@ -42,7 +43,7 @@ struct ConstantSetting: Sendable {
     CommandError(.usage, "-D \(text): a sweep has at most \(grouped(mostValues)) values")
   }
 
-  /// One value for each constant, for a command that makes no sweeps.
+  /// One value for each constant, for a command that does not support sweeps.
   static func values(_ texts: [String], command: String) throws(CommandError) -> ConstantValues {
     let settings = try all(texts)
     for setting in settings where setting.values.count > 1 {

@@ -4,26 +4,26 @@ import DistCheckReporting
 import Foundation
 import Synchronization
 
-/// The verdicts that can be had before the optimised build of a file is there.
+/// Gets verdicts from the unoptimised build before the optimised build of a file is ready.
 ///
-/// Optimising takes most of the time after an edit. The unoptimised build is ready after a fifth of it, and finishes small
-/// models at once. Those need no optimised build, and no comparison with one. The searches are tried in their order; the
-/// first that does not finish is left to the optimised build, with all that follow.
+/// After an edit, optimising takes most of the time. The unoptimised build is ready in a fifth of that time, and
+/// finishes small models at once. Those models need no optimised build, and no comparison with one. The searches are
+/// tried in order. The first one that does not finish, and all after it, are left to the optimised build.
 final class EarlyVerdicts: Sendable {
   typealias Search = (model: ModelRunner.Model, values: ConstantValues, request: Request.Check)
 
   /// How long the unoptimised build may search.
   enum Patience: Sendable {
-    /// Until the optimised build is ready, which is begun at once on another core.
+    /// Until the optimised build is ready. That build starts immediately on another core.
     ///
-    /// If the builds are to be compared, the time that is left goes into the unoptimised build's share of that.
+    /// If the builds will be compared, any spare time is used for the unoptimised build's half of the comparison.
     case untilOptimized(comparesBuilds: Bool)
-    /// This long in all, where the other cores have better things to do.
+    /// For this long in total. This is used when the other cores have other work to do.
     case limited(Duration)
   }
 
   enum Finding: Sendable {
-    /// Comes first, if anything does.
+    /// The list of models, which always comes before any report.
     case models([ModelRunner.Model])
     /// - Parameter printed: What the specification has printed.
     case report(Report, printed: String)
@@ -39,7 +39,7 @@ final class EarlyVerdicts: Sendable {
   /// How long the unoptimised build has run.
   private let spent = Mutex(Duration.zero)
 
-  /// A search that has taken this long by the time that Swift has done its part seldom ends before LLVM has done the rest.
+  /// If a search has run this long by the time the Swift compiler has produced IR, it seldom finishes before LLVM does.
   private static let hopelessTime = Duration.milliseconds(2_500)
 
   init(_ runner: ModelRunner, patience: Patience, manner: Builds.Manner, solver: QuantitySolver) {
@@ -49,7 +49,8 @@ final class EarlyVerdicts: Sendable {
     (findings, sender) = AsyncStream.makeStream()
   }
 
-  /// Fills `findings`, and then makes the optimised build if a search is left for it. Cancel it when the file is done.
+  /// Fills `findings`, and then compiles the optimised build if any search still needs it. Cancel the task when the
+  /// file is done.
   ///
   /// - Parameter plan: The searches that are wanted, given the models of the file.
   func run(_ plan: ([ModelRunner.Model]) -> [Search]) async {
@@ -95,7 +96,7 @@ final class EarlyVerdicts: Sendable {
     return ModelRunner.isFlawless(models) ? models : nil
   }
 
-  /// - Returns: False where the search has not finished, or has something else to report than the verdicts on properties.
+  /// - Returns: False if the search did not finish, or has anything other than verdicts on properties to report.
   private func finish(_ given: Request.Check, _ compiled: CompiledModel) async -> Bool {
     var printed: String?
     let found = try? await solver.report(on: given) { request in
@@ -114,7 +115,7 @@ final class EarlyVerdicts: Sendable {
     return true
   }
 
-  /// Nil where anything goes wrong: the optimised build will tell.
+  /// Returns nil if anything goes wrong. The optimised build will then report the problem.
   private func answer(of program: URL, to task: Request.Task) async -> SpecificationProcess.Answer? {
     let start = ContinuousClock.now
     defer { spent.withLock { $0 += .now - start } }

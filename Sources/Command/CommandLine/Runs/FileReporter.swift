@@ -73,11 +73,11 @@ final class FileReporter {
     record(notChecked(error, run), of: run)
   }
 
-  /// Enters a run, or the whole file, that is not begun because of a signal.
+  /// Records a run, or the whole file, that was not started because of a signal.
   func noteInterruption(before run: PlannedRun? = nil) {
     let error = CommandError(.inconclusive, "\(entry.name)\(run.map { ": \($0.model.name)" } ?? ""): interrupted")
     if !hasReportedInterruption {
-      // The work that the signal has stopped says so itself.
+      // The work that the signal stopped reports the interruption itself.
       let isKnown = (ledger.files + ledger.models).contains { $0.closing?.status == .inconclusive }
       if !isKnown { Terminal.complain(error.message) }
       hasReportedInterruption = true

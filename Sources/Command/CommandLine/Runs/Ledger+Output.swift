@@ -7,7 +7,7 @@ extension Ledger {
   func endOutput(_ recorders: [any Recorder]) {
     recorders.record(ending)
 
-    // Text names the models that -D has skipped. Other formats have no place for that on standard output.
+    // Text output names the models that -D skipped. Other formats have no place for that on standard output.
     let printsText = recorders.contains { $0 is TextRecorder || $0 is SummaryRecorder }
     for gap in gaps {
       if !gap.reason.permitsSuccess {
@@ -35,7 +35,7 @@ extension RunRecorder {
 extension Terminal {
   /// The recorders that write results on standard output.
   ///
-  /// - Parameter paths: For searches of whole files, of which text gives a summary.
+  /// - Parameter paths: The files to summarise in text output, if whole files are searched.
   static func recorders(
     writesJSON: Bool, _ options: TextRecorder.Options = .init(), summarizing paths: [String]? = nil,
     ledger: Ledger = Ledger()

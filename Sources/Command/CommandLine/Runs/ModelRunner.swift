@@ -6,14 +6,14 @@ import Foundation
 /// Lists and chooses the models of a file, gives them other constants, and sends requests to the compiled specification.
 struct ModelRunner: Sendable {
   let builds: Builds
-  /// The build that answers, unless another one is asked for.
+  /// The build that handles requests, unless the caller asks for another.
   private(set) var kind: Build.Kind
-  /// How often faults may happen, in place of what the models say.
+  /// A fault budget that overrides the models' own budgets.
   private let faults: String?
-  /// The only ones that traces show of the values that are declared with `Show`; empty for all.
+  /// The names of the `Show` values that traces should include. If this is empty, traces include them all.
   private let shownValues: [String]
 
-  /// The scenario or the token at whose end the models begin.
+  /// The scenario or replay token whose last state the models start from.
   private let start: String?
 
   typealias Model = Event.ModelDescription
@@ -36,7 +36,7 @@ struct ModelRunner: Sendable {
 
   var file: SpecificationFile { builds.file }
 
-  /// - Parameter limit: The time that the specification has to list them.
+  /// - Parameter limit: The time that the specification may take to list its models.
   func models(limit: Duration? = nil) async throws -> [Model] {
     let program = try await builds.program(Build(kind))
     let models = try await Self.models(of: program) {
@@ -49,7 +49,7 @@ struct ModelRunner: Sendable {
     return models
   }
 
-  /// The models, if the cache has them without any compiling.
+  /// The models, if they can be read from the cache without compiling.
   var cachedModels: [Model]? {
     for kind: Build.Kind in [.optimized, .unoptimized] {
       if let models = builds.cachedProgram(Build(kind)).flatMap(CacheEntry.models) { return models }
@@ -57,7 +57,7 @@ struct ModelRunner: Sendable {
     return nil
   }
 
-  /// The models that the cache holds for a program, or else those that `list` reports. The cache keeps a flawless list.
+  /// Returns a program's cached models, or else the models that `list` reports. A list without failures is cached.
   static func models(of program: URL, list: () async throws -> [Event]) async rethrows -> [Model] {
     if let models = CacheEntry.models(of: program) { return models }
     let models = try await list().compactMap { event -> Model? in
@@ -67,10 +67,10 @@ struct ModelRunner: Sendable {
     return models
   }
 
-  /// Whether there are models, and none has failed while it was listed.
+  /// Whether there is at least one model, and none failed while it was being listed.
   static func isFlawless(_ models: [Model]) -> Bool { !models.isEmpty && models.allSatisfy { $0.failure == nil } }
 
-  /// The models with these names; without a name all, or the first where constants are set.
+  /// The models with the given names. Without names, this returns all models, or only the first if constants are set.
   func choose(from all: [Model], named names: [String], setsConstants: Bool) throws -> [Model] {
     for name in names where !all.contains(where: { $0.name == name }) {
       let others = all.map { "\"\($0.name)\"" }.joined(separator: ", ")
@@ -82,7 +82,7 @@ struct ModelRunner: Sendable {
 
   // MARK: Running
 
-  /// Gives a model other constants, and compiles it unless the cache has that build.
+  /// Applies constants to a model, and compiles it unless that build is cached.
   func configure(
     _ model: Model, _ values: ConstantValues, _ kind: Build.Kind? = nil, _ manner: Builds.Manner = .shown
   ) async throws -> CompiledModel {
@@ -91,6 +91,7 @@ struct ModelRunner: Sendable {
       model: model.index, name: model.name, faults: faults, shownValues: shownValues.isEmpty ? nil : shownValues,
       isChanged: !values.isEmpty || faults != nil || start != nil)
     subject.start = start
+
     for (name, value) in values {
       if model.isResizable != false, let index = model.sizes.members.firstIndex(where: { $0.key == name }) {
         guard let size = Int(value) else { throw CommandError(.usage, "-D \(name): \"\(value)\" is not an integer") }
@@ -100,15 +101,16 @@ struct ModelRunner: Sendable {
         subject.constants.append(Request.Constant(name: name, text: value))
       }
     }
+
     let isResized = sizes != model.sizes.members.compactMap(\.value.integer)
     let build = Build(kind ?? self.kind, sizes: isResized ? Build.Sizes(of: model.specification, sizes) : nil)
     let program = try await builds.program(build, manner)
     return CompiledModel(runner: self, model: model, values: values, program: program, subject: subject)
   }
 
-  /// The events with which a program answers. Its progress is shown meanwhile.
+  /// Sends a task to a program, shows its progress, and returns the events of its answer.
   ///
-  /// - Throws: `CommandError` for what it says is wrong, and where it does not come to its end.
+  /// - Throws: `CommandError` if the program reports a failure, or does not finish.
   func ask(
     _ program: URL, _ task: Request.Task, about model: Model?, deadline: SpecificationProcess.Deadline? = nil,
     progress: @escaping (Event) -> String = { _ in "" }
@@ -119,6 +121,7 @@ struct ModelRunner: Sendable {
       ProgressLine.show(progress(event))
     }
     ProgressLine.clear()
+
     for case .failed(let failure) in answer.events { throw await error(failure, program) }
     switch answer.ending {
     case .done: return answer.events
@@ -139,7 +142,8 @@ struct ModelRunner: Sendable {
     }
   }
 
-  /// The events and the output of a program that another build can replace. Nil if anything goes wrong.
+  /// Sends a task to a program for which another build is a fallback. Returns its events and output, or nil if anything
+  /// goes wrong.
   func tryAsking(_ program: URL, _ task: Request.Task, within limit: Duration) async -> (
     events: [Event], printed: String
   )? {
@@ -148,7 +152,7 @@ struct ModelRunner: Sendable {
     return answer.flatMap { $0.ending == .done ? ($0.events, $0.printed) : nil }
   }
 
-  /// The error for a program's failure, with the line of the specification where there is one.
+  /// Converts a program's failure to an error, including the line in the specification if it is known.
   func error(_ failure: Event.Failure, _ program: URL) async -> CommandError {
     // A line in a file of the library would not help the user.
     let companion = companions.path(of: failure.file)
@@ -167,8 +171,8 @@ struct ModelRunner: Sendable {
     return error
   }
 
-  /// The fault with its exact line. Where several checks of an effect were merged into one there is none, and the fault keeps
-  /// the line of its action.
+  /// Finds the exact line of an evaluation error. If the optimiser has merged several checks of an effect, there is no
+  /// exact line, and the error keeps the line of its action.
   func locate(_ fault: Report.Fault, in program: URL) async -> Report.Fault {
     var located = fault
     located.line = nil
@@ -182,7 +186,8 @@ struct ModelRunner: Sendable {
 
   var companions: CompanionPaths { CompanionPaths(file.sources.dropFirst().map(\.path)) }
 
-  /// The allocations of an optimised build with their lines. Without the optimiser everything allocates, so there are none.
+  /// Finds the source lines of an optimised build's allocations. An unoptimised build allocates everywhere, so none are
+  /// reported for it.
   func locate(_ allocations: [Report.Allocation], in program: URL) async -> [Report.Allocation] {
     kind == .unoptimized ? [] : await symbolizer.locate(allocations, in: program, of: file)
   }
@@ -191,9 +196,9 @@ struct ModelRunner: Sendable {
 
   // MARK: Text
 
-  /// The command that shows an execution again.
+  /// The command that replays an execution.
   ///
-  /// - Parameter model: Named after `--from`, which can take a scenario's steps in any model.
+  /// - Parameter model: The model to name with `--from`, which can take a scenario's steps in any model.
   func replayCommand(_ constants: [String], _ companions: [String], _ token: String, model: String? = nil)
     -> String
   {
@@ -224,7 +229,7 @@ struct CompiledModel: Sendable {
     try await runner.configure(model, values, kind, manner)
   }
 
-  /// The path of its LLVM IR.
+  /// The path of the model's LLVM IR.
   func code(_ manner: Builds.Manner = .shown) async throws -> String {
     try await built(.ir, manner).program.path
   }
@@ -236,7 +241,7 @@ struct CompiledModel: Sendable {
     try await runner.ask(program, task, about: model, deadline: deadline, progress: progress)
   }
 
-  /// Runs an analysis beside a search, and returns false if it was interrupted.
+  /// Runs an analysis alongside a search, and returns false if it was interrupted.
   func analyze(_ task: Request.Task, role: ChildProcess.Role) async throws -> Bool {
     let process = SpecificationProcess(program: program, subject: title, role: role)
     let answer = try await process.run(runner.file.path, task)
@@ -246,7 +251,7 @@ struct CompiledModel: Sendable {
 }
 
 extension CacheEntry {
-  /// The file beside a program for something that is known of one model with its constants.
+  /// The path of a file next to the program that caches information about one model with its constants.
   static func file(_ prefix: String, about compiled: CompiledModel, _ more: String? = nil) -> URL {
     let subject = compiled.subject
     let parts = ["\(subject.model)"] + subject.constants.map { "\($0.name)=\($0.text)" } + [more].compactMap { $0 }

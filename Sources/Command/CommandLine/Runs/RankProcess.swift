@@ -7,37 +7,40 @@ import Foundation
 
 /// A compiled specification that runs searches as one of several ranks.
 ///
-/// It is no `ChildProcess`, which would close the descriptor that some launchers hand down for MPI.
+/// It is not a `ChildProcess`, because that would close the file descriptor that some launchers pass down for MPI.
 final class RankProcess: @unchecked Sendable {
   private(set) var rank = Launch.current.rank
-  /// Whether it gives no more answers.
+  /// Whether the process has ended, so that it gives no more answers.
   private(set) var isOver = false
   private let runner: ModelRunner
   private let program: URL
   private let process: SystemProcess
-  /// The process ends when this is closed.
+  /// The process's standard input. The process exits when this is closed.
   private var input: Descriptor?
   private var events: AsyncStream<Event>.Iterator
   private var isJoined = false
 
-  /// Returns once all ranks have met.
+  /// Starts the process, and returns once all ranks have joined.
   init(_ program: URL, _ searches: [Request.Search], _ runner: ModelRunner) async throws {
     self.program = program
     self.runner = runner
     let distribution = Request.Distribution(
       library: try await MPIChoice.find().library, traits: try Self.traits(searches, runner), searches: searches)
     let request = Request(key: .random(in: .min ... .max), path: runner.file.path, task: .distribute(distribution))
+
     let child: PipedProcess
     do {
       child = try PipedProcess(
         program.path, environment: SpecificationProcess.environment, input: Frame.bytes(of: request, number: 0, key: 0),
         showsErrors: true, isolation: .unblocksSignals)
     } catch { throw CommandError(.internalError, "\(program.path): cannot be run: \(error)") }
+
     Membership.stage.withLock { $0 = .cutOff }
     Interrupts.forward(to: child.process.id)
     process = child.process
     input = child.input
     events = Self.events(from: child, key: request.key).makeAsyncIterator()
+
     guard case .joined(let rank) = try await nextEvent(progress: { _ in }) else { throw await ending() }
     self.rank = rank
     isJoined = true
@@ -72,7 +75,7 @@ final class RankProcess: @unchecked Sendable {
 
   // MARK: Answers
 
-  /// The report on the next search; nil on all ranks but the first.
+  /// Returns the report on the next search, or nil on every rank except the first.
   func nextReport(progress: (Event) -> String) async throws -> Report? {
     let log = ProgressLog()
     defer { ProgressLine.clear() }
@@ -90,7 +93,7 @@ final class RankProcess: @unchecked Sendable {
     if !isOver { _ = await wait() }
   }
 
-  /// Nil at the end.
+  /// Returns the next event, or nil at the end of the output.
   private func nextEvent(progress: (Event) -> Void) async throws -> Event? {
     while let event = await events.next() {
       switch event {
@@ -99,7 +102,7 @@ final class RankProcess: @unchecked Sendable {
       case .unending:
         throw await lost(CommandError(.inconclusive, "stopped while a guard, effect or property was still running"))
       case .abandoned(let failure, let isJoined, let isKnownToAll):
-        // It may still be ending MPI.
+        // The process may still be shutting down MPI.
         while await events.next() != nil {}
         _ = await wait()
         if isKnownToAll {
@@ -115,13 +118,13 @@ final class RankProcess: @unchecked Sendable {
     return nil
   }
 
-  /// Why there is no answer.
+  /// Waits for the process, and returns the error that explains why it gave no answer.
   private func ending() async -> CommandError {
     let isDone = Membership.stage.withLock { $0 == .represented }
     let status = await wait()
     if isDone || Interrupts.count > 0 { return CommandError(.inconclusive, "\(runner.file.path): interrupted") }
     if !isJoined && status == .signaled(SIGKILL) {
-      // A launcher may not notice that, and the other ranks would wait. The command can meet them in its place.
+      // A launcher may not notice the kill, and the other ranks would keep waiting. The command can join them instead.
       Membership.stage.withLock { $0 = .awaited }
     } else if !isJoined {
       return await lost(
@@ -131,7 +134,8 @@ final class RankProcess: @unchecked Sendable {
     return await lost(CommandError(.internalError, "its search has ended with \(status.text)\(hint)"))
   }
 
-  /// No other rank knows of it, so this one speaks.
+  /// Returns the error for a failure that no other rank knows about, and unmutes this rank so that it reports the
+  /// error.
   private func lost(_ error: CommandError) async -> CommandError {
     _ = await wait()
     Terminal.isMuted = false
@@ -148,8 +152,8 @@ final class RankProcess: @unchecked Sendable {
   }
 }
 
-/// A launcher gives a rank no terminal for its errors, and they often go to the log of a job. So a line of progress is printed
-/// there from time to time, and ever more seldom.
+/// Prints a line of progress at growing intervals. Under a launcher, a rank's standard error is not a terminal, and
+/// often goes to a job's log.
 private final class ProgressLog {
   private var interval = Duration.seconds(5)
   private var next = ContinuousClock.now + .seconds(5)

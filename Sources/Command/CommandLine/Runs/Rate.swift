@@ -1,9 +1,9 @@
-/// How much there is of something a second, in the last seconds.
+/// Measures how fast a count has grown over the last few seconds.
 final class Rate {
   private var samples: [(seconds: Double, count: Int)] = [(0, 0)]
   private static let span = 5.0
 
-  /// Takes in how much there is by now.
+  /// Records the current count, and returns the recent rate per second.
   func note(_ count: Int, at seconds: Double) -> Int {
     samples.append((seconds, count))
     while samples.count > 2, samples[1].seconds < seconds - Self.span { samples.removeFirst() }

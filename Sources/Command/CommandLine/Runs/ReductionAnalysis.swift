@@ -4,12 +4,12 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// Has the analysis for a reduced search made in a process of its own, beside a plain search, and keeps it in the cache.
+/// Runs the analysis for a reduced search in a separate process, alongside a plain search, and caches its result.
 ///
-/// It takes seconds, and many models gain nothing by it. So it never holds a search up: the reduced search takes over only if
-/// the plain one is still running when the analysis has found something to leave out.
+/// The analysis takes seconds, and many models gain nothing from it, so it never delays a search. The reduced search
+/// takes over only if the plain search is still running when the analysis finds something to leave out.
 struct ReductionAnalysis: Sendable {
-  /// In the optimised build.
+  /// The model in the optimised build.
   private let compiled: CompiledModel
 
   /// A small model waits this long for its analysis, so that the report shows what is left out.
@@ -17,7 +17,7 @@ struct ReductionAnalysis: Sendable {
 
   init(of compiled: CompiledModel) { self.compiled = compiled }
 
-  /// Where a search is to look for the analysis.
+  /// The file in which a search looks for the analysis.
   var path: String {
     CacheEntry.file(CacheEntry.reductionPrefix, about: compiled, compiled.subject.start).path
   }
@@ -27,7 +27,7 @@ struct ReductionAnalysis: Sendable {
     return line.flatMap { try? JSON(parsing: String(decoding: $0, as: UTF8.self))?.decoded(as: ReductionSummary.self) }
   }
 
-  /// The report of a plain search, with the reason why it was not reduced; or else the analysis for a reduced one.
+  /// Either the report of a plain search, including why it was not reduced, or the analysis for a reduced search.
   enum Outcome {
     case plain(Report?)
     case worthwhile(ReductionSummary)
@@ -110,7 +110,7 @@ struct ReductionAnalysis: Sendable {
 }
 
 extension Report {
-  /// Whether a reduced search may settle what this one has not: it has met a bound, or a container that was full.
+  /// Whether a reduced search might succeed where this one did not, because this one hit a bound or a full container.
   fileprivate var mayGainByReduction: Bool {
     verdict == .specificationError || [.maxStates, .maxDepth, .memory].contains(stopReason)
   }

@@ -4,20 +4,20 @@ import DistCheckSystem
 import Foundation
 import Synchronization
 
-/// Has the sieve of a model made in a process of its own, and keeps it beside the program in the cache.
+/// Builds a model's guard filter in a separate process, and caches it next to the program.
 ///
-/// So the search goes on meanwhile, and takes none of the memory that the formulas need.
+/// This lets the search continue in the meantime, and keeps the memory for the formulas out of the search's process.
 final class SieveAnalysis: Sendable {
-  /// In the optimised build.
+  /// The model in the optimised build.
   private let compiled: CompiledModel
-  /// Until the search reports that it has no tables.
+  /// True until the search reports that it is not using the transition cache.
   private let isPostponed = Atomic(true)
 
   init(of compiled: CompiledModel) { self.compiled = compiled }
 
-  /// Where the search is to look for the sieve.
+  /// The file in which the search looks for the guard filter.
   var path: String {
-    // The formulas take what is hidden in a state from the first initial state, which `--from` chooses.
+    // The formulas take a state's hidden fields from the first initial state, which depends on `--from`.
     CacheEntry.file(CacheEntry.sievePrefix, about: compiled, compiled.subject.start).path
   }
 
@@ -25,17 +25,17 @@ final class SieveAnalysis: Sendable {
 
   func writeUnlessCached() async throws { if !isCached { try await write() } }
 
-  /// Says whether the search has no use for a sieve at present.
+  /// Postpones building the filter while the search has no use for it.
   func postpone(_ isPostponed: Bool) { self.isPostponed.store(isPostponed, ordering: .relaxed) }
 
-  /// Runs a search, and has the sieve made unless the cache has it.
+  /// Runs a search, and builds the guard filter in parallel unless it is cached.
   ///
-  /// - Parameter threads: Of the search; nil for one on each processor.
+  /// - Parameter threads: The number of threads of the search, or nil for one per processor.
   func during<Result>(threads: Int?, _ search: () async throws -> Result) async throws -> Result {
     guard !isCached else { return try await search() }
-    // A short search has no use for a sieve, and is not to share its processors for nothing.
+    // Wait first, because a short search has no use for the filter and should not share its processors for nothing.
     let delay = Duration.milliseconds(threads ?? .max < Machine.processors ? 500 : 3_000)
-    // The search needs no sieve, so nothing that goes wrong there is an error.
+    // The search works without the filter, so ignore any failure to build it.
     async let _ = try? write(after: delay)
     return try await search()
   }

@@ -2,10 +2,10 @@ import DistCheckAnySize
 import DistCheckDriver
 
 extension SpecificationFile {
-  /// A line for each line of the sources that has an obstacle to a proof for all sizes, in their order.
+  /// Returns one message for each source line that prevents a proof for all sizes, in source order.
   func describe(_ refusals: [Refusal]) -> [String] {
     var lines: [(place: Place, reason: String)] = []
-    // Every statement of a role would get a line of its own.
+    // Report roles only once. Otherwise every statement of a role would get its own message.
     for refusal in refusals
     where refusal.reason != Refusal.roles.reason || !lines.contains(where: { $0.reason == refusal.reason }) {
       let place = place(of: refusal)
@@ -28,7 +28,7 @@ extension SpecificationFile {
 }
 
 extension Substring {
-  /// Where a member of a type is declared. SIL gives declarations no place.
+  /// Finds the declaration of a type's member in the source, because SIL gives no location for declarations.
   fileprivate func declaration(of member: (owner: String, name: String)) -> Index? {
     // A wrapped property is stored under its name with an underscore.
     let name = member.name.trimmingPrefix("_")

@@ -7,27 +7,28 @@ import Foundation
 /// A compiled specification in a process of its own, so that the command can report even a crash.
 struct SpecificationProcess: Sendable {
   var program: URL
-  /// The specification, and the model where it is about one, as errors name it.
+  /// The name of the specification, and of the model if there is one, for error messages.
   var subject: String
   var role = ChildProcess.Role.reporting
 
-  /// A specification that leans on the order of a `Set` of the standard library is to do the same in every run.
+  /// Makes hashing deterministic, so that a specification that depends on the order of a standard `Set` behaves the
+  /// same in every run.
   static let environment: [String: String] = ["SWIFT_BACKTRACE": "enable=no", "SWIFT_DETERMINISTIC_HASHING": "1"]
 
-  /// When a process is killed that has not stopped by itself.
+  /// When to kill a process that has not stopped by itself.
   struct Deadline: Sendable {
     var limit: Duration
     /// Extra time for starting up, so that a short limit applies to the search alone.
     static let start = Duration.seconds(1)
-    /// How much longer a search may take, to stop and to report; it says so itself where the specification's code does not
-    /// come to its end, see `Event.unending`.
+    /// Extra time for a search to stop and report. If the specification's code never finishes, the search reports that
+    /// itself (see `Event.unending`).
     var grace: Duration = .seconds(600)
   }
 
   enum Ending: Equatable {
-    /// It has answered.
+    /// The process has answered.
     case done
-    /// It was killed in the midst of something, after its time, or by a signal.
+    /// The process was killed in the middle of a phase, because its time ran out or a signal arrived.
     case outOfTime(during: Event.Phase)
     case interrupted(during: Event.Phase)
   }
@@ -39,10 +40,10 @@ struct SpecificationProcess: Sendable {
     var printed: String
   }
 
-  /// Hands the program a request, and collects what it answers, up to its end.
+  /// Sends a request to the program, and collects its events until it exits.
   ///
   /// - Parameter progress: Receives progress and lines of output, on the thread that reads them.
-  /// - Throws: `CommandError` where it ended in another way than by answering.
+  /// - Throws: `CommandError` if the program ended without answering, other than by a timeout or an interruption.
   func run(
     _ path: String, _ task: Request.Task, deadline: Deadline? = nil, progress: @escaping (Event) -> Void = { _ in }
   ) async throws -> Answer {
@@ -51,6 +52,7 @@ struct SpecificationProcess: Sendable {
     let transcript = Transcript()
     var child = ChildProcess(program.path, role: role)
     child.environment = Self.environment
+
     let result: ChildProcess.Result
     do {
       result = try await child.converse(input: frame) { piped in
@@ -60,12 +62,13 @@ struct SpecificationProcess: Sendable {
         do {
           try piped.forEachEvent(key: request.key) { transcript.receive($0, progress) }
         } catch { transcript.isForeign = true }
-        // Its output has ended without an answer: it is dying, or the specification has closed the descriptor.
+        // If the output ended without an answer, the process is dying, or the specification has closed the descriptor.
         if !transcript.isDone && !transcript.isUnending { kill(process, SIGKILL) }
       }
     } catch {
       throw CommandError(.internalError, "\(program.path): cannot be run: \(error)")
     }
+
     return Answer(events: transcript.events, ending: try ending(transcript, result.status), printed: result.errors)
   }
 
@@ -77,6 +80,7 @@ struct SpecificationProcess: Sendable {
     if answer.isDone { return .done }
     if answer.isOutOfTime || answer.isUnending { return .outOfTime(during: answer.phase) }
     if Interrupts.count > 0 { return .interrupted(during: answer.phase) }
+
     switch status {
     case .exited(127) where !answer.hasBegun: throw .notLoaded(subject)
     case .exited(let code):
@@ -105,7 +109,8 @@ extension PipedProcess {
   }
 }
 
-/// The events of a process so far. One thread writes it, and the task that enforces the deadline reads the phase.
+/// The events that a process has sent so far. One thread writes them, and the task that enforces the deadline reads the
+/// phase.
 private final class Transcript: @unchecked Sendable {
   private let lock = NSLock()
   private var currentPhase: Event.Phase?

@@ -3,9 +3,10 @@ import DistCheckExports
 import DistCheckReporting
 import DistCheckSystem
 
-// The files of a command line, one after the other. While one is searched, the next ones are compiled.
+// Checks the files on the command line in order. While one file is searched, the next ones are compiled.
 extension CheckCommand {
-  /// A compiler takes some hundred megabytes, so not every core of a large machine gets one.
+  /// The number of files to compile ahead. A compiler needs a few hundred megabytes, so a large machine does not run
+  /// one per core.
   private static var filesAhead: Int { min(8, Machine.processors) }
 
   func check(
@@ -64,7 +65,7 @@ extension CheckCommand {
     }
   }
 
-  /// Some options are about one specification, and a folder can hold several.
+  /// Rejects a folder with several specifications if an option applies to only one.
   private func requireOne(of files: [SpecificationFile], in path: String) throws(CommandError) {
     guard files.count > 1, let option = settings[.checkpoint, .model, .constants, .replay, .distributed]
     else { return }
@@ -72,16 +73,17 @@ extension CheckCommand {
   }
 }
 
-/// A file of the command line that this process is to check.
+/// A file from the command line that this process should check.
 struct PlannedFile {
   let file: Result<SpecificationFile, CommandError>
   let share: FileShare
   let entry: Ledger.Entry
 }
 
-/// Which searches of a file a shard runs. They are numbered by model, and within a model by combination of constants.
+/// The searches of a file that a shard runs. Searches are numbered by model, and within a model by combination of
+/// constants.
 struct FileShare: Sendable {
-  /// Nil for all of them.
+  /// Nil if the shard runs all searches.
   fileprivate var turns: (shard: Shard, first: Int)?
 
   func contains(_ search: Int) -> Bool { turns.map { $0.shard.contains($0.first + search) } ?? true }
@@ -89,8 +91,9 @@ struct FileShare: Sendable {
 
 // `--shard`: one of several independent runs.
 extension CheckCommand {
-  /// With at least as many files as shards, a shard gets whole files, and compiles no others. Otherwise the searches of each
-  /// file go to the shards in turn, beginning with another shard for each file.
+  /// Returns the files that this shard works on. If there are at least as many files as shards, each shard gets whole
+  /// files and compiles no others. Otherwise the searches of each file are dealt to the shards in turn, starting with a
+  /// different shard for each file.
   ///
   /// Every file gets an entry in the ledger, including those of other shards.
   func filesOfShard(openedIn ledger: Ledger) -> [PlannedFile] {

@@ -18,7 +18,7 @@ extension CheckCommand {
     try status.exitUnlessSuccess()
   }
 
-  /// Checks all models and shows what comes of them.
+  /// Checks all models and shows the results.
   func check() async throws -> (run: Run, status: Status) {
     let ledger = Ledger()
     let files = filesOfShard(openedIn: ledger)
@@ -41,22 +41,22 @@ extension CheckCommand {
     return (collector.run, ledger.status)
   }
 
-  /// Whether the first states are compared with those of an unoptimised build. A resumed search does that too, since the
-  /// first run may have been stopped before. The thorough self-check compares all of them.
+  /// Whether to compare the first states with those of an unoptimised build. A resumed search does so too, because the
+  /// first run may have been stopped before its comparison finished. `--self-check` compares all states instead.
   var comparesBuilds: Bool {
     !noSelfCheck && !selfCheck && !list && replay == nil
   }
 
-  /// When to make a sieve. There is no point in making one that the options rule out.
+  /// When to build a guard filter. There is no point in building one that the options rule out.
   var sieveUse: ShortcutUse {
     SearchPlan(SearchWishes(searchOptions)).isOn(.sieve) ? searchOptions.sieve : .never
   }
 
   var demandsTables: Bool { tables == .always || tableRows != nil }
 
-  /// The models that are to be checked.
+  /// Chooses the models to check.
   func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
-    // A token can be of any model, also with -D.
+    // A replay token can belong to any model, even with -D.
     if replay != nil && models.names.isEmpty { return all }
     if !models.names.isEmpty || !constants.settings.isEmpty {
       return try runner.choose(from: all, named: models.names, setsConstants: !constants.settings.isEmpty)
@@ -64,7 +64,7 @@ extension CheckCommand {
     return all.filter { nightly ? $0.isOnlyProved != true : !$0.isNightly }
   }
 
-  /// Why a model that `choose` has not returned is skipped.
+  /// The reason for skipping a model that `choose` did not return.
   func reasonForSkipping(_ model: ModelRunner.Model) -> Ledger.Reason {
     if !models.names.isEmpty { return .notNamed }
     if !constants.settings.isEmpty { return .firstModelOnly }
@@ -94,7 +94,7 @@ extension CheckCommand {
       switch comparison.outcome {
       case .agreed: task.close(as: .checked)
       case .differs(let difference):
-        // A difference that was known before the model was shown is in its report already.
+        // If the difference was known before the model was shown, its report already includes it.
         task.close(as: .checked)
         guard let (shown, context) = comparison.shown else { continue }
         var report = shown

@@ -3,7 +3,8 @@ import DistCheckDriver
 import DistCheckKernel
 import DistCheckMessages
 
-/// `distcheck check`, the default: explores the models of specifications. This file has all that concerns its options.
+/// `distcheck check`, the default command, which explores the models of specifications. This file declares and
+/// validates its options.
 struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable {
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Check the models of specifications.")
@@ -80,7 +81,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       valueName: "when"))
   var tables: ShortcutUse?
 
-  /// For tests: the tables hold so many rows, and every state is compared with the compiled code.
+  /// For tests: limits the transition cache to this many rows, and compares every state with the compiled code.
   @Option(help: .private) var tableRows: Int?
   /// For tests: the tables leave every n-th action to the compiled code.
   @Option(help: .private) var directEvery: Int?
@@ -239,15 +240,17 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   /// Throws if two options ask for different kinds of run, or for output that cannot be combined.
   ///
-  /// Conflicts between the features of a search are up to `SearchPlan`.
+  /// `SearchPlan` handles conflicts between the features of a search.
   private func refuseCombinations(_ given: [Setting]) throws {
     func refuse(_ option: String?, with others: String?..., because reason: String? = nil) throws {
       guard let option, let other = others.compactMap(\.self).first else { return }
       throw ValidationError("\(option) and \(other) exclude each other\(reason.map { ": \($0)" } ?? "")")
     }
+
     let search = given.with(.search).first(where: \.isGiven)?.name
     let report = exports.given.first(where: \.isGiven)?.name ?? given[.show]
     let bareTrace = exports.takesOutput ? "--trace-format without --trace-to" : nil
+
     try refuse(given[.list], with: given[.replay], search, given[.constants], report, given[.faults, .from])
     try refuse(given[.selfCheck], with: given[.noSelfCheck])
     try refuse(bareTrace, with: given[.json], because: "both are for standard output")
@@ -294,14 +297,18 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if let threads = threads.count, !(1...1024).contains(threads) {
       throw ValidationError("--threads \(threads): must be 1 to 1,024")
     }
+
     if spill == "" { throw ValidationError("--spill: names no folder") }
     if checkpoint == "" { throw ValidationError("--checkpoint: names no folder") }
+
     let settings = settings
     try refuseCombinations(settings)
     try refuseConflicts(settings)
+
     if analyzeFirst && !reduce { throw ValidationError("--analyze-first needs --reduce") }
     if checkpointEvery != nil && checkpoint == nil { throw ValidationError("--checkpoint-every needs --checkpoint") }
     if continues && checkpoint == nil { throw ValidationError("--continue needs --checkpoint") }
+
     guard paths.count > 1 else { return }
     if let option = settings[.from, .checkpoint, .distributed] {
       throw ValidationError("\(option) needs a single specification")
@@ -331,7 +338,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if let checkpoint {
       options.checkpoint = CheckpointOptions(folder: checkpoint)
       if let checkpointEvery { options.checkpoint?.interval = checkpointEvery.duration }
-      // A search can be resumed from another folder.
+      // Use an absolute path, because the search may be resumed from another working directory.
       options.spillFolder = spill.map(SavedSearch.absolute)
     }
     return options

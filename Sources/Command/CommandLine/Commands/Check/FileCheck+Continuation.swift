@@ -3,9 +3,9 @@ import DistCheckReporting
 import DistCheckRuntime
 import Foundation
 
-// `--continue`: one command line for every run of a search that takes several.
+// `--continue` lets one command line both start a long search and resume it in later runs.
 extension FileCheck {
-  /// Continues the checkpoint in a folder if it fits, and otherwise begins anew.
+  /// Resumes the checkpoint in a folder if it matches this search, and otherwise starts from the beginning.
   func continueSearch(_ search: PlannedRun, in folder: String) async throws {
     let model = search.model
     try await reporter.attempt(search) {
@@ -26,6 +26,7 @@ extension FileCheck {
           try discardCheckpoint(in: folder)
         }
       }
+
       Terminal.complain("\(folder): the search begins anew: \(reason)")
       finish(try await check(model, search.values), search, before: nil)
     }
@@ -37,16 +38,19 @@ extension FileCheck {
     }
   }
 
-  /// The generated states of the checkpoint that is there now. An earlier one of this run stays if the last has failed.
+  /// The number of generated states in the checkpoint on disk. If the last write failed, this is an earlier checkpoint
+  /// of this run.
   private var savedStates: Int { options.checkpoint.flatMap { try? CheckpointHead(folder: $0) }?.generatedStates ?? 0 }
 
-  /// Exit code 20 tells a script that the next run will get further. So a search that cannot is a failure.
+  /// Shows the result. Exit code 20 tells a script that the next run will get further, so a search that cannot get
+  /// further is reported as a failure.
   ///
-  /// - Parameter generatedStates: Those of the checkpoint that was continued.
+  /// - Parameter generatedStates: The number of generated states in the checkpoint that was resumed, if any.
   func finish(_ result: (Report, Comparisons.Entry?), _ search: PlannedRun, before generatedStates: Int?) {
     let (report, comparison) = result
     show(report, of: search, isChosen: true, awaiting: comparison)
     guard report.verdict == .inconclusive else { return }
+
     let obstacle: String? =
       switch report.stopReason {
       case .memory: "the memory is full; give it more with --memory\(options.spill == nil ? ", or use --spill" : "")"
@@ -66,6 +70,7 @@ extension FileCheck {
         "this one has not; give it a longer --timeout"
       default: nil
       }
+
     guard let obstacle else { return }
     Terminal.complain("the next run would get no further: \(obstacle)")
     reporter.entry.open(.task, "a checkpoint for the next run").close(as: .failed(.internalError))

@@ -2,7 +2,7 @@ import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 
-// `--distributed`: the searches of a file, as one of several ranks.
+// `--distributed` runs the searches of a file as one of several ranks.
 extension FileCheck {
   func runOnRanks(_ sweeps: [[PlannedRun]]) async throws {
     let models = sweeps.map { $0[0].model }
@@ -10,12 +10,13 @@ extension FileCheck {
     let generatedBefore = try check.chooseCheckpoint(models)
     let (searches, requests) = try await check.plan(models)
     guard let program = searches.first?.compiled.program else { return }
+
     let process = try await RankProcess(program, requests, runner)
     check.rankProcess = process
     do {
       try await check.takePart(process, sweeps, searches, generatedBefore: generatedBefore)
     } catch  where searches.count == 1 {
-      // The search is over. A rank that leaves before MPI has ended makes the launcher kill the others.
+      // The search is over, but wait for MPI to end. A rank that exits earlier makes the launcher kill the others.
       try? await process.finish()
       throw error
     }
@@ -40,9 +41,10 @@ extension FileCheck {
     }
   }
 
-  /// For `--continue`. All ranks read the checkpoint at once, so none may remove one that does not fit.
+  /// Decides whether `--continue` resumes the checkpoint. All ranks read it at the same time, so none may remove a
+  /// checkpoint that does not match.
   ///
-  /// - Returns: The generated states of the checkpoint that is continued.
+  /// - Returns: The number of generated states in the checkpoint to resume, or nil to start from the beginning.
   private mutating func chooseCheckpoint(_ models: [ModelRunner.Model]) throws -> Int? {
     guard options.continues, let folder = options.checkpoint, let model = models.first else { return nil }
     switch try SavedSearch.fit(in: folder, to: SavedSearch.notes(file, model, options)) {
@@ -67,6 +69,7 @@ extension FileCheck {
           throw CommandError(
             .usage, "--distributed and a sweep over sizes exclude each other: each size is a program of its own")
         }
+
         let search = ModelSearch(compiled: compiled, solver: options.solver)
         searches.append(search)
         var request = try await search.withSieve(options.request(model, of: file), options.sieveUse)

@@ -2,7 +2,7 @@ import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 
-// `--replay`, `--why-not` and `--explain-guards`: questions that the first fitting model answers.
+// `--replay`, `--why-not` and `--explain-guards` are answered by the first model that matches.
 extension FileCheck {
   func replay(_ token: String, _ models: [ModelRunner.Model], _ kind: Build.Kind) async throws {
     try await recordFirstAnswer(among: models, kind) { compiled in
@@ -17,13 +17,14 @@ extension FileCheck {
 
   /// Asks each model with each combination of constants, and records the first answer.
   ///
-  /// - Parameter ask: Returns nil where the token of `--replay` belongs to another model.
+  /// - Parameter ask: Returns nil if the token of `--replay` belongs to another model.
   private func recordFirstAnswer(
     among models: [ModelRunner.Model], _ kind: Build.Kind, _ ask: (CompiledModel) async throws -> RunEvent?
   ) async throws {
-    // The printed command names no model. So -D may be meant for any of them, and need not suit the others.
+    // The printed replay command names no model, so -D may be meant for any one of them and be invalid for the others.
     let triesConstants = options.replay != nil && options.models.names.isEmpty && !prepared.settings.isEmpty
     var firstError: CommandError?
+
     for (index, model) in models.enumerated() {
       for combination in ConstantSetting.combinations(prepared.settings) {
         do {
@@ -31,17 +32,18 @@ extension FileCheck {
           reporter.record(answer)
           return reporter.entry.close(as: .checked)
         } catch let error as CommandError where triesConstants && Interrupts.count == 0 {
-          // As everywhere, -D is about the first model unless another one proves to be meant.
+          // As elsewhere, -D applies to the first model unless the token turns out to belong to another.
           if index == 0 { firstError = firstError ?? error }
         }
       }
     }
+
     throw firstError
       ?? CommandError(
         .usage, "--replay: the token belongs to another specification, to other constants, or to an earlier version")
   }
 
-  /// Why an action is not enabled, or a property is false.
+  /// Explains why an action is not enabled, or why a property is false.
   func explain(_ models: [ModelRunner.Model]) async throws {
     try await recordFirstAnswer(among: models, runner.kind) { compiled in
       let explaining = Request.Explaining(code: try await compiled.code(), name: options.whyNot, token: options.replay)

@@ -4,11 +4,11 @@ import DistCheckReporting
 import DistCheckRuntime
 import Foundation
 
-// One search: what is asked of the compiled specification, and what comes of it.
+// Runs one search: sends the request to the compiled specification, and handles its report.
 extension FileCheck {
-  /// The report on a model with other constants; in the self-check, of two builds that agree.
+  /// Checks a model with the given constants. With `--self-check`, it checks two builds and compares their reports.
   ///
-  /// - Returns: With it the comparison with an unoptimised build, if that is not done yet.
+  /// - Returns: The report, and the comparison with an unoptimised build if that may still be running.
   func check(_ model: ModelRunner.Model, _ values: ConstantValues) async throws -> (Report, Comparisons.Entry?) {
     let compiled = try await runner.configure(model, values)
     func search() async throws -> Report {
@@ -16,22 +16,25 @@ extension FileCheck {
       report.allocations = await compiled.runner.locate(report.allocations, in: compiled.program)
       return report
     }
+
     if options.comparesBuilds && compiled.runner.kind != .unoptimized {
       guard let comparison = comparisons.begin(compiled) else { return (try await search(), nil) }
       var report: Report
       do {
         report = try await comparison.during(search)
       } catch {
-        // The difference ends the search, which may not have begun.
+        // A difference between the builds stops the search, possibly before it has started.
         guard case .differs(let difference) = comparison.outcome else { throw error }
         throw CommandError(.evaluationError, "\(compiled.title): \(difference)")
       }
-      // One object is printed for each model, so that has to wait.
+
+      // JSON output has only one object for each model, so wait for the comparison.
       if options.json.isSet { await comparison.wait() }
       guard case .differs(let difference) = comparison.outcome else { return (report, comparison) }
       report.differ(difference)
       return (report, nil)
     }
+
     var report = try await search()
     guard options.selfCheck, report.verdict != .inconclusive else { return (report, nil) }
     let unoptimized = try await searchOnce(compiled.built(.unoptimized))
@@ -48,12 +51,14 @@ extension FileCheck {
       try await options.reduce
       ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)
     guard var report = found else { throw CommandError.noReport }
-    // The search has left it for the quantities.
+
+    // The search kept the checkpoint until the quantities were computed. Remove it now.
     if let folder = options.checkpoint, report.markov != nil, report.verdict != .inconclusive,
       FileManager.default.fileExists(atPath: checkpointPath(in: folder))
     {
       try discardCheckpoint(in: folder)
     }
+
     if let fault = report.fault {
       report.fault = await runner.locate(fault, in: compiled.program)
     }
@@ -61,7 +66,7 @@ extension FileCheck {
     return report
   }
 
-  /// Whether the model has what `--witness` and `--scheduler` name.
+  /// Throws unless the model has the properties that `--witness` names and the quantities that `--scheduler` names.
   func validateNames(_ report: Report, of model: ModelRunner.Model) throws {
     for name in options.quantities.scheduler where !report.quantities.contains(where: { $0.name == name }) {
       throw CommandError(.usage, "--scheduler: \(model.name) has no quantity \"\(name)\"")
@@ -104,7 +109,7 @@ extension FileCheck {
   }
 
   private func noteMissingTables(_ report: Report) {
-    // A search can end at an initial state, before tables begin.
+    // A search can end in an initial state, before the transition cache is turned on.
     let absence = report.depth > 1 ? "scenarios and the search for quantities do not use them" : nil
     guard let obstacle = report.facts.tables == nil ? absence : report.facts.tables?.obstacle else { return }
     let extent = report.facts.tables?.states ?? 0 > 0 ? "the tables were given up" : "no tables were used"

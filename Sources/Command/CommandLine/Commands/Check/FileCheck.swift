@@ -5,13 +5,13 @@ import DistCheckReporting
 import DistCheckRuntime
 import Foundation
 
-/// One specification file: compiled, its models chosen, run and reported.
+/// Compiles one specification file, chooses its models, checks them and reports the results.
 struct FileCheck {
   let prepared: PreparedFile
   var options: CheckCommand
   let comparisons: Comparisons
   let reporter: FileReporter
-  /// In a distributed search, what answers in place of a process for each model.
+  /// In a distributed search, the single process that runs all searches, instead of one process for each model.
   var rankProcess: RankProcess?
 
   var runner: ModelRunner { prepared.runner }
@@ -75,7 +75,7 @@ struct FileCheck {
     return sweeps
   }
 
-  /// The models as the unoptimised build lists them. Nil where that build is not tried, or leaves it to the optimised one.
+  /// The models as the unoptimised build lists them. Nil if that build is not tried, or if it fails to list them.
   private func earlyModels(_ findings: inout Findings?) async throws -> [ModelRunner.Model]? {
     guard findings != nil else { return nil }
     do {
@@ -89,7 +89,7 @@ struct FileCheck {
 
   // MARK: Models
 
-  /// A folder holds the checkpoint of one search.
+  /// Validates `--checkpoint`. A folder holds the checkpoint of only one search.
   private func validateCheckpoint(_ models: [ModelRunner.Model], _ settings: [ConstantSetting]) throws {
     guard let folder = options.checkpoint else { return }
     if models.count > 1 {
@@ -97,9 +97,11 @@ struct FileCheck {
         options.models.names.isEmpty ? "\(file.path) has \(models.count) models" : "\(models.count) models are named"
       throw CommandError(.usage, "--checkpoint: \(count); name one with --model")
     }
+
     if settings.contains(where: { $0.values.count > 1 }) {
       throw CommandError(.usage, "--checkpoint and a sweep exclude each other")
     }
+
     if options.resumeFrom == nil && !options.continues && FileManager.default.fileExists(atPath: "\(folder)/checkpoint")
     {
       guard (try? checkpointNotes(in: folder)) != nil else {

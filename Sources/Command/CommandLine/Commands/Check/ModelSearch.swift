@@ -4,19 +4,19 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// The search of one model in one build, with the analyses that run beside it.
+/// The search of one model in one build, with the analyses that run alongside it.
 struct ModelSearch: Sendable {
   var compiled: CompiledModel
   var solver: QuantitySolver
   var deadline: SpecificationProcess.Deadline?
-  /// In a distributed search. It has got its request already.
+  /// The process of this rank in a distributed search. It has already received its request.
   var rankProcess: RankProcess?
 
   private func sieveAnalysis(_ use: ShortcutUse) -> SieveAnalysis? {
     use == .never || compiled.runner.kind != .optimized ? nil : SieveAnalysis(of: compiled)
   }
 
-  /// The request with the place of the sieve. With `--sieve always`, the sieve is there then.
+  /// Adds the path of the guard filter to the request. With `--sieve always`, it builds the filter first.
   func withSieve(_ request: Request.Check, _ use: ShortcutUse) async throws -> Request.Check {
     guard let analysis = sieveAnalysis(use) else { return request }
     if use == .always { try await analysis.writeUnlessCached() }
@@ -26,13 +26,13 @@ struct ModelSearch: Sendable {
     return request
   }
 
-  /// - Returns: Nil where the program has given no report.
+  /// - Returns: Nil if the program gave no report.
   func run(_ request: Request.Check, _ use: ShortcutUse) async throws -> Report? {
     let request = try await withSieve(request, use)
     let analysis = sieveAnalysis(use)
     func search() async throws -> Report? {
       if let rankProcess {
-        // Ranks have no tables.
+        // A distributed search never uses the transition cache, so start building the guard filter.
         analysis?.postpone(false)
         return try await rankProcess.nextReport(progress: progress(analysis)).map(solver.withoutQuantities)
       }
@@ -45,7 +45,7 @@ struct ModelSearch: Sendable {
     return try await analysis.during(threads: request.options.threads, search)
   }
 
-  /// - Parameter waits: Whether the search is reduced in any case, however long the analysis takes.
+  /// - Parameter waits: Whether to always reduce the search, however long the analysis takes.
   func reduced(_ given: Request.Check, _ use: ShortcutUse, waits: Bool) async throws -> Report? {
     let analysis = ReductionAnalysis(of: compiled)
     var use = waits ? .never : use
@@ -69,11 +69,12 @@ struct ModelSearch: Sendable {
         max(1, $0 - Int((.now - start) / .milliseconds(1)))
       }
     }
+
     request.reductionCode = try await compiled.code()
     return try await run(request, use)
   }
 
-  /// `, 8 ranks with 12.4 to 12.6 % each`
+  /// Describes how evenly the states are spread, for example `, 8 ranks with 12.4 to 12.6 % each`.
   private static func balance(_ states: [Int]) -> String {
     let total = Double(max(1, states.reduce(0, +)))
     guard states.count > 1, let least = states.min(), let most = states.max() else { return "" }

@@ -1,22 +1,22 @@
 import DistCheckDriver
 import DistCheckSystem
 
-/// A specification file whose builds are under way, and with them the searches that need no optimised build.
+/// A specification file whose builds are in progress, along with the searches that need no optimised build.
 struct PreparedFile {
   let runner: ModelRunner
   let settings: [ConstantSetting]
   let share: FileShare
   let isAlone: Bool
-  /// Nil where the unoptimised build is not tried first.
+  /// Nil if the unoptimised build is not tried first.
   let early: EarlyVerdicts?
   private let work: Task<Void, Never>
 
-  /// How long the unoptimised build may search where no optimised one is made beside it.
+  /// How long the unoptimised build may search if no optimised build is being compiled in parallel.
   private static let patience = Duration.seconds(1)
 
   /// - Parameters:
-  ///   - isAlone: Whether it is the only file, so that the other cores are idle.
-  ///   - isAhead: Whether another file is searched meanwhile.
+  ///   - isAlone: Whether this is the only file, so that the other cores are idle.
+  ///   - isAhead: Whether the file is being compiled ahead, while another file is searched.
   init(
     _ file: SpecificationFile, _ share: FileShare, _ options: CheckCommand, _ optimization: Optimization, isAlone: Bool,
     isAhead: Bool
@@ -25,12 +25,15 @@ struct PreparedFile {
     let runner = try ModelRunner(
       file, optimization: optimization, faults: options.environment.faults, shownValues: options.show.names,
       start: options.start.name)
+
     let manner: Builds.Manner = isAhead ? .background : .quiet
-    // A search that writes files must not be begun twice, and a lossy or distributed one is meant for large models.
+    // A search that writes files must not be started twice, and lossy and distributed searches are meant for large
+    // models.
     let mayRepeat =
       options.checkpoint == nil && options.spill == nil && options.lossy == nil && !options.distributed.isSet
     let searches = !options.list && options.replay == nil
     (self.runner, self.settings, self.share, self.isAlone) = (runner, settings, share, isAlone)
+
     let isCompiled = runner.builds.isCached(Build(runner.kind))
     guard optimization == .auto, mayRepeat, !isCompiled else {
       early = nil
@@ -43,12 +46,14 @@ struct PreparedFile {
       }
       return
     }
+
     let races = isAlone && searches && settings.isEmpty && Machine.processors > 1
     let early = EarlyVerdicts(
       runner,
       patience: races ? .untilOptimized(comparesBuilds: options.comparesBuilds) : .limited(Self.patience),
       manner: manner, solver: options.solver)
     self.early = early
+
     work = Task {
       await early.run { all in
         guard searches, let models = try? options.choose(from: all, runner) else { return [] }
@@ -61,7 +66,7 @@ struct PreparedFile {
     }
   }
 
-  /// Ends a build that nobody has needed.
+  /// Cancels any build that turned out not to be needed.
   func stop() async {
     work.cancel()
     await work.value

@@ -2,7 +2,7 @@ import ArgumentParser
 import DistCheckDriver
 import DistCheckKernel
 
-/// `distcheck resume`: goes on with a search that was stopped.
+/// `distcheck resume` continues a search that was stopped.
 struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "resume", abstract: "Continue a search from its checkpoint.",

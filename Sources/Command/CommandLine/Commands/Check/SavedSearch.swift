@@ -7,11 +7,12 @@ import Foundation
 /// The command line that a checkpoint records in its notes, so that the same search can run again.
 struct SavedSearch {
   var path: String
-  /// The arguments of `distcheck check`, but for the path.
+  /// The arguments of `distcheck check`, except for the path.
   var arguments: [String]
   var isOfFirstFormat: Bool
 
-  /// - Throws: `CommandError` when there is none, when it is another user's, or when the specification has changed.
+  /// - Throws: `CommandError` if there is no checkpoint, if it belongs to another user, or if the specification has
+  ///   changed.
   init(folder: String, isTrusted: Bool) throws(CommandError) {
     let notes: [String]
     do throws(FileError) {
@@ -19,11 +20,13 @@ struct SavedSearch {
       notes = try checkpointNotes(in: folder)
       isOfFirstFormat = try CheckpointReader(folder: folder).isOfFirstFormat
     } catch { throw CommandError(.usage, "\(error)") }
+
     guard notes.count > 2, let arguments = Self.arguments(notes[2...], areSeparate: isOfFirstFormat) else {
       throw CommandError(.usage, "\(folder): the checkpoint has notes that this command cannot read")
     }
     path = notes[0]
     self.arguments = arguments + ["--checkpoint=\(folder)"]
+
     let companions = arguments.compactMap { $0.hasPrefix("--with=") ? String($0.dropFirst("--with=".count)) : nil }
     for path in [path] + companions where !FileManager.default.isReadableFile(atPath: path) {
       throw CommandError(.usage, "\(folder): the checkpoint belongs to \(path), which cannot be read")
@@ -36,19 +39,20 @@ struct SavedSearch {
   enum Fit {
     case absent
     case same(generatedStates: Int)
-    /// With what differs.
+    /// The checkpoint belongs to a different search. The text says what differs.
     case other(String)
   }
 
-  /// The options that notes can have, beside `-D`. The fingerprint covers the files of `--with`.
+  /// The options that notes can contain, apart from `-D`. The fingerprint covers the files of `--with`.
   private static let options: [Setting] = (try? CheckCommand.parse(["any"]))?.settings.with(.saved) ?? []
 
-  /// The names of the notes that the search adds for itself. They stand for no option.
+  /// The names of the notes that the search adds for its own use. They are not options.
   private static let notesOfSearch: [String] = ["erasure", "stopping"]
 
-  /// Whether the checkpoint in a folder is of the search that has these notes. Its files may have moved.
+  /// Checks whether the checkpoint in a folder belongs to the search with these notes. The specification's files may
+  /// have moved.
   ///
-  /// - Throws: `CommandError` for another user's checkpoint, which is neither to be believed nor to be removed.
+  /// - Throws: `CommandError` for another user's checkpoint, which must be neither trusted nor removed.
   static func fit(in folder: String, to notes: [String]) throws(CommandError) -> Fit {
     if CheckpointFile.isEmpty(in: folder) { return .other("the checkpoint is empty") }
     do { try CheckpointFile.refuseOthers(in: folder) } catch { throw CommandError(.usage, "\(error)") }
@@ -59,12 +63,14 @@ struct SavedSearch {
         "\(checkpointPath(in: folder)): another user owns it or may write to it; if you trust it, mend that with chown and chmod go-w"
       )
     }
+
     let head: CheckpointHead
     do { head = try CheckpointHead(folder: folder) } catch { return .other(error.reason) }
     guard head.notes.dropFirst().first == notes[1] else { return .other("the specification has changed") }
     let (old, new) = (settings(in: head.notes), settings(in: notes))
     if let option = new.subtracting(old).min() { return .other("the checkpoint was written without \(option)") }
     if let option = old.subtracting(new).min() { return .other("the checkpoint was written with \(option)") }
+
     for note in notes where note.hasPrefix("--spill=") && !head.isDistributed {
       let spill = note.dropFirst("--spill=".count)
       if access("\(spill)/states", F_OK) != 0 { return .other("its spilled files are not in \(spill)") }
@@ -79,7 +85,8 @@ struct SavedSearch {
         .map { $0.hasPrefix("--spill=") ? "--spill" : $0 })
   }
 
-  /// The specification that a checkpoint names is compiled and run: it has to be this user who has named it.
+  /// Refuses a checkpoint that another user could have written, because resuming compiles and runs the specification
+  /// that it names.
   private static func refuseOthers(_ folder: String) throws(FileError) {
     let path = checkpointPath(in: folder)
     var status = stat()
@@ -98,7 +105,7 @@ struct SavedSearch {
       + options.constants.settings.map { "-D\($0)" }
   }
 
-  /// The arguments that were noted; nil where they are not what is noted here.
+  /// Converts notes back to arguments. Returns nil if a note is not one that this command writes.
   ///
   /// - Parameter areSeparate: Whether an option and its value are two notes, as in format 1.
   private static func arguments(_ notes: ArraySlice<String>, areSeparate: Bool) -> [String]? {

@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckExports
 import DistCheckReporting
 
-/// `distcheck watch`: checks again whenever a specification is saved, and says which verdicts are others than before.
+/// `distcheck watch` checks a specification again whenever it is saved, and reports which verdicts have changed.
 struct WatchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "watch", abstract: "Check specifications again whenever they are saved, until Ctrl-C.")
@@ -17,7 +17,7 @@ struct WatchCommand: AsyncParsableCommand {
       let saved = SavedFiles(at: command.paths, with: command.compilation.companions)
       let run: Run
       (run, status) = try await command.check()
-      // Of a file that does not compile, the compiler has said enough.
+      // If the file does not compile, the compiler's messages are enough.
       if !verdicts.isEmpty, run.models.contains(where: { $0.status != .notChecked }) {
         tellChanges(run, since: verdicts)
       }

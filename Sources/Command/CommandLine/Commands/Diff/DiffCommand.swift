@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckMessages
 import DistCheckReporting
 
-/// `distcheck diff`: what two versions of a specification do differently.
+/// `distcheck diff` shows how two versions of a specification behave differently.
 struct DiffCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "diff",
@@ -35,6 +35,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     for name in models.names where !all.contains(name) {
       throw CommandError(.usage, "--model: neither has a model \"\(name)\"")
     }
+
     var isSettled = true
     for name in all where models.names.isEmpty || models.names.contains(name) {
       if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted") }
@@ -51,10 +52,11 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     if !isSettled { throw ExitCode(.inconclusive) }
   }
 
-  /// - Returns: Whether both versions have a verdict, and few enough states.
+  /// - Returns: Whether both versions have a verdict, and few enough states to be compared.
   private func compare(_ old: ModelVersion, _ new: ModelVersion) async throws -> Bool {
     let first = try await old.check(milliseconds: limit.milliseconds)
     let second = try await new.check(milliseconds: limit.milliseconds)
+
     var lines: [String] = []
     if first.finding != second.finding {
       lines.append("\(first.finding) → \(second.finding)")
@@ -65,6 +67,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     lines += difference("quantities", first.quantities.valueLines(.plain), second.quantities.valueLines(.plain))
     let states = try await self.states(old, new)
     lines += states ?? ["there are too many states to compare them"]
+
     let title = Terminal.outputStyle.bold(new.compiled.model.name)
     Terminal.print(lines.isEmpty ? "\(title): the same, \(second.finding)" : "\(title):")
     for line in lines { Terminal.print("  \(line)") }
@@ -77,7 +80,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     return ["\(report.finding) in \(version.name):"] + (lines + trace.reasons).map { "  \($0)" }
   }
 
-  /// Nil if there are too many states.
+  /// Describes how the states and steps of the two versions differ. Returns nil if there are too many states.
   private func states(_ old: ModelVersion, _ new: ModelVersion) async throws -> [String]? {
     let summaries = (old: try await old.summary(), new: try await new.summary())
     let failures = [(old, summaries.old), (new, summaries.new)].compactMap { version, summary in
@@ -85,6 +88,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     }
     guard failures.isEmpty else { return failures }
     guard var first = summaries.old, var second = summaries.new else { return nil }
+
     var lines = difference("fields", first.fields, second.fields)
     if !lines.isEmpty {
       let common = first.fields.filter { second.fields.contains($0) }
@@ -93,25 +97,27 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
       else { return lines }
       (first, second) = (one, other)
     }
+
     lines += try await missing(from: first, in: second, new, "new")
     lines += try await missing(from: second, in: first, old, "gone")
     lines += try await initial(of: second, butNotOf: first, new)
     lines += try await initial(of: first, butNotOf: second, old)
     guard lines.isEmpty else { return lines }
+
     let (old, new) = (Set(first.transitions), Set(second.transitions))
     if old == new { return [] }
     let (added, removed) = (grouped(new.subtracting(old).count), grouped(old.subtracting(new).count))
     return ["the same states, but \(added) steps between them are new and \(removed) are gone"]
   }
 
-  /// A line with what came and what went, if anything did.
+  /// A line that lists the added and removed names, or no lines if there are none.
   private func difference(_ what: String, _ old: [String], _ new: [String]) -> [String] {
     let changes =
       new.filter { !old.contains($0) }.map { "+ \($0)" } + old.filter { !new.contains($0) }.map { "− \($0)" }
     return changes.isEmpty ? [] : ["\(what): \(changes.joined(separator: ", "))"]
   }
 
-  /// How many states only one version has, with a shortest path to one of them.
+  /// Reports how many states only one version has, with a shortest path to one of them.
   private func missing(
     from others: Event.Summary, in summary: Event.Summary, _ version: ModelVersion, _ word: String
   ) async throws -> [String] {
@@ -123,7 +129,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     return try await [head] + version.traceLines(to: index)
   }
 
-  /// How many states both versions reach but only one begins in, with one of these states.
+  /// Reports how many states both versions reach but only one has as initial states, with an example.
   private func initial(
     of summary: Event.Summary, butNotOf others: Event.Summary, _ version: ModelVersion
   ) async throws -> [String] {

@@ -3,9 +3,9 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// One of two versions of a specification that are compared: a file, or one that git has kept.
+/// One of the two versions of a specification to compare. It is either a file, or a file at a git revision.
 struct SpecificationVersion {
-  /// As it was named on the command line.
+  /// The name of the version on the command line.
   let name: String
   let models: [ModelRunner.Model]
   private let runner: ModelRunner
@@ -17,12 +17,13 @@ struct SpecificationVersion {
     models = try await runner.models()
   }
 
-  /// Writes REVISION:FILE, and what it is compiled with, to a folder of our own.
+  /// Writes REVISION:FILE, and the files that it is compiled with, to a private folder.
   ///
-  /// - Returns: nil where the name is no such thing.
+  /// - Returns: The path of the file, or nil if the name does not have the form REVISION:FILE.
   private static func checkout(_ name: String) async throws -> String? {
     let parts = name.split(separator: ":", maxSplits: 1)
     guard parts.count == 2 else { return nil }
+
     let folder = try PrivateFolder.make()
     var (open, done) = ([String(parts[1])], Set<String>())
     while let path = open.popLast() {
@@ -32,6 +33,7 @@ struct SpecificationVersion {
         let reason = result?.errors.split(separator: "\n").first.map(String.init) ?? "git cannot be run"
         throw CommandError(.usage, "\(name): \(reason)")
       }
+
       let file = folder.appending(path: path)
       try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
       try Data(result.output.utf8).write(to: file)
@@ -69,7 +71,7 @@ struct ModelVersion {
     return report
   }
 
-  /// Nil where there are too many states.
+  /// A summary of the model's states, or nil if there are too many.
   func summary(fields: [String]? = nil) async throws -> Event.Summary? {
     let events = try await compiled.ask(.summarize(compiled.subject, .init(fields: fields)))
     return events.lazy.compactMap { if case .summary(let summary) = $0 { summary } else { nil } }.first

@@ -4,7 +4,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckSystem
 
-/// One specification file: compiled, its models chosen, walked through at random and reported.
+/// Compiles one specification file, chooses its models, simulates them and reports the results.
 struct FileSimulation {
   let runner: ModelRunner
   var options: SimulateCommand
@@ -31,7 +31,7 @@ struct FileSimulation {
     }
   }
 
-  /// Enters all models of the file in the ledger, and returns those that are to be simulated.
+  /// Enters all models of the file in the ledger, and returns the runs to simulate.
   private func plan(_ chosen: [ModelRunner.Model], among all: [ModelRunner.Model], _ values: ConstantValues)
     -> [PlannedRun]
   {
@@ -62,6 +62,7 @@ struct FileSimulation {
       timeoutMilliseconds: limit?.milliseconds)
     request.runDepth = options.depth
     request.checksLiveness = !options.safety
+
     let events = try await compiled.ask(
       .simulate(compiled.subject, request), deadline: limit?.deadline, progress: Self.progress())
     guard case .simulationReport(var report)? = events.last else { throw CommandError.noReport }

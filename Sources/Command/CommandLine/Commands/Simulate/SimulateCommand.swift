@@ -3,7 +3,7 @@ import DistCheckDriver
 import DistCheckExports
 import DistCheckReporting
 
-/// `distcheck simulate`: random walks through models, for what is too large to be explored.
+/// `distcheck simulate` takes random walks through models that are too large to explore fully.
 struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   static let configuration = CommandConfiguration(
     commandName: "simulate",
@@ -72,6 +72,7 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     if minimize {
       throw ValidationError("--minimize compares shortest counterexamples, and random walks do not find those")
     }
+
     for (name, value, limit) in [
       ("--walks", walks, Int.max), ("--depth", depth, 100_000), ("--threads", threads.count, 256),
     ] {
@@ -79,6 +80,7 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
       if value < 1 { throw ValidationError("\(name) \(value): must be at least 1") }
       if value > limit { throw ValidationError("\(name) \(value): must be at most \(grouped(limit))") }
     }
+
     if let changePoints {
       if strategy != .pct { throw ValidationError("--change-points is for --strategy pct") }
       if changePoints < 0 { throw ValidationError("--change-points \(changePoints): must be at least 0") }
@@ -87,6 +89,7 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     if let walks, let count = shard.value?.count, walks < count {
       throw ValidationError("--walks \(walks): are fewer than the \(count) shards")
     }
+
     if json.isSet && statistics { throw ValidationError("--json has the statistics already: leave out --statistics") }
     if json.isSet && full.isSet { throw ValidationError("--json shows whole states already: leave out --full") }
   }

@@ -8,14 +8,15 @@ struct CoverageFile {
 
   var path: String
   var specification: String
-  /// Logs that were added.
+  /// The number of logs that have been added.
   private(set) var logs = 0
   private(set) var actions: [VerificationReport.Action] = []
   private(set) var goals: [VerificationReport.Goal] = []
 
-  /// Reads what is there, if anything is.
+  /// Reads the file, if it exists.
   ///
-  /// - Throws: `CommandError` where the file is none of ours, or of another specification: it is left as it is.
+  /// - Throws: `CommandError` if the file is not a coverage file, or belongs to another specification. The file is left
+  ///   unchanged.
   init(_ path: String, specification: String) throws(CommandError) {
     self.path = path
     self.specification = specification
@@ -34,7 +35,7 @@ struct CoverageFile {
     self.goals = goals
   }
 
-  /// Adds what a log has exercised. Actions that only another instance of the specification has stay.
+  /// Adds the coverage of a log. Actions that exist only in another instance of the specification are kept.
   mutating func add(_ report: VerificationReport) {
     logs += report.logs.count
     for action in report.coverage {
@@ -55,7 +56,7 @@ struct CoverageFile {
     }
   }
 
-  /// Writes it in the place of what was read, whole or not at all.
+  /// Replaces the file atomically.
   func write() throws(CommandError) {
     let json = JSON.object([
       "kind": .string(Self.kind), "schema": 1, "spec": .string(specification), "logs": .integer(logs),

@@ -4,7 +4,7 @@ import DistCheckMessages
 import DistCheckReporting
 import Foundation
 
-/// One log, verified against one specification and reported.
+/// Verifies one log against one specification (trace validation), and reports the result.
 struct FileVerification {
   let runner: ModelRunner
   var options: VerifyCommand
@@ -21,6 +21,7 @@ struct FileVerification {
     var sum = try options.coverageFile.map { path throws(CommandError) in
       try CoverageFile(path, specification: file.path)
     }
+
     let values = try ConstantSetting.values(options.constants.settings, command: "verify")
     let log = try log()
     let (programs, subject) = try await configure(log, values)
@@ -30,12 +31,14 @@ struct FileVerification {
       }
     await explainGuards(in: &report, programs, subject, log)
     report = runner.companions.resolved(report)
+
     if sum != nil {
       sum?.add(report)
       try sum?.write()
       report.coverage = sum?.actions ?? []
       report.goals = sum?.goals ?? []
     }
+
     entry.close(as: Ledger.Outcome(Self.status(of: report)))
     reporter.record(.verified(report, replayCommand: replayCommand(report)))
     guard let html = options.html else { return }
@@ -44,14 +47,14 @@ struct FileVerification {
     }
   }
 
-  /// The log as the compiled specification is to read it. That is another process, and may read the log twice, so what
-  /// is no regular file is handed on.
+  /// Describes the log for the compiled specification. That is a separate process, and may read the log twice, so any
+  /// input that is not a regular file is forwarded through a pipe.
   private func log() throws -> Request.Log {
     let given = options.logs.isEmpty ? ["-"] : options.logs
     var spools: [String: String] = [:]
     func readable(_ path: String) throws -> String {
       var status = stat()
-      // The names of open descriptors mean something else in another process.
+      // The path of an open file descriptor means something else in another process.
       if path != "-", !path.hasPrefix("/dev/"), !path.hasPrefix("/proc/self/"), stat(path, &status) == 0,
         status.st_mode & S_IFMT == S_IFREG
       {
@@ -62,6 +65,7 @@ struct FileVerification {
       spools[pipe.path] = pipe.path + ".read"
       return pipe.path
     }
+
     var log = Request.Log(
       paths: try given.map(readable), names: given.map { $0 == "-" ? Self.standardInput : $0 },
       configurations: try options.configurations.map(readable), pattern: options.pattern)
@@ -74,7 +78,7 @@ struct FileVerification {
   /// The builds for the sizes of the log.
   private struct Programs {
     var make: (Build.Kind, Builds.Manner) async throws -> URL
-    /// Whether the optimised one would have to be compiled for a mapping.
+    /// Whether the optimised build for a mapping has yet to be compiled.
     var lacksOptimized = false
   }
 
@@ -82,7 +86,7 @@ struct FileVerification {
     log.paths.reduce(0) { $0 + ((try? FileManager.default.attributesOfItem(atPath: $1))?[.size] as? Int ?? 0) }
   }
 
-  /// The builds for the sizes that the log calls for, and the constants that the program is to be given.
+  /// Returns the builds for the sizes that the log needs, and the constants to pass to the program.
   private func configure(_ log: Request.Log, _ values: ConstantValues) async throws -> (Programs, Request.Subject) {
     guard let mapping = file.mapping else {
       let all = try await runner.models(limit: limit?.duration)
@@ -92,6 +96,7 @@ struct FileVerification {
         try await runner.configure(model, values).subject
       )
     }
+
     var sizes: [Int?] = mapping.sizeNames.map { _ in nil }
     var subject = Request.Subject(model: 0, name: "log", isChanged: !values.isEmpty)
     for (name, value) in values {
@@ -103,6 +108,7 @@ struct FileVerification {
       guard (1...65_535).contains(size) else { throw CommandError(.usage, "-D \(name): \(size) is not in 1...65535") }
       sizes[index] = size
     }
+
     if sizes.contains(where: { $0 == nil }) {
       // The unoptimised build is ready much sooner, which outweighs its speed unless the files are large.
       let program = try await runner.builds.program(Build(Self.bytes(of: log) < 20 << 20 ? .unoptimized : runner.kind))
@@ -119,6 +125,7 @@ struct FileVerification {
         sizes[index] = size
       }
     }
+
     let chosen = Build.Sizes(of: mapping.name, sizes.compactMap { $0 })
     let programs = Programs(
       make: { try await runner.builds.program(Build($0, sizes: chosen), $1) },
@@ -128,15 +135,16 @@ struct FileVerification {
 
   // MARK: Verification
 
-  /// How long the unoptimised build may take for a log, and how large the files are that it is tried on.
+  /// How long the unoptimised build may spend on a log, and the maximum total size of the files that it is tried on.
   private static let patience = Duration.seconds(3)
   private static let mostBytes = 5 << 20
 
-  /// The verdict of the unoptimised build, which is ready in a fifth of the time. Nil where it is not tried, or has none soon.
+  /// Tries the unoptimised build, which compiles in a fifth of the time. Returns nil if that build is not tried, or
+  /// does not reach a verdict soon.
   private func verifyUnoptimized(
     _ programs: Programs, _ subject: Request.Subject, _ log: Request.Log
   ) async throws -> VerificationReport? {
-    // A log from a pipe is of unknown length.
+    // The length of a log from a pipe is unknown.
     guard try options.compilation.optimization.value == .auto, programs.lacksOptimized, log.spools.isEmpty,
       Self.bytes(of: log) <= Self.mostBytes
     else { return nil }
@@ -177,8 +185,8 @@ struct FileVerification {
     return verification.report
   }
 
-  /// Adds to each step that is not enabled what its guard has read. That takes the IR of the optimised build, so it is done
-  /// only after a rejection. The verdict stands without it.
+  /// For each step that is not enabled, adds the values that its guard read. This needs the IR of the optimised build,
+  /// so it is done only after a rejection. The verdict does not depend on it.
   private func explainGuards(
     in report: inout VerificationReport, _ programs: Programs, _ subject: Request.Subject, _ log: Request.Log
   ) async {
@@ -186,10 +194,12 @@ struct FileVerification {
     guard !candidates.isEmpty, runner.kind == .optimized, Interrupts.count == 0,
       let code = try? await programs.make(.ir, .quiet)
     else { return }
+
     var request = Request.Verification(log: log, mapping: options.mapping)
     request.guards = .init(code: code.path, instances: candidates.compactMap(\.element.instance), names: report.names)
     let events = try? await runner.ask(
       programs.make(.optimized, .quiet), .verify(subject, request), about: nil, deadline: limit?.deadline)
+
     var indices = candidates.map(\.offset)[...]
     for case .explained(let explanation) in events ?? [] {
       guard let index = indices.popFirst(), let reason = explanation?.reasons.first else { continue }
@@ -207,9 +217,9 @@ struct FileVerification {
     }
   }
 
-  /// The command that shows a behaviour of the log as one of the specification: with the constants that the log called for.
+  /// The command that replays a behaviour of the log in the specification, with the constants that the log needed.
   private func replayCommand(_ report: VerificationReport) -> String? {
-    // A shell takes no argument of more than 128 kB, and nobody reads one.
+    // A shell rejects an argument over 128 kB, and nobody would read one that long.
     guard let token = report.trace?.token, token.utf8.count <= 20_000 else { return nil }
     let constants = report.constants.map { "\($0.key)=\($0.value.string ?? $0.value.description)" }
     guard report.beginsAsSpecified, constants.allSatisfy({ !$0.contains("[") && !$0.contains("{") }) else { return nil }
