@@ -6,15 +6,15 @@ public struct AgreementReport: Sendable {
   public var model: String
   public var reachedStates: Int
   public var randomStates: Int
-  /// States that Z3 chose, so that each branch of the code is taken.
+  /// The number of extra states that Z3 chose so that each branch of the code is taken.
   public var chosenStates = 0
-  /// Parts with a branch for which it gave no answer.
+  /// The parts of the specification that have a branch for which Z3 gave no answer.
   public var incompleteParts: [String] = []
-  /// In the reached and random states.
+  /// The number of comparisons in the reached and random states.
   public var comparisons: Int
-  /// The first differences.
+  /// The first differences that were found between the formulas and the compiled code.
   public var differences: [String]
-  /// Parts without a translation, and why.
+  /// The parts of the specification that could not be translated, each with the reason.
   public var gaps: [String]
   public var seconds: Double
   /// Why fewer states were compared than were asked for.
@@ -68,6 +68,6 @@ extension AgreementReport: JSONRecord {
 
   public var json: JSON { Self.keys.json(of: self) }
 
-  /// Reads what `json` has written; nil for any other value.
+  /// Decodes the output of `json`. Returns nil for any other value.
   public init?(_ json: JSON) { self.init(json: json) }
 }

@@ -1,12 +1,12 @@
-/// What `prove --any-size` adds to the report of a proof.
+/// The extra information that `prove --any-size` adds to a proof report.
 package struct AnySizeReport: Sendable {
   package var isProved: Bool = false
   package var openSizes: [String] = []
-  /// What the types demand of the sizes: `nodes ≥ 1`.
+  /// The conditions that the types impose on the sizes, such as `nodes ≥ 1`.
   package var conditions: [String] = []
   /// Whether assumptions or the values of constants rule out some sizes.
   package var excludesSizes: Bool = false
-  /// The open sizes that have a greatest value: `nodes ≤ 5`, `nodes = 3`.
+  /// The symbolic sizes that have an upper bound, such as `nodes ≤ 5` or `nodes = 3`.
   package var limits: [String] = []
   /// Constants with their values, and types whose size is a literal.
   package var fixed: [String] = []
@@ -25,7 +25,7 @@ package struct AnySizeReport: Sendable {
 
   package init() {}
 
-  /// For which sizes the proof holds.
+  /// A phrase that says for which sizes the proof holds.
   var extent: String {
     if !limits.isEmpty { return "only for \(limits.joined(separator: ", "))" }
     return excludesSizes ? "for the sizes that it assumes" : "for all sizes"

@@ -1,6 +1,6 @@
-// Text in a terminal of limited width.
+// Helpers for laying out text in a terminal of limited width.
 extension StringProtocol {
-  /// The columns that it takes. Colours take none.
+  /// The number of terminal columns that the text occupies. Colour codes occupy none.
   package var width: Int {
     var (width, isInColor) = (0, false)
     for character in self {
@@ -13,7 +13,7 @@ extension StringProtocol {
 }
 
 extension Character {
-  /// Terminals give two columns to emoji, and to the scripts of East Asia.
+  /// The number of terminal columns that the character occupies. Emoji and East Asian scripts occupy two.
   package var width: Int {
     guard let scalar = unicodeScalars.first, scalar.value >= 0x1100 else { return 1 }
     switch scalar.value {
@@ -30,7 +30,7 @@ extension String {
 
   package func padded(to columns: Int) -> String { self + String(repeating: " ", count: Swift.max(0, columns - width)) }
 
-  /// Text without colours, cut off with `…` if it is too wide.
+  /// The text, truncated with `…` if it is too wide. The text must not contain colour codes.
   package func fitted(to columns: Int) -> String {
     guard width > columns else { return self }
     var room = columns - 1
@@ -40,7 +40,8 @@ extension String {
     } + "…"
   }
 
-  /// Broken at spaces, so that a path or a token stays whole. Further lines are indented by two more columns than the first.
+  /// Wraps the text at spaces, so that a path or a token stays whole. Continuation lines are indented by two more
+  /// columns than the first line.
   package func wrapped(to columns: Int) -> [String] {
     guard width > columns else { return [self] }
     let indent = String(prefix { $0 == " " })
@@ -75,7 +76,7 @@ extension [String] {
 }
 
 extension String {
-  /// A path or a call breaks between its parts, if it has any.
+  /// Splits a word that is too wide. A path or a call is split between its components, if it has any.
   fileprivate func broken(at columns: Int) -> [String] {
     var lines: [String] = []
     var line = ""

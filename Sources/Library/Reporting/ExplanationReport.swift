@@ -11,7 +11,7 @@ public struct ExplanationReport: Sendable {
     public var values: [String]
     /// The instance of the action that this reason applies to, or one example.
     public var instance: String
-    /// Over many states: how often it was evaluated, and how often it decided.
+    /// How often the condition was evaluated in the examined states. `failed` counts how often it was the deciding one.
     public var evaluated: Int
     public var failed: Int
     /// Whether all properties also hold without the condition; nil if that was not tried.
@@ -32,12 +32,12 @@ public struct ExplanationReport: Sendable {
 
   public var specification: String
   public var model: String
-  /// The action or the property.
+  /// The name of the action or property.
   public var name: String
   public var isProperty: Bool
   /// The number of examined states; 0 if the report is about the last state of an execution.
   public var states: Int
-  /// Instances of the action in all of these states, and how many of them were enabled.
+  /// The number of the action's instances in all examined states. `enabled` counts those that were enabled.
   public var instances: Int
   public var enabled: Int
   public var reasons: [Reason]
@@ -65,7 +65,7 @@ public struct ExplanationReport: Sendable {
 
   // MARK: Text
 
-  /// Without the name of the specification.
+  /// The report as lines of text, without the name of the specification.
   public func text(_ style: Style) -> [String] {
     ["  \(style.bold(model)): \(headline)"]
       + (states == 0 ? reasons.flatMap { single($0, style) } : reasons.flatMap { counted($0, style) })
@@ -123,7 +123,7 @@ extension ExplanationReport: JSONRecord {
 
   public var json: JSON { Self.keys.json(of: self) }
 
-  /// Reads what `json` has written; nil for any other value.
+  /// Decodes the output of `json`. Returns nil for any other value.
   public init?(_ json: JSON) { self.init(json: json) }
 }
 

@@ -6,7 +6,7 @@ public struct ExplorationReport: Sendable {
 
   /// A step that can be taken.
   public struct Step: Sendable {
-    /// `RMPrepare(2)`.
+    /// The action with its arguments, such as `RMPrepare(2)`.
     public var title: String = ""
     public var fault: String?
     public var changes: [Report.Change] = []
@@ -14,7 +14,7 @@ public struct ExplorationReport: Sendable {
     public var failure: String?
     /// Whether the next state satisfies the state constraint.
     public var isWithinConstraint: Bool = false
-    /// The execution with this step at its end.
+    /// The replay token of the execution that ends with this step.
     public var token: String = ""
 
     public init(_ step: GuidedExecution.Step) {
@@ -32,7 +32,7 @@ public struct ExplorationReport: Sendable {
   public var specification: String
   public var model: String
   public var trace: Report.Trace
-  /// For each state of the trace, the execution that ends there.
+  /// For each state of the trace, the replay token of the execution that ends there.
   public var tokens: [String]
   /// The properties that the last state, or the step to it, violates.
   public var violated: [String]
@@ -41,16 +41,16 @@ public struct ExplorationReport: Sendable {
   /// Whether the current state satisfies the state constraint.
   public var isWithinConstraint: Bool
   public var steps: [Step]
-  /// Actions none of whose instances is enabled.
+  /// The actions that have no enabled instance.
   public var disabled: [String]
   /// For some disabled actions, the condition that would enable them: `phase[rm0] were working`.
   public var conditions: [String: String]
   /// The properties of single states and steps, which the user can search for.
   public var properties: [String]
-  /// The outcome of the requested search. The trace is what it found.
+  /// The outcome of the requested search. If the search succeeded, `trace` is the execution that it found.
   public var search: Search?
 
-  /// All properties, as they stand in the current state.
+  /// The value of each property in the current state.
   package var truths: [Truth] = []
 
   package struct Truth: Sendable {
@@ -111,7 +111,7 @@ extension ExplorationReport: JSONRecord {
 
   public var json: JSON { Self.keys.json(of: self) }
 
-  /// Reads what `json` has written; nil for any other value.
+  /// Decodes the output of `json`. Returns nil for any other value.
   public init?(_ json: JSON) { self.init(json: json) }
 }
 

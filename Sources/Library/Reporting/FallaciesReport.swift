@@ -4,7 +4,7 @@ import DistCheckKernel
 public struct FallaciesReport {
   public var specification: String
   public var model: String
-  /// The most faults that were tried.
+  /// The largest number of faults that was tried.
   public var limit: Int
   public var rows: [Row]
 
@@ -23,7 +23,7 @@ public struct FallaciesReport {
     case breaks(property: String, faults: [FaultCount], states: Int, replayCommand: String)
     /// - Parameter isLimited: Whether there could have been more faults than were tried.
     case holds(faults: [FaultKind], isLimited: Bool)
-    /// Messages take any time, and overtake each other, in the model as it is.
+    /// The model already lets messages take any amount of time and overtake each other.
     case isInModel
     case notModelled
     /// The number of messages that each goal takes.

@@ -1,7 +1,8 @@
 import DistCheckKernel
 
-// In the first release, these members of reports are strings. Both types are released, and a struct cannot declare a name twice.
-// So the strings come from protocols. To set one to a string that means nothing leaves it as it is.
+// In the first release, these report members were strings. Both the string and the typed versions have been released,
+// but a struct cannot declare a name twice, so the string versions come from protocols. Assigning an unknown string
+// leaves the member unchanged, except that `stopReason` becomes nil.
 
 public protocol ReportWithStrings {
   var verdict: CheckResult.Verdict { get set }

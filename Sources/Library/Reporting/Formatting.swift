@@ -1,14 +1,14 @@
 import DistCheckRuntime
 
-/// 1,745,408.
+/// Formats a number with thousands separators: 1,745,408.
 public func grouped(_ number: Int) -> String { groupedDigits(number) }
 
-/// `1 model`, `3 models`
+/// Formats a count with the singular or plural of its noun: `1 model`, `3 models`.
 package func counted(_ count: Int, _ one: String, _ many: String? = nil) -> String {
   "\(grouped(count)) \(count == 1 ? one : many ?? one + "s")"
 }
 
-/// Two significant digits: 0.00031, 2.4, 1,300.
+/// Formats a number with two significant digits: 0.00031, 2.4, 1,300.
 public func significant(_ number: Double) -> String {
   guard number.isFinite, number > 0 else { return number == 0 ? "0" : "\(number)" }
   if number >= 1e15 { return "more than 1,000,000,000,000,000" }
@@ -19,13 +19,13 @@ public func significant(_ number: Double) -> String {
   return rounded == rounded.rounded() ? grouped(Int(rounded)) : "\(rounded)"
 }
 
-/// A duration: 0.04 s, 12.3 s, 3 min 20 s.
+/// Formats a duration: 0.04 s, 12.3 s, 3 min 20 s.
 public func formatted(seconds: Double) -> String {
   if seconds >= 60 { return "\(Int(seconds) / 60) min \(Int(seconds) % 60) s" }
   return "\(fixed(seconds, digits: seconds < 10 ? 2 : 1)) s"
 }
 
-/// An amount of memory: 812 kB, 46.3 MB, 1.2 GB.
+/// Formats an amount of memory: 812 kB, 46.3 MB, 1.2 GB.
 public func formatted(bytes: Int) -> String {
   switch bytes {
   case ..<1_000_000: "\(bytes / 1000) kB"
@@ -41,7 +41,7 @@ package func fixed(_ number: Double, digits: Int) -> String {
   return "\(scaled / factor).\(String(repeating: "0", count: digits - fraction.count))\(fraction)"
 }
 
-/// Columns, the first flush left and the others flush right.
+/// Lays out rows as a table. The first column is left-aligned, and the others are right-aligned.
 public func table(_ rows: [[String]]) -> [String] {
   let widths = (rows.first ?? []).indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
   return rows.map { row in
@@ -53,6 +53,6 @@ public func table(_ rows: [[String]]) -> [String] {
 }
 
 extension JSON.Member {
-  /// As `-D` takes it: `maxTerm=4`.
+  /// The constant in the form that `-D` accepts: `maxTerm=4`.
   package var setting: String { "\(key)=\(value.string ?? value.description)".visible() }
 }

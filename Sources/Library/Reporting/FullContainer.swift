@@ -1,14 +1,15 @@
 import DistCheckKernel
 
-/// A list in a state that may be the one that had no room. A container does not know its field, so that is found afterwards.
+/// A list in the state that may have caused a capacity error. A container does not know which field it is stored in, so
+/// the field has to be found after the error.
 private struct Container {
   var field: String
   var offset: Int
   var list: Layout.List
-  /// Of a list in a service or a method, what it holds.
+  /// For a list inside a service or a method, the name of the member that it stores.
   var content: String?
 
-  /// How the messages begin that can be about it.
+  /// The prefixes of the error messages that can refer to this container.
   var subjects: [String] {
     switch content {
     case "asked": ["the running calls"]
@@ -41,16 +42,18 @@ private struct Container {
 }
 
 extension CheckResult.Fault {
-  /// The message, with the field whose capacity is too small if that is the error.
+  /// The error message. For a capacity error, it also names the field whose capacity is too small.
   var messageWithField: String {
     let message = fault.message
     guard let trace, let system = trace.system, trace.steps.last?.state == nil,
       let choice = trace.token.path.choices.last
     else { return message }
+
     var found = Container.all(in: system.layout).filter {
       $0.subjects.contains(where: message.hasPrefix) && message.contains("capacity \($0.list.capacity) ")
     }
     guard !found.isEmpty else { return message }
+
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     func succeeds(from state: [UInt64]) -> Bool { unlessFailing { scan.successor(of: state, choice) } != nil }
@@ -59,7 +62,8 @@ extension CheckResult.Fault {
     _ = succeeds(from: trace.lastState)
     let full = (mended.isEmpty ? found : mended).filter { $0.count(in: scan.successors) == $0.list.capacity }
     found = full.isEmpty ? mended : full
-    // The container can be a variable of the step.
+
+    // The full container may be a local variable of the step, and not a field.
     guard !found.isEmpty else { return message }
     let fields = found.map(\.field).withoutRepetitions.joined(separator: " or ")
     guard found.allSatisfy({ $0.content != nil && $0.list.links != nil }) else { return "\(message) (\(fields))" }

@@ -1,15 +1,15 @@
 /// The settings of a model that its report does not show.
 package struct ModelTraits: ReflectedCodable, Sendable {
-  /// The name of its specification. A file can have several.
+  /// The name of the model's specification. A file can have several specifications.
   package var specification: String
-  /// The constants with their defaults. Sizes have none.
+  /// The constants with their default values. Sizes have no defaults.
   package var defaults: JSON
-  /// How many properties it names for checking; 0 if it checks all.
+  /// The number of properties that the model selects for checking, or 0 if it checks them all.
   package var checkedCount: Int
-  /// The names of these properties. Nil in the shards of earlier releases.
+  /// The names of the selected properties. Nil in the shards of earlier releases.
   package var checkedNames: [String]?
   package var hasOtherFairness: Bool
-  /// Whether it does not look for deadlocks.
+  /// Whether the model skips the deadlock check.
   package var mayStop: Bool
 
   package init(specification: String, defaults: JSON, checkedCount: Int, hasOtherFairness: Bool, mayStop: Bool) {
@@ -17,7 +17,7 @@ package struct ModelTraits: ReflectedCodable, Sendable {
     (self.hasOtherFairness, self.mayStop) = (hasOtherFairness, mayStop)
   }
 
-  /// In a few words each.
+  /// Short descriptions of the model's property selection and fairness, where these differ from the defaults.
   package var notes: [String] {
     (checkedCount == 0 ? [] : [counted(checkedCount, "property", "properties")])
       + (hasOtherFairness ? ["other fairness"] : [])

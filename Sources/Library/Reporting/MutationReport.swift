@@ -1,10 +1,10 @@
-/// Which small changes to a specification its properties notice.
+/// The result of mutation testing: which small changes to a specification are caught by its properties.
 public struct MutationReport {
   public var specification: String
   public var models: [Model]
-  /// In the order of the source.
+  /// The mutants, in source order.
   public var mutants: [Mutant]
-  /// How many further mutants the compiler has refused.
+  /// The number of additional mutants that did not compile.
   package var notCompiled = 0
 
   public struct Model {
@@ -23,7 +23,7 @@ public struct MutationReport {
     public var line: Int
     /// The action or function that contains the change.
     public var place: String
-    /// The lines that differ.
+    /// The changed lines before the mutation. `after` has the lines that replace them.
     public var before: [String]
     public var after: [String]
     public var outcome: Outcome
@@ -40,15 +40,15 @@ public struct MutationReport {
   }
 
   public enum Outcome {
-    /// A check failed. The text says which.
+    /// A check failed. The associated text says which check.
     case noticed(String)
-    /// Every property holds, though other states are reached, or other steps are taken.
+    /// Every property holds, although the mutant reaches different states or takes different steps.
     case unnoticed([Difference])
     /// The same states are reached by the same steps.
     case same
     /// At least one search was incomplete, and none found a violation.
     case unfinished
-    /// The time limit or an interrupt came before this mutant's turn.
+    /// The run reached its time limit, or was interrupted, before this mutant was tried.
     case untried
 
     fileprivate var verdict: String {
@@ -83,7 +83,7 @@ public struct MutationReport {
     self.mutants = mutants
   }
 
-  /// The number of mutants with a verdict, named as in JSON.
+  /// The number of mutants with the given verdict, which is spelt as in the JSON report.
   public func count(_ verdict: String) -> Int { mutants.count { $0.outcome.verdict == verdict } }
 }
 

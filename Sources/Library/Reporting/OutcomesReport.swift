@@ -2,8 +2,8 @@ import DistCheckKernel
 
 /// Which goals the states of one model can still reach.
 ///
-/// The compiler cannot check that it is `Sendable`: the trace in `outcomes` refers to the closures of its system. A report
-/// never calls them.
+/// The compiler cannot check the `Sendable` conformance, because the trace in `outcomes` refers to the closures of its
+/// system. A report never calls those closures.
 public struct OutcomesReport: @unchecked Sendable {
   public static let schema = 1
 
@@ -11,7 +11,7 @@ public struct OutcomesReport: @unchecked Sendable {
   public var model: String
   public var constants: [JSON.Member]
   public var outcomes: Outcomes
-  /// A fair behaviour in which a choice stays open for ever.
+  /// A fair behaviour in which a choice stays open forever.
   public var undecided: Report.Trace?
 
   public init(
@@ -38,6 +38,7 @@ extension OutcomesReport {
         "    \(grouped(outcomes.statesOutsideConstraint)) states are outside the state constraint: anything may follow there"
       )
     }
+
     func add(_ rows: [[String]]) { lines += table(rows).map { "    \($0)" } }
     let knowsCosts = outcomes.goals.contains { $0.cost != nil }
     add(
@@ -45,6 +46,7 @@ extension OutcomesReport {
         + outcomes.goals.map { goal in
           [goal.name, goal.depth.map { grouped($0) } ?? "never"] + (knowsCosts ? [goal.cost?.text ?? ""] : [])
         })
+
     lines.append("")
     add(
       [["what can still be reached", "states", "initial states"]]
@@ -54,6 +56,7 @@ extension OutcomesReport {
             grouped(valence.states), grouped(valence.initialStates),
           ]
         })
+
     if !outcomes.decisions.isEmpty {
       lines.append("")
       add(
@@ -65,6 +68,7 @@ extension OutcomesReport {
         "    \(open == pairs ? "All" : grouped(open)) of \(grouped(pairs)) steps that are enabled in such states can be put off "
           + "until the choice is still open after them.")
     }
+
     if let undecided {
       lines.append("    A choice can stay open for ever, in a fair behaviour:")
       lines += undecided.text(style, isFull: isFull).map { "      \($0)" }
@@ -77,7 +81,7 @@ extension OutcomesReport {
 }
 
 extension MessageCost {
-  /// `6`, `6 to 9`, `6 or more`.
+  /// The number of messages as text: `6`, `6 to 9` or `6 or more`.
   public var text: String {
     guard let greatest else { return "\(grouped(least)) or more" }
     return least == greatest ? grouped(least) : "\(grouped(least)) to \(grouped(greatest))"
@@ -108,7 +112,7 @@ extension OutcomesReport: JSONRecord {
 
   public var json: JSON { Self.keys.json(of: self) }
 
-  /// Reads what `json` has written; nil for any other value.
+  /// Decodes the output of `json`. Returns nil for any other value.
   public init?(_ json: JSON) { self.init(json: json) }
 
   /// The public form of the report, without the fields that only the command needs.

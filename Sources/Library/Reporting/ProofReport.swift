@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Which invariants of a model are proved for any number of steps.
+/// The result of a proof: which invariants of a model hold for any number of steps.
 public struct ProofReport: Sendable {
   public static let schema = 1
 
@@ -12,27 +12,27 @@ public struct ProofReport: Sendable {
     /// The solver gave no answer in time.
     case unanswered
     case untranslatable
-    /// The time limit came first.
+    /// The time limit was reached before the property was decided.
     case open
   }
 
   public struct Property: Sendable {
     public var name: String
-    /// Whether it is a lemma, which only supports other properties.
+    /// Whether the property is a lemma, which only supports other properties.
     public var isStrengthening: Bool
     public var verdict: Verdict
-    /// Why it was not proved, if the reason is not a step.
+    /// Why the property was not proved, if there is no `step` to show.
     public var reason: String?
-    /// The step that makes it false, with the state before.
+    /// The step that makes the property false, with the state before that step.
     public var step: Report.Trace?
-    /// For a refinement, that step in the terms of the abstract specification.
+    /// For a refinement, `step` as the abstract specification sees it.
     public var image: Report.Image?
-    /// Whether some run violates it; nil where a short search did not tell.
+    /// Whether some run violates the property. Nil if a short search could not decide this.
     public var isViolated: Bool?
-    /// A run that violates it, and the command that shows that run again.
+    /// A run that violates the property. `replayCommand` shows that run again.
     public var counterexample: Report.Trace?
     public var replayCommand: String?
-    /// For an open property, the number of steps that were shown to preserve it.
+    /// For a property with the verdict `open`, the number of steps that were shown to preserve it.
     public var shownSteps: Int?
 
     public init(name: String, isStrengthening: Bool, verdict: Verdict) {
@@ -51,7 +51,7 @@ public struct ProofReport: Sendable {
   public var stopReason: String?
   /// Invariants that the proof needs and the specification lacks, as Swift source.
   public var found: [String] = []
-  /// Where a proof at other constants has found these invariants already: those constants.
+  /// If a proof with other constants has already found the invariants in `found`, the constants of that proof.
   public var foundAt: String?
   /// Further assumptions and bounds of the verdict.
   public var notes: [String] = []
@@ -59,7 +59,7 @@ public struct ProofReport: Sendable {
   public var failures: [String] = []
   /// Actions that are disabled in every state that satisfies the proved invariants.
   public var idleActions: [String]
-  /// The numbers of action instances and of SMT queries.
+  /// The number of action instances. `questions` is the number of SMT queries.
   public var steps: Int
   public var questions: Int
   public var seconds: Double
@@ -91,7 +91,7 @@ public struct ProofReport: Sendable {
     properties.contains { $0.verdict == .proved } && (!failures.isEmpty || stopReason != nil)
   }
 
-  /// Sets `leftOut` to those of some properties that have no verdict in this report.
+  /// Sets `leftOut` to the properties in `declared` that have no verdict in this report.
   package mutating func listPropertiesLeftOut(among declared: [String]) {
     let covered = Set(properties.map(\.name))
     leftOut = declared.filter { !covered.contains($0) }.withoutRepetitions
@@ -107,6 +107,7 @@ extension ProofReport {
     let open = properties.filter { $0.verdict != .proved && !$0.isStrengthening }
     let proved = properties.filter { $0.verdict == .proved }
     let exception = excludesFailingSteps ? ", excluding steps that overflow or fail" : ""
+
     let headline: String
     let violated = open.filter { $0.isViolated == true }
     if let stopReason, violated.isEmpty, open.contains(where: { $0.verdict == .open }) {
@@ -125,9 +126,11 @@ extension ProofReport {
         ? style.green("proves \(quoted(proved.filter { !$0.isStrengthening })) for any number of steps\(exception)")
         : style.red("cannot prove \(quoted(open))" + (violated.isEmpty ? "" : "; a run violates \(quoted(violated))"))
     }
+
     var lines = [style.heading(specification), "  \(style.bold(model)): \(headline)"]
     let omissions = leftOut.isEmpty ? [] : ["not part of this proof: \(names(leftOut))"]
     if properties.isEmpty { return lines + omissions.map { "    \($0)" } }
+
     let supports = proved.filter(\.isStrengthening)
     if open.isEmpty && !supports.isEmpty { lines.append("    with the help of \(quoted(supports))") }
     if !open.isEmpty && !proved.isEmpty {
@@ -142,11 +145,13 @@ extension ProofReport {
     if let stopReason, !properties.contains(where: { $0.verdict == .open }) {
       lines.append("    " + style.yellow("\(stopReason) before the last question"))
     }
+
     lines += (omissions + (anySize?.lines ?? []) + lemmas + notes).map { "    \($0)" }
     lines += failures.map { "    " + style.yellow("may overflow or fail: \($0)") }
     for action in idleActions {
       lines.append("    " + style.yellow("never enabled in a state in which these are true: \(action)"))
     }
+
     lines += progress.map { "    \($0)" }
     if stopReason != nil, open.contains(where: { $0.isViolated == nil }) {
       lines.append("    a search may find a violation sooner: run the same command without \"prove\"")
@@ -157,7 +162,7 @@ extension ProofReport {
     return lines
   }
 
-  /// The invariants that were found, under names that no property has.
+  /// Lines that list the inferred invariants, under names that no property uses.
   private var lemmas: [String] {
     if found.isEmpty { return [] }
     if let foundAt { return ["and with the invariants that distcheck found for \(foundAt)"] }
@@ -212,7 +217,7 @@ extension ProofReport: JSONRecord {
 
   public var json: JSON { Self.keys.json(of: self) }
 
-  /// Reads what `json` has written; nil for any other value.
+  /// Decodes the output of `json`. Returns nil for any other value.
   public init?(_ json: JSON) { self.init(json: json) }
 }
 

@@ -9,15 +9,17 @@ struct Remarks {
 
   var all: [String] {
     if let scenario = report.scenario, scenario.trace == nil, report.expectation.outcome == "holds" { return [] }
-    // Holding is the usual expectation, so the headline says all about a violation.
+    // Models usually expect to hold, so the headline already says enough about an unexpected violation.
     var remarks = report.expectation.mismatches.filter {
       report.verdict != .inconclusive && !$0.hasPrefix("expected holds, but it ")
     }.map { style.red($0) }
+
     func note(_ text: String) { remarks.append(style.dim(text)) }
     func warn(_ text: String) { remarks.append(style.yellow(text)) }
     func enumerate(_ names: [String], after title: String) {
       if !names.isEmpty { note("\(title): \(names.joined(separator: ", "))") }
     }
+
     for count in report.faults?.fewest?.dropFirst() ?? [] { remarks.append("or with \(count)") }
     for property in report.properties where property.kind == .sometimes && property.verdict == .violated {
       if property.name == report.violatedProperty?.name { continue }  // says the headline
@@ -27,6 +29,7 @@ struct Remarks {
       guard report.expectation.outcome == "violates \"\(property.name)\"", report.verdict == .holds else { continue }
       note("expected \(report.expectation.outcome), which was left out")
     }
+
     if report.scenario != nil { return remarks }
     remarks += temporalRemarks() + report.specificationNotes.map(style.dim)
     if !report.omissions.isEmpty { remarks += (["not modelled:"] + report.omissions.map { "  \($0)" }).map(style.dim) }
@@ -35,6 +38,7 @@ struct Remarks {
     enumerate(report.facts.ghosts.filter(\.isStored).map(\.name), after: "ghost fields stored with each state")
     let someHold = report.properties.contains { $0.verdict == .holds }
     if report.isComplete && report.verdict == .inconclusive && someHold { note("every other property holds") }
+
     if let unfinished = report.unfinished {
       warn("\(unfinished) was still running in some state when the search was stopped, and was given up")
     }
@@ -44,6 +48,7 @@ struct Remarks {
     {
       warn("there was no time to find the steps that lead there")
     }
+
     if report.verdict == .holds, report.reductions.contains("partial-order") || !report.facts.deadMessages.isEmpty {
       note("capacities were not checked: a step that finds a container full waits")
       let title = "some branches were not compared with their formulas, for lack of an answer from Z3"
@@ -53,6 +58,7 @@ struct Remarks {
     enumerate(report.facts.deadMessages, after: "dead messages received at once")
     remarks += report.reductionNotes.map { style.dim("--reduce: \($0)") }
     if let loss = report.loss { remarks += loss.remarks.map { style.dim($0) } }
+
     if report.isComplete && !report.sums.isEmpty {
       note("evaluated twice, in an optimized and in an unoptimized build, without a difference")
     }
@@ -61,6 +67,7 @@ struct Remarks {
       note("a path that was taken depth-first; there can be a shorter one")
     }
     remarks += report.allocationNotes.map(style.dim)
+
     guard report.isComplete || report.verdict == .inconclusive else { return remarks }
     if report.isComplete && (report.verdict != .violated || !report.expectation.isMet) {
       for action in report.actions where action.coverage.enabled == 0 && !action.isOptional && action.fault == nil {
@@ -71,6 +78,7 @@ struct Remarks {
             ?? style.yellow("never enabled: \(subject)"))
       }
     }
+
     guard report.statesOutsideConstraint > 0 else { return remarks }
     note("within the state constraint, which cut off \(counted(report.statesOutsideConstraint, "transition"))")
     let hidden = report.properties.filter { $0.verdict != .leftOut && $0.temporal?.isCut ?? false }
@@ -81,20 +89,22 @@ struct Remarks {
     return remarks
   }
 
-  /// For which constants the verdict is, and the properties by their verdicts.
+  /// Lines that name the constants to which the verdict applies, and list the properties grouped by verdict.
   func scope(_ traits: ModelTraits?) -> [String] {
     let mayStop = report.ignoresDeadlocks(traits)
     let constants = report.shownConstants(traits).map(\.setting).joined(separator: " ")
     let parts = [constants.isEmpty ? nil : "for \(constants)", report.faultsOfCounterexample].compactMap { $0 }
     let sizes = parts.isEmpty ? [] : [style.dim(parts.joined(separator: ", "))]
     guard report.scenario == nil else { return sizes }
+
     func line(_ title: String, and others: [String] = [], _ isListed: (Property) -> Bool) -> [String] {
       let listed = report.properties.filter { isListed($0) && !(mayStop && $0.kind == .deadlock) }
       let names = listed.map { $0.kind == .deadlock ? "no deadlock" : $0.name.quoted } + others
       return names.isEmpty ? [] : ["\(title): \(names.joined(separator: ", "))"]
     }
+
     let unasked = report.verdict == .holds ? report.facts.unselected.map(\.quoted) + (mayStop ? ["deadlocks"] : []) : []
-    // The headline has the violation that is shown, and a remark each goal that is missed.
+    // The headline already names the violation that is shown, and each missed goal has its own remark.
     let shown = report.violatedProperty?.name
     let unreached = UnreachedAssertions(in: report)
     return sizes + line("holds") { $0.verdict == .holds && $0.kind != .sometimes && !unreached.contains($0) }
@@ -115,6 +125,7 @@ struct Remarks {
         remarks.append(([property], text))
       }
     }
+
     for property in report.properties {
       guard let temporal = property.temporal else { continue }
       if property.verdict == .leftOut { continue }
@@ -142,6 +153,7 @@ struct Remarks {
         }
       }
     }
+
     return remarks.map { $0.text(Self.list($0.properties), $0.properties.count == 1) }
   }
 
@@ -154,7 +166,7 @@ struct Remarks {
 }
 
 extension Loss {
-  /// How the expectation was computed, and what it does not cover.
+  /// Remarks on how the expected number of omitted states was computed, and on what that number does not cover.
   var remarks: [String] {
     let probability = omissionProbability > 0.99 ? "above 0.99" : significant(omissionProbability)
     let percent = "\(fixed(fill * 100, digits: 1)) % full"

@@ -11,7 +11,7 @@ extension Report {
       public var line: Int
       public var condition: String
       public var outcome: Outcome
-      /// The action, or the property in quotes.
+      /// The name of the action, or the name of the property in quotes.
       public var part: String
 
       public init(line: Int, condition: String, outcome: Outcome, part: String) {
@@ -32,7 +32,7 @@ extension Report {
     }
   }
 
-  /// Conditions that are not needed, or that the model does not test.
+  /// Lines that list the conditions that are redundant, or that the model does not exercise.
   public func conditionList(_ style: Style) -> [String] {
     guard let conditions, !conditions.conditions.isEmpty else { return [] }
     return ["conditions with one outcome in \(grouped(conditions.states)) states:"]

@@ -41,7 +41,7 @@ extension Report: JSONRecord {
     return json.replacing("actions", by: actions.map { $0.json.replacing("newStates", by: .null) }.json)
   }
 
-  /// Reads what `json` has written; nil for any other value.
+  /// Decodes the output of `json`. Returns nil for any other value.
   public init?(_ json: JSON) { self.init(json: json) }
 
   /// The public form of the report, without the fields that only the command needs.
@@ -176,7 +176,7 @@ extension Report.Trace: JSONRecord {
     return copy
   }
 
-  /// Programs may compare the titles in JSON, so these name a late request as its arguments do.
+  /// The trace without presentation hints. Programs may compare titles, so these name late requests as arguments do.
   var withoutPresentation: Report.Trace {
     var copy = self
     copy.presentation = .blank

@@ -3,16 +3,16 @@ import DistCheckKernel
 extension Report {
   /// A step or an initial state that the abstract specification does not allow, in the terms of that specification.
   public struct Image: Equatable, Sendable {
-    /// `Consensus<2>`.
+    /// The name of the abstract specification, such as `Consensus<2>`.
     public var specification: String = ""
-    /// Nil for an initial state.
+    /// The changes to the abstract state. Nil for an initial state.
     public var changes: [Change]?
     public var state: JSON = .null
     /// The whole state as lines of path and text.
     public var lines: [Line] = []
   }
 
-  /// Why the last step of the trace is not a step of the abstract specification.
+  /// Lines that explain why the abstract specification does not allow the last step of the trace.
   public func refusal(_ style: Style) -> [String] {
     fault == nil ? violatedProperty?.image?.refusal(style) ?? [] : []
   }

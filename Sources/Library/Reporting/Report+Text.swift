@@ -11,7 +11,7 @@ extension Report {
         "holds" + fromStart + inEnvironment + leftOut + (facts.view.map { ", if the view \"\($0)\" is right" } ?? "")
       case .violated: violation + lossy + fromStart + inEnvironment
       case .specificationError:
-        // Without a trace, nothing else says where.
+        // Without a trace, only the headline can say where the error happened.
         "fails\(lossy): \(fault.map(failure) ?? "")"
       case .inconclusive: InconclusiveHeadline(report: self).text
       }
@@ -34,19 +34,19 @@ extension Report {
 
   private var fromStart: String { facts.start.map { " from \"\($0)\" on" } ?? "" }
 
-  /// The number of faults under which the verdict applies.
+  /// A phrase that says how many faults the verdict assumes.
   var inEnvironment: String {
     guard let faults else { return "" }
     if let least = faults.fewest?.first { return least.counts.isEmpty ? " without any fault" : " with \(least)" }
     return verdict == .violated ? "" : " \(faults.budget.phrase)"
   }
 
-  /// A counterexample needs only the sizes, and the constants that differ from their defaults. Other verdicts rest on all.
+  /// The constants to list: all of them, or for a counterexample only the sizes and non-default values.
   package func shownConstants(_ traits: ModelTraits?) -> [JSON.Member] {
     counterexample == nil ? constants : constants.filter { traits?.defaults.members.contains($0) != true }
   }
 
-  /// The budget under which the counterexample was found, unless the headline counts its faults.
+  /// The fault budget under which the counterexample was found. Nil if the headline already counts its faults.
   package var faultsOfCounterexample: String? {
     guard let counterexample, faults?.fewest?.first == nil else { return nil }
     return (faults?.budget ?? (counterexample.steps.contains { $0.fault != nil } ? .unlimited : nil))?.phrase
@@ -64,7 +64,7 @@ extension Report {
     return notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))"
   }
 
-  /// Whether the model has neither passed nor failed: it has no verdict, or an option has left out what it is to violate.
+  /// Whether the model has neither passed nor failed: it has no verdict, or its expected violation was skipped.
   package var isOpen: Bool {
     verdict == .inconclusive || verdict == .holds && expectation.isMet && expectation.outcome != "holds"
   }
@@ -97,7 +97,7 @@ extension Report {
   /// Whether the model may stop in every state, so that "no deadlock" says nothing about it.
   package func ignoresDeadlocks(_ traits: ModelTraits?) -> Bool { traits?.mayStop ?? false }
 
-  /// `Up (guard at counter.swift:12)`
+  /// The name and location of an action: `Up (guard at counter.swift:12)`.
   package func subject(of action: Action) -> String {
     "\(action.name) (guard at \(action.file ?? specification):\(action.line))"
   }
@@ -131,7 +131,7 @@ extension Report {
     specificationRemarks.filter { $0.remedy == nil }.map { "\($0.text) (\($0.file ?? specification):\($0.line))" }
   }
 
-  /// The behaviour that the model lacks, each with the way to get it. It limits only a verdict that all holds.
+  /// The behaviours that the model leaves out, each with the way to add it. They matter only if the model holds.
   package var omissions: [String] {
     guard verdict == .holds, scenario == nil else { return [] }
     return specificationRemarks.compactMap { remark in remark.remedy.map { "\(remark.text) (use \($0))" } }
@@ -161,7 +161,7 @@ extension Report {
 }
 
 extension CheckResult: CustomStringConvertible {
-  /// The verdict, and the counterexample step by step: what a test prints when it fails.
+  /// The verdict and the steps of the counterexample. A test prints this when it fails.
   public var description: String {
     let report = Report(
       self, specification: "", model: "check", allocations: [],

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// The result of checking one model. Text and JSON are made from it, and the compiled specification sends it to the
-/// command.
+/// The result of checking one model. The compiled specification sends the report to the command, which formats it as
+/// text or JSON.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
 public struct Report: Equatable, Sendable {
@@ -33,10 +33,10 @@ public struct Report: Equatable, Sendable {
   public var threads: Int = 0
   /// Contention between the threads; nil if there was only one.
   public var contention: Contention?
-  /// Of a distributed search; empty otherwise.
+  /// The statistics of each rank in a distributed search. Empty for other searches.
   public var ranks: [RankStatistics] = []
   package var facts: SearchFacts = SearchFacts()
-  /// Explored states for which a sieve chose the instances to run.
+  /// The number of explored states for which the guard filter (`--sieve`) chose the instances to run.
   public var sievedStates: Int {
     get { facts.statistics.sievedStates }
     set { facts.statistics.sievedStates = newValue }
@@ -45,7 +45,7 @@ public struct Report: Equatable, Sendable {
   public var reductions: [String] = []
   /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
   public var unvalidatedParts: [String] = []
-  /// Sentences that say which parts `--reduce` has given up, or why it has left out nothing.
+  /// Sentences that say which parts `--reduce` gave up on, or why it removed nothing.
   package var reductionNotes: [String] = []
   public var loss: Loss?
   /// The checksums of the self-check. Only the command uses them.
@@ -63,9 +63,9 @@ public struct Report: Equatable, Sendable {
   /// Parts of the specification that have no effect or leave behaviour out.
   package var specificationRemarks: [Remark] = []
   package var quantities: [Quantity] = []
-  /// Nil where quantities were not computed.
+  /// The size of the Markov model. Nil if no quantities were computed.
   package var markov: MarkovSummary?
-  /// Nil for a search.
+  /// The progress of the scenario. Nil if this is the report of a search.
   package var scenario: Scenario?
   /// The names of the properties and quantities that the search was given. The ledger expects a verdict on each.
   package var declaredProperties: [String] = []
@@ -73,16 +73,16 @@ public struct Report: Equatable, Sendable {
   package struct Remark: Equatable, Sendable {
     package var line: Int = 0
     package var text: String = ""
-    /// Set if the text names behaviour that the model lacks.
+    /// How to add the missing behaviour, if `text` names a behaviour that the model lacks.
     package var remedy: String?
-    /// The companion file that has the line, or nil for the specification's own file.
+    /// The companion file that contains `line`, or nil for the specification's own file.
     package var file: String?
   }
 
   package struct Scenario: Equatable, Sendable {
-    /// How many of its steps were taken.
+    /// The number of the scenario's steps that were taken.
     package var steps: Int = 0
-    /// Nil where it has not come to its end.
+    /// The execution of the scenario. Nil if the scenario did not run to its end.
     package var trace: Trace?
   }
 
@@ -96,7 +96,7 @@ public struct Report: Equatable, Sendable {
     public var trace: Trace?
     /// For a violated refinement, the step that the abstract specification does not allow.
     public var image: Image?
-    /// The companion file that has the line, or nil for the specification's own file.
+    /// The companion file that contains `line`, or nil for the specification's own file.
     package var file: String?
   }
 
@@ -112,9 +112,9 @@ public struct Report: Equatable, Sendable {
     /// The kind of fault, if the action is a fault.
     public var fault: String?
     public var coverage: ActionCoverage = ActionCoverage()
-    /// Whether the library has added it. Users do not see it, but the self-check needs its position.
+    /// Whether the library added the action. Users do not see it, but the self-check needs its position.
     package var isImplicit = false
-    /// The companion file that has the line, or nil for the specification's own file.
+    /// The companion file that contains `line`, or nil for the specification's own file.
     package var file: String?
   }
 
@@ -126,12 +126,12 @@ public struct Report: Equatable, Sendable {
     /// Code addresses in the compiled specification, from which the line can be found.
     public var frames: [UInt64] = []
     public var trace: Trace?
-    /// The companion file that has the line, or nil for the specification's own file.
+    /// The companion file that contains `line`, or nil for the specification's own file.
     package var file: String?
   }
 
   public struct Allocation: Equatable, Sendable {
-    /// `action Up`, `property "calm"`.
+    /// The code that allocates, such as `action Up` or `property "calm"`.
     public var place: String = ""
     /// The line of the specification, once it is known.
     public var line: Int?
@@ -158,7 +158,7 @@ public struct Report: Equatable, Sendable {
     public var reasons: [String] = []
     /// The complexity of the trace, if it was chosen as the simplest of its length.
     public var simplicity: Simplicity?
-    /// How many steps are missing in the middle of `steps`. Only a trace that is to become text lacks any.
+    /// The number of steps missing from the middle of `steps`. Only traces that are printed as text omit any.
     var omittedSteps = 0
     /// The specification with its constants as Swift source: `Raft<3>(maxTerm: 2)`.
     package var declaration: String?
@@ -170,7 +170,7 @@ public struct Report: Equatable, Sendable {
     package var shape = JSON.null
     package var presentation: TracePresentation = TracePresentation()
 
-    /// How many steps text shows at each end of a long trace.
+    /// The number of steps that the text report shows at each end of a long trace.
     static let shownAtEachEnd = 100
     package var length: Int { steps.count + omittedSteps }
   }
@@ -178,7 +178,7 @@ public struct Report: Equatable, Sendable {
   public struct Step: Equatable, Sendable {
     public var action: String?
     public var arguments: [JSON] = []
-    /// `RMPrepare(2)`.
+    /// The action with its arguments, such as `RMPrepare(2)`.
     public var title: String = ""
     /// The kind of fault, if the action is a fault.
     public var fault: String?
@@ -187,9 +187,9 @@ public struct Report: Equatable, Sendable {
     public var fairness: [String] = []
     /// The process that takes the step, and the messages that it sends and receives.
     public var interaction = Interaction()
-    /// Whether it only lets time pass.
+    /// Whether the step only lets time pass.
     package var isTick = false
-    /// What a driver has said of the step: its note and its result.
+    /// The note and the result that a driver reported for the step.
     package var notes: [String] = []
     public var state: JSON = .null
     /// The whole state as lines of path and text.
@@ -230,7 +230,7 @@ extension Report {
       abridgesTraces: false)
   }
 
-  /// - Parameter abridgesTraces: Whether traces get only the steps that their text shows.
+  /// - Parameter abridgesTraces: Whether traces keep only the steps that the text report shows.
   package init(
     _ result: CheckResult, specification: String, model: String, allocations: [DistCheckKernel.Allocation],
     expectation: Expectation, abridgesTraces: Bool
@@ -266,6 +266,7 @@ extension Report {
     if !facts.deadFields.isEmpty { reductions.append("dead-fields") }
     if !facts.deadMessages.isEmpty { reductions.append("dead-messages") }
     loss = result.loss
+
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, temporal: $0.temporal,
@@ -284,6 +285,7 @@ extension Report {
         trace: $0.trace.map { Trace($0, isAbridged: abridgesTraces) },
         file: $0.action.flatMap { result.actions[$0].location.companion(of: specification) })
     }
+
     faults = result.faults
     specificationRemarks = result.remarks.map {
       Remark(line: $0.location.line, text: $0.text, file: $0.location.companion(of: specification))
@@ -318,21 +320,21 @@ extension Report {
     expectation.mismatches = ["expected \(expectation.outcome), but two builds of the specification differ"]
   }
 
-  /// The actions that the user knows of.
+  /// The actions that the user sees, without those that the library added.
   package var shownActions: [Action] { actions.filter { !$0.isImplicit } }
 
-  /// The trace to what is wrong, if anything is.
+  /// The trace that leads to the evaluation error or violation, if there is one.
   public var counterexample: Trace? {
     fault?.trace ?? violatedProperty?.trace
   }
 
-  /// Whether traces are the paths that were taken, and in general not shortest.
+  /// Whether the search was depth-first, in which case its traces need not be the shortest.
   public var isDepthFirst: Bool { strategy == .depthFirst }
 
   var hasShortestPaths: Bool { !isDepthFirst && !reductions.contains("partial-order") && facts.deadMessages.isEmpty }
 
-  /// The violated property that is shown: the expected one if it is among them, else the one with the shortest
-  /// counterexample.
+  /// The violated property that the report shows. This is the expected property if it was violated, and otherwise the
+  /// one with the shortest counterexample.
   public var violatedProperty: Property? {
     let violated = properties.filter { $0.verdict == .violated }
     func isExpected(_ property: Property) -> Bool {
@@ -357,7 +359,7 @@ extension Report.Trace {
     let kept =
       omittedSteps == 0
       ? trace.steps : Array(trace.steps.prefix(Self.shownAtEachEnd) + trace.steps.suffix(Self.shownAtEachEnd))
-    // Text does not show interactions.
+    // An abridged trace is only printed as text, which does not show interactions.
     let (interactions, presentation) =
       omittedSteps == 0 ? trace.diagram : (kept.map { _ in Interaction() }, TracePresentation(trace))
     self.presentation = presentation
@@ -384,8 +386,8 @@ extension Report.Change {
 }
 
 extension JSON {
-  /// A value of a specification. Sets and sequences become arrays, maps objects, cases with payload objects with a
-  /// member `case`.
+  /// Converts a value of a specification to JSON. Sets and sequences become arrays, and maps become objects. An enum
+  /// case with a payload becomes an object with a `case` member.
   public init(_ value: Value) {
     switch value {
     case .integer(let integer), .identity(_, let integer): self = .integer(integer)

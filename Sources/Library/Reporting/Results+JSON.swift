@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-// The parts of the engine's results that reports contain as they are.
+// JSON conformances for the engine's result types that reports contain unchanged.
 
 extension CheckResult.Verdict: JSONScalar {}
 extension CheckResult.Property.Kind: JSONScalar {}

@@ -1,9 +1,10 @@
 import DistCheckKernel
 
 extension JSON {
-  /// The type of a state, as far as its JSON does not tell it. The command needs it for formats that have types.
+  /// Encodes the type information that the JSON of a state lacks. The command needs it for typed export formats.
   ///
-  /// `"integer"`, `"text"`, `"plain"`, or an object with the member `optional`, `cases`, `record`, `map`, `set` or `list`.
+  /// The result is `"integer"`, `"text"`, `"plain"`, or an object with the member `optional`, `cases`, `record`, `map`,
+  /// `set` or `list`.
   init(_ shape: Shape) {
     switch shape {
     case .integer, .counter: self = "integer"

@@ -1,12 +1,13 @@
 extension String {
-  /// The string as one word of a shell's command line, on one line.
+  /// The string quoted as a single shell word, without line breaks.
   package var shellWord: String {
     let isPlain = unicodeScalars.allSatisfy {
       $0.properties.isAlphabetic || "0123456789/._-+,:@%=".unicodeScalars.contains($0)
     }
     if isPlain && !isEmpty { return self }
     guard visible().utf8.count > utf8.count else { return "'\(replacingScalars(["'": "'\\''"]))'" }
-    // Only this form can spell out control characters. Shells have had it for long, but POSIX only since 2024.
+    // Only `$'…'` quoting can escape control characters. Shells have long supported it, but POSIX added it only in
+    // 2024.
     let bytes = utf8.map { byte in
       (0x20..<0x7F).contains(byte) && byte != UInt8(ascii: "'") && byte != UInt8(ascii: "\\")
         ? String(UnicodeScalar(byte)) : "\\" + String((512 + Int(byte)), radix: 8).dropFirst()
@@ -14,15 +15,15 @@ extension String {
     return "$'\(bytes.joined())'"
   }
 
-  /// The same for the name of a model: in double quotes, if those keep it as it is.
+  /// A model name quoted as a shell word. Double quotes are used if the shell would not change the text inside them.
   var shellName: String {
     visible().unicodeScalars.contains { "\"$`\\!".unicodeScalars.contains($0) } ? shellWord : "\"\(self)\""
   }
 
-  /// The same for a path, which must not look like an option.
+  /// A path quoted as a shell word. A path that would look like an option gets the prefix `./`.
   package var shellPath: String { (utf8.first == UInt8(ascii: "-") ? "./\(self)" : self).shellWord }
 
-  /// The words of a command line that `shellWord` has quoted.
+  /// Splits a command line into words, undoing the quoting of `shellWord`.
   package var shellWords: [String] {
     var (words, word): ([String], [UInt8]?) = ([], nil)
     var rest = Array(utf8)[...]

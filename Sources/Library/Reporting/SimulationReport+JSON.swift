@@ -17,7 +17,7 @@ extension SimulationReport: JSONRecord {
 
   public var json: JSON { Self.keys.json(of: self) }
 
-  /// Reads what `json` has written; nil for any other value.
+  /// Decodes the output of `json`. Returns nil for any other value.
   public init?(_ json: JSON) { self.init(json: json) }
 
   /// The public form of the report, without the fields that only the command needs.

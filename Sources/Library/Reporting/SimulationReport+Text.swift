@@ -1,5 +1,5 @@
 extension SimulationReport {
-  /// One line: what was found, whether that was expected, and that it was a random search.
+  /// One line that says what was found, whether that was expected, and that the search was random.
   public func headline(_ style: Style) -> String {
     let found =
       switch verdict {
@@ -26,7 +26,7 @@ extension SimulationReport {
     }
   }
 
-  /// How much was done, and how to do it again.
+  /// Lines with the amount of work done, and the settings that reproduce the simulation.
   public func counts() -> [String] {
     let rate = seconds > 0 ? Int(Double(steps) / seconds) : 0
     let how = strategy + (changePoints.map { " with \($0) change \($0 == 1 ? "point" : "points")" } ?? "")
@@ -37,7 +37,7 @@ extension SimulationReport {
     ]
   }
 
-  /// `shortened from 62 to 39 states`; nil when nothing was found.
+  /// A phrase such as `shortened from 62 to 39 states`, or nil if there is no counterexample.
   public func shortening() -> String? {
     guard let origin, let trace = counterexample else { return nil }
     let count = trace.steps.count
@@ -45,7 +45,7 @@ extension SimulationReport {
     return "in \(counted(count, "state")), which could not be shortened"
   }
 
-  /// Further remarks: unmet expectations, and what no walk reached.
+  /// Further remarks: unmet expectations, and the goals and actions that no walk reached.
   public func remarks(_ style: Style) -> [String] {
     var remarks = expectation.mismatches.map { verdict == .inconclusive ? style.yellow($0) : style.red($0) }
     guard verdict == .inconclusive else { return remarks }
@@ -67,11 +67,12 @@ extension SimulationReport {
     return remarks
   }
 
-  /// Lengths, endings, goals and actions.
+  /// Tables of the walks' lengths, why they ended, the goals that they reached and the actions that they took.
   public func statistics() -> [String] {
     let mean = fixed(lengths.mean, digits: 1)
     var lines = ["states on a walk: \(grouped(lengths.shortest)) to \(grouped(lengths.longest)), mean \(mean)"]
     lines += histogram().map { "  \($0)" }
+
     let endings = [
       ("at the depth limit", endings.depth), ("where the system may stop", endings.stopped),
       ("at the state constraint", endings.constraint), ("with nowhere new to go", endings.exhausted),
@@ -79,16 +80,18 @@ extension SimulationReport {
     ]
     lines.append("walks ended")
     lines += table(endings.filter { $0.1 > 0 }.map { [$0.0, grouped($0.1)] }).map { "  \($0)" }
+
     let goals = properties.filter { $0.kind == .sometimes }
     if !goals.isEmpty {
       lines.append("walks reached")
       lines += table(goals.map { ["\"\($0.name)\"", grouped($0.walks)] }).map { "  \($0)" }
     }
+
     let rows = actions.map { [$0.name, grouped($0.enabled), grouped($0.taken)] }
     return lines + table([["action", "enabled", "taken"]] + rows)
   }
 
-  /// A bar for each tenth of the depth limit, as far as there are walks.
+  /// A histogram of walk lengths, with a bar for each tenth of the depth limit that contains any walks.
   private func histogram() -> [String] {
     let buckets = lengths.histogram
     guard let most = buckets.max(), most > 0 else { return [] }

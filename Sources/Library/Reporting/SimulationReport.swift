@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// The result of random walks through one model. Text and JSON are made from it, and the compiled specification sends
-/// it to the command.
+/// The result of random walks through one model. The compiled specification sends the report to the command, which
+/// formats it as text or JSON.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
 public struct SimulationReport: Equatable, Sendable {
@@ -12,7 +12,7 @@ public struct SimulationReport: Equatable, Sendable {
   public var constants: [JSON.Member] = []
   public var verdict: CheckResult.Verdict = .inconclusive
   public var stopReason: StopReason?
-  /// `uniform`, `swarm`, `pct`.
+  /// The name of the strategy: `uniform`, `swarm` or `pct`.
   public var strategy: String = ""
   public var changePoints: Int?
   public var seed: Int = 0
@@ -34,7 +34,7 @@ public struct SimulationReport: Equatable, Sendable {
   public var actions: [Action] = []
   public var fault: Report.Fault?
   public var expectation: Report.Expectation = .blank
-  /// Estimates.
+  /// The estimated quantities.
   package var quantities: [Quantity] = []
 
   public struct Property: Equatable, Sendable {
@@ -43,10 +43,10 @@ public struct SimulationReport: Equatable, Sendable {
     public var line: Int?
     public var kind: CheckResult.Property.Kind = .always
     public var verdict: CheckResult.Property.Verdict = .inconclusive
-    /// Walks that reached what a `sometimes` asks for.
+    /// For a `Sometimes` property, the number of walks that reached a state that satisfies it.
     public var walks: Int = 0
     public var trace: Report.Trace?
-    /// The companion file that has the line, or nil for the specification's own file.
+    /// The companion file that contains `line`, or nil for the specification's own file.
     package var file: String?
   }
 
@@ -56,7 +56,7 @@ public struct SimulationReport: Equatable, Sendable {
     public var isOptional: Bool = false
     public var enabled: Int = 0
     public var taken: Int = 0
-    /// The companion file that has the line, or nil for the specification's own file.
+    /// The companion file that contains `line`, or nil for the specification's own file.
     package var file: String?
   }
 }
@@ -71,6 +71,7 @@ extension SimulationReport {
     constants = result.constants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }
     verdict = result.verdict
     stopReason = result.stopReason
+
     switch result.options.strategy {
     case .uniform: strategy = "uniform"
     case .swarm: strategy = "swarm"
@@ -78,6 +79,7 @@ extension SimulationReport {
       strategy = "pct"
       changePoints = count
     }
+
     seed = result.options.seed
     depth = result.options.depth
     walks = result.walks
@@ -91,6 +93,7 @@ extension SimulationReport {
     endings = result.endings
     origin = result.origin
     checksLiveness = result.checksLiveness
+
     properties = result.properties.map {
       Property(
         name: $0.name, line: $0.location?.line, kind: $0.kind, verdict: $0.verdict, walks: $0.walks,
@@ -112,6 +115,6 @@ extension SimulationReport {
 
   public var violatedProperty: Property? { properties.first { $0.verdict == .violated } }
 
-  /// The trace to what is wrong, if anything is.
+  /// The trace that leads to the evaluation error or violation, if there is one.
   public var counterexample: Report.Trace? { fault?.trace ?? violatedProperty?.trace }
 }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
 extension SizeAnalysis {
-  /// More would not be read.
+  /// The number of fields that the table lists, apart from growing fields. Nobody would read a longer table.
   private static let mostFields = 8
 
   /// A table of the fields with the most values, and the advice.

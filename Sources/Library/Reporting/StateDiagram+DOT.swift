@@ -1,7 +1,7 @@
 import DistCheckKernel
 
 extension StateDiagram {
-  /// The diagram in the language of Graphviz.
+  /// The diagram in Graphviz's DOT language.
   ///
   /// - Parameter title: The caption below the diagram.
   public func dot(title: String) -> String {
@@ -10,6 +10,7 @@ extension StateDiagram {
       "  node [shape=box, style=rounded, fontname=Helvetica, fontsize=11];",
       "  edge [fontname=Helvetica, fontsize=10];",
     ]
+
     for (number, node) in nodes.enumerated() {
       let parts = Report.Line.summary(of: node.parts.map { Report.Line(path: $0.path, text: $0.text) }, width: 30)
       let text = node.name.isEmpty ? parts.map { "\($0.path): \($0.text)" } : [node.name]
@@ -20,6 +21,7 @@ extension StateDiagram {
       if !node.violated.isEmpty { attributes.append("style=\"rounded,filled\", fillcolor=mistyrose") }
       lines.append("  s\(number) [\(attributes.joined(separator: ", "))];")
     }
+
     // Several actions between the same nodes share an arrow.
     for (ends, steps) in edges.filter({ $0.0.kind == .step }).groups(by: { [$0.0.from, $0.0.to] }) {
       let labels = steps.flatMap { edge, count -> [String] in
@@ -28,10 +30,12 @@ extension StateDiagram {
       let style = steps.contains { !$0.0.violated.isEmpty } ? ", color=red, fontcolor=red" : ""
       lines.append("  s\(ends[0]) -> s\(ends[1]) [\(label(labels))\(style)];")
     }
+
     for (edge, count) in edges where edge.kind != .step {
       let style = edge.kind == .enables ? "color=darkgreen" : "color=firebrick, style=dashed"
       lines.append("  s\(edge.from) -> s\(edge.to) [label=\"\(grouped(count))\", \(style)];")
     }
+
     return (lines + ["}", ""]).joined(separator: "\n")
   }
 
@@ -43,9 +47,10 @@ extension StateDiagram {
 }
 
 extension String {
-  /// The string as the content of a quoted string of Graphviz's DOT language.
+  /// The string escaped for use inside a quoted string in Graphviz's DOT language.
   package var escapedForDOT: String {
-    // Graphviz reads entities in labels, and refuses a run of more than 16,384 bytes. A backslash continues a line.
+    // Graphviz expands entities in labels, and rejects unbroken text of more than 16,384 bytes. A backslash continues a
+    // line.
     let scalars = Array(unicodeScalars)
     return stride(from: 0, to: scalars.count, by: 2_000).map {
       String(String.UnicodeScalarView(scalars[$0...].prefix(2_000)))

@@ -31,7 +31,8 @@ private struct StateFormatter {
     return table[0].count <= width ? table : nil
   }
 
-  /// A whole state in few lines. A value that all keys share is stated once, and different values stand side by side.
+  /// Summarises a whole state in a few lines. A value that all keys share is shown once, and different values are shown
+  /// side by side.
   ///
   /// `phase[rm0]: working` and `phase[rm1]: working` become `phase: working for all`; where they differ,
   /// `phase: [rm0: working, rm1: aborted]`, unless that is longer than `width`.
@@ -49,7 +50,8 @@ private struct StateFormatter {
     }
   }
 
-  /// The names that only some entries of a map have, because others are nil. "For all" would be wrong of them.
+  /// The names that only some entries of a map have, because the other entries are nil. Summarising them with "for all"
+  /// would be wrong.
   private func raggedNames(_ lines: [Report.Line]) -> Set<String> {
     let absent = lines.filter { $0.text == "nil" }
     return Set(
@@ -67,14 +69,14 @@ private struct StateFormatter {
     lines.map { "\($0.index): \($0.text)" }.joined(separator: ", ")
   }
 
-  /// One text for several lines.
+  /// The text `… for all` if all the lines have the same value, and nil otherwise.
   private func common(_ lines: [Report.Line]) -> String? {
     lines.allSatisfy { $0.text == lines[0].text } ? "\(lines[0].text) for all" : nil
   }
 }
 
 extension Report.Line {
-  /// A whole state, a line for each part.
+  /// Splits a whole state into one line for each part.
   static func all(of state: Value) -> [Report.Line] {
     state.parts().map { path, value in
       let text = value.description

@@ -1,7 +1,7 @@
 /// Exit codes, the same for every command. The help and Documentation/Commands.md list them.
 package enum Status: Int, Sendable {
   case success = 0
-  /// Only of `distcheck mutate --strict`.
+  /// A mutant went unnoticed. Only `distcheck mutate --strict` uses this code.
   case unnoticed = 1
   case assumption = 10
   case deadlock = 11
@@ -15,7 +15,7 @@ package enum Status: Int, Sendable {
 
   package var exitCode: Int32 { Int32(rawValue) }
 
-  /// Of several, the one that a script must not overlook.
+  /// The most serious of several exit codes, which is the one that a script must not miss.
   package static func mostSerious(_ statuses: [Status]) -> Status {
     let order: [Status] = [
       .internalError, .notASpecification, .usage, .evaluationError, .safety, .liveness, .deadlock, .assumption,

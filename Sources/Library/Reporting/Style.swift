@@ -1,4 +1,4 @@
-/// Colour on a terminal, nothing elsewhere.
+/// Adds colour codes to text for a terminal, and leaves the text unchanged if colours are off.
 public struct Style: Sendable {
   public var isColored: Bool
 

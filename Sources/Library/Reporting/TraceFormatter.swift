@@ -80,7 +80,7 @@ private struct TickFolder {
     return step.isTick && isQuiet && step.fault == nil && step.fairness.isEmpty && !step.state.isNull
   }
 
-  /// `Tick(n0) × 3, Tick(n1) × 2`, with what they change together.
+  /// Merges a run of ticks into one step with their combined changes, and a title such as `Tick(n0) × 3, Tick(n1) × 2`.
   private func folding(_ run: ClosedRange<Int>) -> Report.Step {
     var changes: [Report.Change] = []
     for change in trace.steps[run].flatMap(\.changes) {
@@ -99,10 +99,10 @@ private struct TickFolder {
 }
 
 extension Report.Trace {
-  /// Numbered steps: the action with its arguments, and what changed.
+  /// The trace as numbered steps, each with its action, arguments and changes.
   ///
   /// - Parameters:
-  ///   - isFull: The whole state at each step instead of what changed.
+  ///   - isFull: Whether to show the whole state at each step, instead of only the changes.
   ///   - columns: The width that lines should fit, where there is a choice.
   public func text(_ style: Style, isFull: Bool = false, columns: Int = 100) -> [String] {
     TraceFormatter(trace: self, style: style, isFull: isFull, columns: columns).text
@@ -119,17 +119,18 @@ extension Report.Trace {
     return count == 0 ? nil : count
   }
 
-  /// The steps with their indices, a run of ticks as one step with the index of its last.
+  /// The steps with their indices. A run of ticks is merged into one step, which has the index of the last tick.
   package var foldedSteps: [(index: Int, step: Report.Step, isRun: Bool)] { TickFolder(trace: self).steps }
 
   func replayLine(_ command: String) -> String {
-    // The most bytes that Linux passes to a program in one argument.
+    // Linux limits a single command-line argument to this number of bytes.
     "replay: \(token.utf8.count <= 131_071 ? command : "the token is too long for a command line; --json has it")"
   }
 }
 
 extension TracePresentation {
-  /// The step with `assertion "a secret stays"` as the place of a thread. The bare name would read as a fact.
+  /// The step, with each thread that is at an assertion shown as `assertion "a secret stays"`. The bare name would read
+  /// as a fact.
   package func namingAssertions(in step: Report.Step) -> Report.Step {
     func named(_ text: String, at path: String) -> String {
       assertions.contains([Value.field(of: path), text]) ? "assertion \"\(text)\"" : text

@@ -2,17 +2,17 @@
 extension VerificationReport {
   public struct File: ReflectedCodable, Equatable, Sendable {
     public var name: String
-    /// The current file of the rotated log that it is a part of; its own name if it is none.
+    /// If this file is part of a rotated log, the name of that log's current file. Otherwise, the file's own name.
     public var log: String
-    /// `gzip, JSON behind a prefix`
+    /// A description of the file's format, such as `gzip, JSON behind a prefix`.
     public var format = ""
-    /// Lines of the file; lines that had fields; those of them that the mapping skipped; those that were compared with
-    /// the specification.
+    /// The number of lines in the file. `matched` counts the lines that had fields, `skipped` counts the matched lines
+    /// that the mapping skipped, and `checked` counts the lines that were compared with the specification.
     public var read = 0
     public var matched = 0
     public var skipped = 0
     public var checked = 0
-    /// The number of lines without fields, such as those of a stack trace, and the first few.
+    /// The number of lines without fields, such as those of a stack trace. `otherText` has the first few.
     public var other = 0
     public var otherText: [Place] = []
     /// A last line that was left out, with the reason as its text.
@@ -25,20 +25,20 @@ extension VerificationReport {
     public enum Means: String, Codable, Sendable { case lines, clocks, messages, spans, times }
 
     public var processes = 1
-    /// Empty if nothing orders the lines of different processes.
+    /// The information that orders the lines. Empty if nothing orders the lines of different processes.
     public var means = [Means.lines]
     public var skew: Double?
-    /// Whether a rejection has left out orders because events commuted in trials.
+    /// Whether the search that rejected the log skipped some orders because their events commuted in trials.
     public var isReduced = false
   }
 
-  /// Where a process stands when no order of the events goes on.
+  /// The status of a process at the point where no order of the events can continue.
   public struct Process: ReflectedCodable, Equatable, Sendable {
     public enum Standing: String, Codable, Sendable { case blamed, stuck, waits, finished }
 
     public var name: String
     public var standing: Standing
-    /// Its next line, and the line that this has to wait for.
+    /// The process's next line. `waitsFor` is the line that must come before it.
     public var place: Place?
     public var waitsFor: Place?
 
@@ -53,10 +53,10 @@ extension VerificationReport {
 
     package var process: String
     package var place: Place
-    /// Its steps, where they are known.
+    /// The steps that match the event, if they are known.
     package var title: String?
     package var kind: Kind
-    /// The indices of the moments from which it has received something.
+    /// The indices of the moments from which this event received something.
     package var causes: [Int]
 
     package init(process: String, place: Place, title: String?, kind: Kind, causes: [Int] = []) {
@@ -68,7 +68,7 @@ extension VerificationReport {
   package struct Instance: ReflectedCodable, Equatable, Sendable {
     package var action: Int
     package var ordinal: Int
-    /// The words of the state, as JSON can hold them.
+    /// The words of the state, as signed integers so that JSON can represent them.
     private var state: [Int]
 
     package init(action: Int, ordinal: Int, words: [UInt64]) {
@@ -78,7 +78,7 @@ extension VerificationReport {
     package var words: [UInt64] { state.map { UInt64(truncatingIfNeeded: $0) } }
   }
 
-  /// For each file what became of its lines, and then what has ordered them.
+  /// Lines that say how each file's lines were handled, and how the events were ordered.
   package var fileLines: [String] {
     var lines: [String] = []
     for file in files {

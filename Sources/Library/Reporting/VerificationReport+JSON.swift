@@ -1,7 +1,7 @@
 extension VerificationReport {
   public static let schema = 1
 
-  /// The public form.
+  /// The report in its public JSON format.
   public var json: JSON {
     let what = JSON.object([
       "schema": .integer(Self.schema), "spec": .string(specification), "mapping": JSON(mapping),
@@ -106,7 +106,7 @@ extension VerificationReport.Goal: JSONRecord {
     .key("property", \.property), .key("kind", \.kind), .key("states", \.states),
   ]
 
-  /// A coverage file has the same form.
+  /// The goal as JSON. Coverage files use the same format.
   public var json: JSON { Self.keys.json(of: self) }
   public init(_ json: JSON) { self.init(partial: json) }
 }

@@ -7,6 +7,7 @@ extension VerificationReport {
     if let location = broken?.place ?? fault?.place, !location.text.isEmpty {
       lines += ["", "  \(style.dim("\(location.text(withFile: logs.count > 1)):")) \(location.text)"]
     }
+
     if rejection == nil, !isFull, let last = trace?.steps.last {
       lines.append("  \(verdict == .violated ? "It may have been" : "Before it") \(style.bold(last.title)):")
       lines += last.changes.prefix(6).map { "    " + $0.text(style) }
@@ -19,6 +20,7 @@ extension VerificationReport {
       let title = isFull ? "the same again" : rejection == nil ? "the steps that break it" : "the steps up to there"
       lines += ["", "  \(title): \(replayCommand)"]
     }
+
     if !graph.isEmpty { lines += ["", "  Behaviours that fit:"] + graph.map { "    " + $0 } }
     if !coverage.isEmpty { lines += [""] + coverageLines.map { "  " + $0 } }
     return lines
@@ -41,7 +43,7 @@ extension VerificationReport {
   }
 
   private var reason: String {
-    // Of several processes, more lines were read than followed.
+    // With several processes, more lines may have been read than checked.
     let checked = "the best order fits for \(grouped(files.map(\.checked).reduce(0, +))) lines"
     let progress = ordering.means == [.lines] ? "nothing is wrong up to there" : checked
     return switch stopReason {
@@ -118,6 +120,7 @@ extension VerificationReport.Rejection {
       )
     }
     if let actor { lines.append("  \(actor) acts.") }
+
     lines.append(
       states == 1
         ? "  One state fits the lines before it. In it:"
@@ -132,12 +135,14 @@ extension VerificationReport.Rejection {
       }
     }
     if isCut { lines.append("    …") }
+
     if !allowed.isEmpty {
       let more = furtherAllowed > 0 ? ", and \(grouped(furtherAllowed)) more" : ""
       lines.append("  Enabled there: \(allowed.map { cut($0) }.joined(separator: ", "))\(more).")
     } else {
       lines.append("  Nothing is enabled there.")
     }
+
     if !recent.isEmpty {
       lines.append(actor == nil ? "  The last steps:" : "  The last steps of \(actor!):")
       for step in recent {
@@ -145,6 +150,7 @@ extension VerificationReport.Rejection {
         lines.append("    \(step.isHidden ? "before " : "")\(line): \(cut(step.step))")
       }
     }
+
     for hint in hints.prefix(4) { lines.append("  " + style.cyan(hint + ".")) }
     if processes.count > 1 { lines += ["  The processes:"] + standings(style, in: specification).map { "    " + $0 } }
     return lines
@@ -182,5 +188,5 @@ extension VerificationReport.Candidate {
   }
 }
 
-/// Messages with many entries would fill the screen.
+/// Truncates long text, because a message with many entries would fill the screen.
 private func cut(_ text: String) -> String { text.count <= 160 ? text : text.prefix(159) + "…" }

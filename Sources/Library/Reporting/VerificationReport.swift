@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// The result of verifying one log. Text and JSON are made from it, and the compiled specification sends it to the
-/// command.
+/// The result of validating one log against a specification. The compiled specification sends the report to the
+/// command, which formats it as text or JSON.
 ///
 /// The JSON form is a public format; its fields are documented in Documentation/JSON.md.
 public struct VerificationReport: Codable, Equatable, Sendable {
@@ -11,9 +11,9 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     case rejected
     /// The lines are a behaviour of the specification that breaks a property.
     case violated
-    /// A bound or a signal stopped the verification. The lines up to there were accepted.
+    /// A limit or a signal stopped the validation. The lines up to that point were accepted.
     case inconclusive
-    /// The specification failed.
+    /// The specification had an evaluation error.
     case specificationError = "spec-error"
   }
 
@@ -22,15 +22,15 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   public var logs: [String]
   public var constants: [JSON.Member] = []
   public var verdict: Verdict
-  /// Why it is inconclusive: `states`, `time`, `interrupt`, `orders`.
+  /// Why the verdict is inconclusive, such as `states`, `memory`, `time`, `interrupt` or `orders`.
   public var stopReason: String?
   public var strategy: String
   /// Whether the log begins in the initial states of the specification, instead of states that the mapping gives.
   public var beginsAsSpecified = true
-  /// The numbers of lines that were read, and of those that the mapping ignored.
+  /// The number of lines that were read. `skippedLines` counts those that the mapping ignored.
   public var lines = 0
   public var skippedLines = 0
-  /// The number of possible states after the last line, and the largest number after any line.
+  /// The number of possible states after the last line. `mostStates` is the largest such number after any line.
   public var states = 0
   public var mostStates = 0
   public var seconds = 0.0
@@ -39,10 +39,11 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   public var names: [Names] = []
   /// The limit on possible states, if the log exceeded it.
   public var limit: Int?
-  /// Fields of the first lines that the mapping does not read, and fields that it asks for but that no line has.
+  /// Fields in the first lines that the mapping does not read. `fieldsNotFound` has the fields that the mapping asks
+  /// for, but that no line has.
   public var fieldsNotRead: [String] = []
   public var fieldsNotFound: [String] = []
-  /// A property that some behaviours of the log break, while others keep all.
+  /// A property that some behaviours that fit the log violate, while other such behaviours satisfy all properties.
   public var possiblyBroken: Broken?
   public var broken: Broken?
   public var rejection: Rejection?
@@ -54,7 +55,7 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   /// The longest behaviour that fits, if the log is rejected or violates a property.
   public var trace: Report.Trace?
   public var files: [File] = []
-  /// The means by which the lines were ordered.
+  /// How the lines of different processes were ordered.
   public var ordering = Ordering()
   /// Sentences about assumptions, and about input that was left out or not understood.
   public var notes: [String] = []
@@ -116,7 +117,7 @@ public struct VerificationReport: Codable, Equatable, Sendable {
 
   public struct Fault: ReflectedCodable, Equatable, Sendable {
     public var message: String
-    /// `action RMPrepare(2)`
+    /// The code that failed, such as `action RMPrepare(2)`.
     public var part: String
     public var place: Place
 
@@ -142,7 +143,7 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     public var order: Order?
     /// Other events that could have come next, and do not fit.
     public var others: [Other] = []
-    /// With several processes, where each of them stands.
+    /// The status of each process, if the log has several.
     public var processes: [Process] = []
   }
 
@@ -167,18 +168,19 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   }
 
   public struct Candidate: ReflectedCodable, Equatable, Sendable {
-    /// `RMPrepare(2)`
+    /// The action with its arguments, such as `RMPrepare(2)`.
     public var step: String
     /// The line of the specification that declares the action.
     public var line: Int?
-    /// `not enabled`, `field`, `no instance` or `fails`.
+    /// Why the step does not fit: `not enabled`, `field`, `no instance` or `fails`.
     public var reason: String
     public var field: String?
     public var logged: String?
     public var specified: String?
     /// The number of examined states in which this reason applies.
     public var states = 0
-    /// Of a step that is not enabled: the condition of its guard that is false, and what that has read of the state.
+    /// For a step that is not enabled, the condition of its guard that is false. `values` has the parts of the state
+    /// that the condition read.
     public var condition: String?
     public var values: [String] = []
     package var instance: Instance?
@@ -248,6 +250,7 @@ extension VerificationReport.Rejection {
     self.place = place
     self.actor = actor
     states = rejection.stateCount
+
     candidates = rejection.candidates.map { candidate in
       var result = VerificationReport.Candidate(
         step: candidate.title, line: candidate.location?.line, reason: "")
@@ -262,6 +265,7 @@ extension VerificationReport.Rejection {
       result.fileName = candidate.location?.file.split(separator: "/").last.map(String.init)
       return result
     }
+
     isCut = rejection.isCut
     allowed = rejection.allowed
     furtherAllowed = rejection.furtherAllowed

@@ -1,6 +1,7 @@
 extension String {
-  /// The text as one harmless line. Characters that would end the line, control the terminal or change the writing
-  /// direction are spelt out as in Swift: `\u{1B}`. Names in a specification can contain them.
+  /// The text as a single line that is safe to print. Characters that would end the line, control the terminal or
+  /// change the writing direction are escaped as in Swift: `\u{1B}`. Names in a specification can contain such
+  /// characters.
   ///
   /// - Parameter keepsColors: Whether the colours and weights that a `Style` sets are kept.
   public func visible(keepsColors: Bool = false) -> String {

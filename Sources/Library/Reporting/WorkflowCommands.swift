@@ -1,13 +1,14 @@
 extension String {
-  /// The text without anything that the runner of GitHub Actions takes for a command: `::` at the beginning of a line, and
-  /// `##[` anywhere. The last character of each is spelt out.
+  /// The text with anything escaped that the GitHub Actions runner would treat as a workflow command: `::` at the
+  /// beginning of a line, and `##[` anywhere. Only the last character of each is escaped.
   ///
-  /// The runner trims spaces and compares by culture, which ignores some characters. So only visible ASCII counts here.
+  /// The runner trims spaces and uses culture-sensitive comparison, which ignores some characters. So only visible
+  /// ASCII characters count when looking for a command.
   ///
-  /// - Parameter isJSON: Whether to spell it as JSON does, so that the text keeps its value.
+  /// - Parameter isJSON: Whether to use JSON escapes, so that JSON text keeps its value.
   package func withoutWorkflowCommands(isJSON: Bool = false) -> String {
     var result = String.UnicodeScalarView()
-    // The last two characters that count; line feeds at the beginning of a line.
+    // The last two visible ASCII characters. Both are line feeds at the beginning of a line.
     var last: (Unicode.Scalar, Unicode.Scalar) = ("\n", "\n")
     for scalar in unicodeScalars {
       if scalar == ":" && last == ("\n", ":") || scalar == "[" && last == ("#", "#") && result.last != " " {

@@ -3,7 +3,7 @@ extension Ledger {
   package struct Counts: Equatable {
     package var passed: Int = 0
     package var failed: Int = 0
-    /// Models that were due, but have neither passed nor failed.
+    /// The number of models that should have been checked, but have neither passed nor failed.
     package var open: Int = 0
     package var nightly: Int = 0
     package var onlyProved: Int = 0

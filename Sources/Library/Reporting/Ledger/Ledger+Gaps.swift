@@ -37,7 +37,7 @@ extension Ledger {
     }
   }
 
-  /// The work that was skipped or never evaluated, and of which no report or error message tells.
+  /// The work that was skipped or never evaluated, and that no report or error message mentions.
   ///
   /// A property is listed if no model of its specification has checked it.
   package var gaps: [Gap] {
@@ -64,7 +64,7 @@ extension Ledger {
   private static func gap(of entry: Entry, in file: Entry) -> Gap? {
     let names = entry.kind == .file ? [] : [entry.name]
     switch entry.outcome {
-    // An interruption is recorded as an event, as an error is.
+    // Like an error, an interruption is reported by its own event.
     case .checked, .violated, .partlyChecked, .failed, .skipped(.interrupted): return nil
     case .skipped(let reason):
       return Gap(file: file.name, kind: entry.kind, names: names, isSkipped: true, reason: reason)
@@ -75,7 +75,7 @@ extension Ledger {
 }
 
 extension Ledger.Entry {
-  /// The property entries of this file or specification that deserve a mention beside the results of its models.
+  /// The unchecked properties of this file or specification that should be listed alongside the results of its models.
   fileprivate var uncheckedProperties: [Ledger.Entry] {
     let ofSpecifications = parts.filter { $0.kind == .specification }.flatMap(\.uncheckedProperties)
     let properties = parts.filter { $0.kind == .model && $0.hasReport }.flatMap(\.parts).filter { $0.kind == .property }

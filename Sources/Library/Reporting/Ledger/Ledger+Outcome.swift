@@ -1,15 +1,15 @@
 extension Ledger {
-  /// What became of an entry.
+  /// The result of an entry's work.
   package enum Outcome: Hashable, Sendable {
     case checked
-    /// A property is violated, or a model has another result than it expects. The status is `success` for a violation
-    /// that the model expects.
+    /// A property is violated, or a model's result differs from its expectation. The status is `success` for a
+    /// violation that the model expects.
     case violated(Status)
     /// The work was begun and found nothing wrong, but was not completed.
     case partlyChecked(Reason)
     /// The work was deliberately not begun.
     case skipped(Reason)
-    /// The work was due, but nothing was evaluated.
+    /// The work should have been done, but nothing was evaluated.
     case neverEvaluated(Reason)
     /// An error prevented the work, for example a file that does not compile.
     case failed(Status)

@@ -1,10 +1,10 @@
 import DistCheckKernel
 
-// How the report of a search or a simulation closes the entry of its model, and those of its properties.
+// Closes the ledger entries of a model and its properties, using the report of a search or a simulation.
 extension Ledger.Entry {
   /// Closes a model with the report of its search.
   ///
-  /// A property that the model declares, but on which the report is silent, stays open.
+  /// A property stays open if the model declares it but the report does not mention it.
   ///
   /// - Parameter traits: Nil if the settings of the model are not known.
   package func close(with report: Report, _ traits: ModelTraits?) {
@@ -64,7 +64,7 @@ extension Ledger.Entry {
   }
 }
 
-/// Translates the verdicts of a search on its properties into outcomes.
+/// Translates the property verdicts of a search into ledger outcomes.
 private struct PropertyOutcomes {
   let report: Report
 

@@ -1,4 +1,4 @@
-/// The list of everything that a command was asked to check, with what became of each item.
+/// The list of everything that a command was asked to check, with the outcome of each item.
 ///
 /// A command opens an entry before it does the work, and closes the entry with an ``Outcome`` afterwards. The exit code,
 /// the counts of the summary and the lists of skipped work all come from the ledger. An entry that nobody closes counts
@@ -103,7 +103,7 @@ extension Ledger {
     /// The models in this entry, or the entry itself if it is a model.
     package var models: [Entry] { kind == .model ? [self] : parts.flatMap(\.models) }
 
-    /// What became of the entry. A file or a specification that was not closed takes its outcome from its models.
+    /// The outcome of the entry. A file or a specification that was not closed takes its outcome from its models.
     package var outcome: Outcome {
       if let closing { return closing }
 

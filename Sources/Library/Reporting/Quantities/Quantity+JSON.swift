@@ -14,13 +14,13 @@ extension Quantity: JSONRecord {
 
   private var confidence: Double? { runs == nil ? nil : Self.confidence }
 
-  /// The value under a scheduler that was asked for. If only one of the two is set, it stands for both.
+  /// The value under a scheduler that was asked for. If only one of the two values is set, it is used for both.
   private subscript(scheduler: Question.Scheduler) -> Interval? {
     get { question.schedulers.contains(scheduler) ? scheduler == .least ? value?.least : value?.greatest : nil }
     set { if let newValue { value = Range(least: value?.least ?? newValue, greatest: newValue) } }
   }
 
-  /// Without the text form of the states of its traces.
+  /// The quantity without the text form of the states in its traces.
   var published: Quantity {
     var copy = self
     for schedule in schedules.indices {
@@ -33,7 +33,7 @@ extension Quantity: JSONRecord {
 }
 
 extension Double {
-  /// JSON has no infinity.
+  /// The number, or nil if it is not finite. JSON cannot represent infinity.
   fileprivate var finite: Double? { isFinite ? self : nil }
 }
 

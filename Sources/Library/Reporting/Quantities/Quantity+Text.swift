@@ -1,21 +1,24 @@
 import DistCheckKernel
 
-/// A number with so many significant digits: `0.3828125`, `4.482059e-8`.
+/// Formats a number with `count` significant digits: `0.3828125`, `4.482059e-8`.
 package func decimal(_ number: Double, digits count: Int = 7, _ rule: FloatingPointRoundingRule = .toNearestOrEven)
   -> String
 {
   guard number.isFinite else { return number < 0 ? "-∞" : "∞" }
   if number == 0 { return "0" }
   if number < 0 { return "-" + decimal(-number, digits: count, rule == .up ? .down : rule == .down ? .up : rule) }
-  // Swift prints the shortest text that reads as the same number. That of a neighbour lies on the safe side.
+
+  // Swift prints the shortest text that parses back to the same number, which may be slightly too high or too low. For
+  // directed rounding, the text of the neighbouring number is on the safe side.
   let isShort = number < 1e15 && (number * 1024).rounded() == number * 1024 && "\(number)".count < 16
   let parts = "\(isShort ? number : rule == .up ? number.nextUp : rule == .down ? number.nextDown : number)".split(
     separator: "e")
   let all = parts[0].filter(\.isNumber)
   var digits = all.drop { $0 == "0" }
-  // Of the first digit.
+  // The decimal exponent of the first significant digit.
   var exponent =
     parts[0].prefix { $0 != "." }.count - 1 - (all.count - digits.count) + (parts.count > 1 ? Int(parts[1]) ?? 0 : 0)
+
   if digits.count > count {
     let rest = digits.dropFirst(count)
     let goesUp = rule == .up ? rest.contains { $0 != "0" } : rule != .down && rest.first ?? "0" >= "5"
@@ -23,6 +26,7 @@ package func decimal(_ number: Double, digits count: Int = 7, _ rule: FloatingPo
     if digits.count > count { exponent += 1 }
   }
   while digits.count > 1 && digits.last == "0" { digits.removeLast() }
+
   if exponent < -5 || exponent >= max(count, 9) {
     return "\(digits.prefix(1))\(digits.count > 1 ? "." : "")\(digits.dropFirst())e\(exponent)"
   }
@@ -32,12 +36,12 @@ package func decimal(_ number: Double, digits count: Int = 7, _ rule: FloatingPo
 }
 
 extension Quantity.Interval {
-  /// Longer fractions are left to JSON.
+  /// The length of the longest fraction that the text shows. Longer fractions appear only in JSON.
   private static let longest = 40
 
-  /// `48/7 ≈ 6.857143`, `[255.828, 255.8283]`, or `≈ 1 - 9.5e-10`.
+  /// The interval as text: `48/7 ≈ 6.857143`, `[255.828, 255.8283]`, or `≈ 1 - 9.5e-10`.
   ///
-  /// - Parameter isBrief: Whether a number is to stand without its fraction.
+  /// - Parameter isBrief: Whether to show only the decimal number, without the exact fraction.
   package func text(digits: Int = 7, isBrief: Bool = false) -> String {
     if complement != nil {
       guard let exact, rest.lower.isNormal else { return "1 - \(rest.text(digits: digits))" }
@@ -65,7 +69,7 @@ extension Quantity {
     return range.isSpread ? "from \(text(range.least)) to \(text(range.greatest))" : text(range.whole)
   }
 
-  /// Its value, for a table.
+  /// The value as text for a table.
   package func valueText(isBrief: Bool = false) -> String {
     guard let value else { return points.isEmpty ? "not known" : "a distribution" }
     let (text, only) = (text(value, isBrief: isBrief), question.schedulers.count == 1 && hasChoices && !isBrief)
@@ -76,7 +80,7 @@ extension Quantity {
     return only ? "\(text), the \(question.schedulers[0].rawValue)" : text
   }
 
-  /// The claims that it violates, or that are still open.
+  /// A clause that lists the quantity's claims if its verdict is violated or inconclusive. Otherwise it is empty.
   package var claimText: String {
     guard question.kind != .almostSurely, [.violated, .inconclusive].contains(verdict), !question.claims.isEmpty else {
       return ""
@@ -101,7 +105,8 @@ extension Quantity {
 extension [Quantity] {
   private var known: [Quantity] { filter { $0.verdict != .leftOut } }
 
-  /// A line for each, and what the numbers rest on. A note that all share stands once.
+  /// A line for each quantity, followed by the assumptions behind the numbers. A note that all quantities share appears
+  /// only once.
   package func text(_ style: Style) -> [String] {
     let common = known.count > 1 ? known[0].notes.filter { note in known.allSatisfy { $0.notes.contains(note) } } : []
     var lines = known.flatMap { quantity in
@@ -112,12 +117,12 @@ extension [Quantity] {
     return lines + (schedulerNote.map { [style.dim($0)] } ?? [])
   }
 
-  /// The same without the notes.
+  /// A line for each quantity, without the notes.
   package func valueLines(_ style: Style) -> [String] {
     known.flatMap { $0.lines(style, width: nameWidth) }
   }
 
-  /// The notes alone.
+  /// The notes of all quantities, without their values.
   package var notes: [String] {
     let notes = known.flatMap { quantity in
       quantity.notes.map { note in known.allSatisfy { $0.notes.contains(note) } ? note : "\(quantity.name): \(note)" }
@@ -160,9 +165,10 @@ extension Quantity.Schedule {
   }
 }
 
-/// The table of a sweep with a column for each quantity, and what the numbers rest on.
+/// The table of a sweep, with a column for each quantity, followed by the assumptions behind the numbers.
 ///
-/// - Parameter quantities: By row; the first row has the headings.
+/// - Parameter quantities: The quantities of each row. The first entry belongs to the row of headings, and has no
+///   cells.
 func sweepTable(_ rows: [[String]], _ quantities: [[Quantity]], _ style: Style) -> [String] {
   let all: [Quantity] = Array(quantities.joined())
   let names = all.map(\.name).withoutRepetitions

@@ -6,12 +6,12 @@ package struct Quantity: Equatable, Sendable {
   package struct Interval: Equatable, Sendable {
     package var lower: Double
     package var upper: Double
-    /// `48/7` or `∞`.
+    /// The exact value, such as `48/7` or `∞`.
     package var exact: String?
-    /// For a number just below 1, bounds on what it lacks.
+    /// For a number just below 1, bounds on its distance from 1.
     package var complement: ClosedRange<Double>?
 
-    /// Bounds on 1 minus any number.
+    /// Bounds on 1 minus the number, whether or not `complement` is set.
     package var rest: Interval {
       Interval(lower: complement?.lowerBound ?? 1 - upper, upper: complement?.upperBound ?? 1 - lower)
     }
@@ -21,7 +21,7 @@ package struct Quantity: Equatable, Sendable {
     }
   }
 
-  /// A number under the schedulers that make it least and greatest.
+  /// The values of a number under the minimising and the maximising scheduler.
   package struct Range: Equatable, Sendable {
     package var least: Interval
     package var greatest: Interval
@@ -29,7 +29,7 @@ package struct Quantity: Equatable, Sendable {
     package init(least: Interval, greatest: Interval) { (self.least, self.greatest) = (least, greatest) }
     package init(_ value: Interval) { (least, greatest) = (value, value) }
 
-    /// The interval that contains it under all schedulers.
+    /// The interval that contains the number under all schedulers.
     package var whole: Interval {
       var whole = Interval(
         lower: least.lower, upper: greatest.upper, exact: least.exact == greatest.exact ? least.exact : nil)
@@ -39,7 +39,7 @@ package struct Quantity: Equatable, Sendable {
       return whole
     }
 
-    /// Whether it is proved that schedulers make a difference.
+    /// Whether the value provably depends on the scheduler.
     package var isSpread: Bool {
       least.upper < greatest.lower || least.complement != nil && least.rest.lower > greatest.rest.upper
         || least.exact != nil && greatest.exact != nil && least.exact != greatest.exact
@@ -70,14 +70,14 @@ package struct Quantity: Equatable, Sendable {
       package init(probability: Double, trace: Report.Trace) { (self.probability, self.trace) = (probability, trace) }
     }
 
-    /// Nil where there is no choice, or where the paths may be of different schedulers.
+    /// Nil if there is no choice to make, or if the paths may belong to different schedulers.
     package var scheduler: Question.Scheduler?
-    /// In the first states that have a choice.
+    /// The decisions in the first states that have a choice.
     package var decisions: [Decision] = []
     package var omittedDecisions = 0
-    /// Whether its paths end at the goal, or else where they have missed it.
+    /// Whether the paths end at the goal. Otherwise they end where they have missed it.
     package var reachesGoal: Bool
-    /// The most probable first.
+    /// The paths, with the most probable first.
     package var paths: [Path] = []
 
     package init(scheduler: Question.Scheduler?, reachesGoal: Bool) {
@@ -92,12 +92,12 @@ package struct Quantity: Equatable, Sendable {
   package var points: [Point] = []
   /// Whether the model has choices, and whether only fair schedulers count.
   package var (hasChoices, assumesFairness) = (false, false)
-  /// Of an estimate: the number of runs. Its interval is then a confidence interval.
+  /// For an estimate, the number of runs. The value is then a confidence interval.
   package var runs: Int?
-  /// Why it is infinite, wide, or not known.
+  /// Explanations of why the value is infinite, imprecise or unknown.
   package var notes: [String] = []
   package var schedules: [Schedule] = []
-  /// How many significant digits text shows.
+  /// The number of significant digits that the text report shows.
   package var digits = 7
 
   package static let confidence = 0.99
@@ -114,7 +114,7 @@ package struct MarkovSummary: Equatable, Sendable {
   /// Why states were left unexplored.
   package var stopReason: StopReason?
   package var (choices, branches) = (0, 0)
-  /// For exploring and solving.
+  /// The time spent on exploring and solving the model.
   package var seconds: Double
 
   package init(states: Int, isContinuous: Bool, stopReason: StopReason?, seconds: Double) {

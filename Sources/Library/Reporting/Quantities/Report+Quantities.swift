@@ -1,13 +1,13 @@
 import DistCheckKernel
 
 extension Report {
-  /// The violated quantity that is shown: the expected one, if it is among them.
+  /// The violated quantity that the report shows. If the model expects one of the violations, that one is chosen.
   package var violatedQuantity: Quantity? {
     let violated = quantities.filter { $0.verdict == .violated }
     return violated.first { expectation.outcome == "violates \"\($0.name)\"" } ?? violated.first
   }
 
-  /// Takes the quantities that the command has computed into the verdict and the expectation.
+  /// Stores the quantities that the command has computed, and updates the verdict and the expectation to match.
   package mutating func settle(_ answers: [Quantity], stopReason reason: StopReason?) {
     quantities = answers
     func isExpected(_ quantity: Quantity) -> Bool { expectation.outcome == "violates \"\(quantity.name)\"" }
@@ -27,7 +27,7 @@ extension Report {
     }
   }
 
-  /// The quantities, and what the verdicts on the other properties mean beside them.
+  /// Lines with the quantities, and a note on how the other properties treat random draws.
   package func quantityLines(_ style: Style) -> [String] { quantities.text(style) + chanceNotes.map(style.dim) }
 
   package var chanceNotes: [String] {

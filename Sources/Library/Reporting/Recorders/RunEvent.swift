@@ -15,19 +15,19 @@ public enum RunEvent {
   case proved(ProofReport)
   /// Whether formulas and compiled code agree.
   case agreement(AgreementReport)
-  /// Why an action is disabled or a property is false, or what each guard does.
+  /// An explanation of why an action is disabled or a property is false, or of what each guard does.
   case explained([ExplanationReport], of: String)
   /// Which of the fallacies of distributed computing break a model.
   case fallacies(FallaciesReport)
-  /// Which small changes to a specification its properties notice.
+  /// The result of mutation testing: which small changes to a specification are caught by its properties.
   case mutated(MutationReport)
   /// An execution was replayed.
   case replayed(Replay)
   case notChecked(NotChecked)
   /// The verdict on a model is withdrawn, because another build disagrees.
   case revised(Report)
-  /// The last event: how many models were as expected, how many have failed, and how many nightly models were left out.
-  /// A model without a verdict is in none of these counts.
+  /// The last event. It counts the models that passed, the models that failed, and the nightly models that were left
+  /// out. A model without a verdict is in none of these counts.
   case ended(passed: Int, failed: Int, leftOut: Int = 0)
 
   /// A model, as its file describes it.
@@ -50,16 +50,16 @@ public enum RunEvent {
 
   /// The circumstances of a run.
   public struct Context {
-    /// The overridden constants and their values. In a sweep, those of this combination.
+    /// The overridden constants and their values. In a sweep, these are the values of the current combination.
     public var values: [(name: String, value: String)]
     /// Whether the user chose this model, instead of all models of the file.
     public var isChosen: Bool
     /// The commands that replay the counterexample, and that resume a stopped search.
     public var replayCommand: String?
     public var resumeCommand: String?
-    /// The command that replays an execution, if its token follows.
+    /// The start of a replay command. Appending a replay token completes it.
     package var replayPrefix = ""
-    /// Nil in the shards of earlier releases.
+    /// The settings of the model. Nil in the shards of earlier releases.
     package var traits: ModelTraits?
     /// The entry of this run in the ledger, if the command keeps one.
     package var entry: Ledger.Entry?

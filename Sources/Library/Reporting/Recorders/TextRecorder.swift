@@ -1,22 +1,22 @@
 import DistCheckKernel
 
-/// Text for a person: the name of each file, under it a verdict for each model, and counterexamples.
+/// Prints the text report: the name of each file, followed by the verdict and any counterexample of each model.
 public final class TextRecorder: Recorder {
-  /// The details that the user wants to see beside the verdicts.
+  /// The details that the user wants to see in addition to the verdicts.
   public struct Options {
-    /// Whole states in traces, not only what changed.
+    /// Whether traces show whole states, instead of only the changes.
     public var isFull = false
-    /// How often each action was enabled and taken, or the statistics of a simulation.
+    /// Whether to show how often each action was enabled and taken, or the statistics of a simulation.
     public var showsCoverage = false
-    /// The `Sometimes` properties to which a path is wanted.
+    /// The `Sometimes` properties for which the user has asked for a witness path.
     public var witnesses: [String] = []
-    /// Draws a trace, given its indentation; nil for a list of steps.
+    /// Draws a trace at the given indentation. If this is nil, traces are printed as lists of steps.
     public var drawing: ((Report.Trace, _ indent: Int) -> [String])?
     /// The width that lines should fit.
     public var columns = 100
     /// Whether the output ends with the number of models.
     public var countsModels = true
-    /// Ends that line, if there is room.
+    /// Text that is appended to the line with the model counts, if there is room.
     package var hint = ""
     /// Whether each report lists the features of its search, and those that were turned off.
     package var showsPlan: Bool = false
@@ -30,14 +30,14 @@ public final class TextRecorder: Recorder {
   /// The file whose name was printed last.
   private var file: String?
   private var sweep: Sweep?
-  /// Says at the end of the run which models are open or were skipped.
+  /// The ledger, from which the end of the report lists the inconclusive and skipped models.
   package var ledger: Ledger = Ledger()
 
   private struct Sweep {
     var model: String
     var file: String
     var rows: [[String]]
-    /// By row, what it has for each quantity.
+    /// The quantities of each row, by row index.
     var quantities: [Int: [Quantity]] = [:]
   }
 
@@ -103,7 +103,7 @@ public final class TextRecorder: Recorder {
     for line in lines { write(String(repeating: " ", count: indent) + line) }
   }
 
-  /// Sentences, which can go on in the next line.
+  /// Prints sentences, wrapping them if they are too wide.
   private func say(_ lines: [String], indent: Int) {
     for line in lines {
       let text = String(repeating: " ", count: indent) + line.visible(keepsColors: style.isColored)
@@ -134,13 +134,16 @@ public final class TextRecorder: Recorder {
         + report.remarks(style), indent: 4)
     if options.showsPlan { say(report.facts.plan.lines.map(style.dim), indent: 4) }
     for quantity in report.quantities { showSchedules(of: quantity, context) }
+
     say(report.facts.size?.text(style) ?? [], indent: 4)
     if let command = context.resumeCommand { write("    continue with: \(command)") }
     if options.showsCoverage { write(report.coverageTable() + report.conditionList(style), indent: 4) }
     showWitnesses(report)
+
     if context.isChosen, report.verdict == .holds, let trace = report.scenario?.trace {
       show(trace, nil, of: report.specification, context)
     }
+
     guard let trace = report.counterexample else { return }
     if report.expectation.isMet && !context.isChosen {
       let states = "\(trace.length) \(trace.length == 1 ? "state" : "states")"
@@ -171,7 +174,7 @@ public final class TextRecorder: Recorder {
       write(schedule.decisionLines, indent: 6)
       for (index, path) in schedule.paths.enumerated() {
         write("      \(schedule.title(ofPath: index)):")
-        // The others are told by their steps alone.
+        // By default, paths after the first show only the titles of their steps.
         let titles = path.trace.steps.dropFirst().map(\.title)
         let brief = titles.prefix(12).joined(separator: ", ") + (titles.count > 12 ? ", … (\(titles.count) steps)" : "")
         write(index == 0 || options.isFull || titles.isEmpty ? lines(of: path.trace) : [brief], indent: 8)
@@ -234,7 +237,7 @@ public final class TextRecorder: Recorder {
     write("  \(style.heading(sweep.model))")
     let quantities = sweep.rows.indices.map { sweep.quantities[$0] ?? [] }
     guard quantities.contains(where: { !$0.isEmpty }) else { return write(table(sweep.rows), indent: 4) }
-    // The quantities take the place of all counts but the first.
+    // The quantities replace all counts except the number of distinct states.
     write(sweepTable(sweep.rows.map { $0.dropLast(4) }, quantities, style), indent: 4)
   }
 }
