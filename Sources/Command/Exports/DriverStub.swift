@@ -1,6 +1,6 @@
 import DistCheckReporting
 
-/// A driver that runs as it is, and has a branch to fill in for each action.
+/// The source code of a skeleton driver. It runs unchanged, and has a branch to fill in for each action.
 package enum DriverStub: String, CaseIterable, Sendable {
   case python, go, rust, java, javascript, swift
 
@@ -15,9 +15,9 @@ package enum DriverStub: String, CaseIterable, Sendable {
     }
   }
 
-  /// - Parameter examples: A `state`, and the `actions` with their arguments.
+  /// - Parameter examples: An object with an example `state`, and the `actions` with example arguments.
   package func text(for specification: String, examples: JSON) -> String {
-    // Java reads an escape even in a comment.
+    // Java interprets Unicode escapes even inside comments.
     func comment(_ text: String) -> String { text.visible().replacing("\\u", with: "\\ u") }
     let values = ["specification": comment(specification.shellPath), "state": comment(examples["state"].description)]
     var (text, repeated) = ("", "")

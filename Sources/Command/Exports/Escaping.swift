@@ -2,13 +2,14 @@ import DistCheckReporting
 import DistCheckXML
 
 extension String {
-  /// A number in hexadecimal, with zeros before it up to that many digits.
+  /// Formats a number in hexadecimal, padded with leading zeros to at least `digits` digits.
   init(hexadecimal number: some BinaryInteger, digits: Int, uppercase: Bool = true) {
     let text = String(number, radix: 16, uppercase: uppercase)
     self = String(repeating: "0", count: Swift.max(0, digits - text.count)) + text
   }
 
-  /// The string as text, or as a quoted attribute, of HTML or XML. Control characters are spelt out, such as `\u{1B}`.
+  /// The string escaped for HTML or XML text, or for a quoted attribute. Control characters are spelt out, such as
+  /// `\u{1B}`.
   var escapedForMarkup: String { visible().escapedForXML(apostrophes: true) }
 
   /// The string as literal text in Markdown: a backslash precedes each character that could be markup.

@@ -1,12 +1,14 @@
 import DistCheckReporting
 
 extension Run {
-  /// A table of properties by models for each file, a table of all models, and each problem with its trace: for a comment, a wiki, or the summary of a job.
+  /// The results as Markdown, for a comment, a wiki or a CI job summary. It has a table of properties by model for each
+  /// file, a table of all models, and each problem with its trace.
   ///
-  /// - Parameter limit: The greatest size in bytes. What does not fit is left out, the tables of properties first.
+  /// - Parameter limit: The maximum size in bytes. Parts that do not fit are left out, starting with the property
+  ///   tables.
   public func markdown(limit: Int = .max) -> String {
     let head = "| model | result | states | time |\n|---|---|--:|--:|\n"
-    // The rest is for the last line.
+    // Reserve 60 bytes for the last line, which says how much was left out.
     var (room, leftOut) = (limit - head.utf8.count - 60, 0)
     if room < 0 { return "" }
     func fitting(_ part: String) -> String {

@@ -16,6 +16,7 @@ extension ModelRun {
     remarks += resumeCommand.map { ["continue with: \($0)"] } ?? []
     (seconds, quantities) = (report.seconds + (report.markov?.seconds ?? 0), report.quantities)
     states = report.distinctStates
+
     properties = report.properties.map {
       let verdict = UnreachedAssertions(in: report).contains($0) ? "never-evaluated" : $0.verdict.rawValue
       return Property(name: $0.name, kind: $0.kind.rawValue, verdict: verdict, line: $0.line, file: $0.file)
@@ -27,6 +28,7 @@ extension ModelRun {
         isIdle: report.isComplete && action.coverage.enabled == 0 && !action.isOptional && action.fault == nil,
         file: action.file)
     }
+
     let shown = report.violatedProperty?.name
     exhibits = report.properties.compactMap { property -> Exhibit? in
       guard let trace = property.trace else { return nil }
@@ -44,6 +46,7 @@ extension ModelRun {
     if let index = exhibits.firstIndex(where: { $0.replayCommand != nil }) {
       exhibits.insert(exhibits.remove(at: index), at: 0)
     }
+
     if let scenario = report.scenario {
       // Nothing was searched, so there is no coverage.
       actions = []
@@ -55,6 +58,7 @@ extension ModelRun {
       }
     }
     add(report.fault, replayCommand)
+
     if status == .passed { return }
     if report.verdict == .violated {
       for property in report.properties where property.verdict == .violated {
@@ -63,6 +67,7 @@ extension ModelRun {
         addViolation(property.kind, property.name, line: property.line, file: property.file, property.trace)
       }
     }
+
     for quantity in quantities where quantity.verdict == .violated {
       let violation = "violates \"\(quantity.name)\""
       if report.expectation.outcome == violation { continue }
@@ -75,9 +80,9 @@ extension ModelRun {
     addMismatches(report.expectation.mismatches)
   }
 
-  /// Shows the most probable paths of its quantities.
+  /// Adds the most probable paths of the model's quantities as exhibits.
   ///
-  /// - Parameter command: Replays an execution, if its token follows.
+  /// - Parameter command: The start of a replay command. Appending a replay token completes it.
   mutating func addPaths(replayedBy command: String) {
     for quantity in quantities {
       for schedule in quantity.schedules {
@@ -105,6 +110,7 @@ extension ModelRun {
     remarks = report.counts() + report.quantities.text(.plain) + report.remarks(.plain)
     quantities = report.quantities
     seconds = report.seconds
+
     properties = report.properties.map {
       Property(name: $0.name, kind: $0.kind.rawValue, verdict: $0.verdict.rawValue, line: $0.line, file: $0.file)
     }
@@ -113,6 +119,7 @@ extension ModelRun {
         name: $0.name, line: $0.line, fault: nil, enabled: $0.enabled, taken: $0.taken, newStates: nil,
         isIdle: $0.enabled == 0 && !$0.isOptional && report.verdict == .inconclusive, file: $0.file)
     }
+
     for property in report.properties {
       guard let trace = property.trace, property.verdict == .violated else { continue }
       let violation = Self.violation(property.kind, property.name)
@@ -125,11 +132,12 @@ extension ModelRun {
         addViolation(property.kind, property.name, line: property.line, file: property.file, trace)
       }
     }
+
     add(report.fault, replayCommand)
     addMismatches(report.expectation.mismatches)
   }
 
-  /// Which changes to a specification its properties notice.
+  /// The result of mutation testing.
   init(_ report: MutationReport, isStrict: Bool) {
     (specification, model, verdict) = (report.specification, "mutants", report.summary(.plain))
     let outcome = DistCheckReporting.Status(of: report, isStrict: isStrict)
@@ -144,7 +152,7 @@ extension ModelRun {
     addMismatches([])
   }
 
-  /// Something that could not be checked.
+  /// The result for a model or file that could not be checked.
   public init(_ model: RunEvent.NotChecked) {
     specification = model.specification
     self.model = model.model
@@ -196,8 +204,8 @@ extension ModelRun {
     kind == .deadlock ? "deadlocks" : "violates \"\(name)\""
   }
 
-  /// Adds a finding such as `violates "consistent" because phase[rm1] = aborted`. A property without a line of its own
-  /// gets that of the last step's action.
+  /// Adds a finding such as `violates "consistent" because phase[rm1] = aborted`. If the property has no source line,
+  /// the finding uses the line of the last step's action.
   private mutating func addViolation(
     _ kind: CheckResult.Property.Kind, _ name: String, line: Int?, file: String?, _ trace: Report.Trace?
   ) {
@@ -210,7 +218,7 @@ extension ModelRun {
         file: line == nil ? action?.file : file))
   }
 
-  /// The evaluation error, if there was one.
+  /// Adds the exhibit and the finding for an evaluation error, if there was one.
   private mutating func add(_ fault: Report.Fault?, _ replayCommand: String?) {
     guard let fault else { return }
     let message = "\(fault.place): \(fault.message)"
@@ -227,7 +235,8 @@ extension ModelRun {
     findings.append(Finding(rule: "fault", message: message, line: fault.line, trace: fault.trace, file: fault.file))
   }
 
-  /// Findings other than violated properties and evaluation errors.
+  /// Adds a finding for an unmet expectation or an inconclusive result, if the model did not pass and has no other
+  /// findings.
   private mutating func addMismatches(_ mismatches: [String]) {
     guard status != .passed, findings.isEmpty else { return }
     let mismatch = Finding(rule: "expectation", message: mismatches.joined(separator: "; "))

@@ -2,9 +2,11 @@ import DistCheckReporting
 import DistCheckXML
 import Foundation
 
-/// The quantities of a run as curves: each over the constant that a sweep varies, and each distribution over time.
+/// Plots the quantities of a run. Each quantity is plotted against the constant that a sweep varies, and each
+/// distribution against time.
 ///
-/// A band reaches from the least value to the greatest, so it shows both schedulers and wide intervals.
+/// A band covers the range from the least value to the greatest, so it shows both the effect of schedulers and
+/// imprecise results.
 package struct Plot {
   private typealias Band = (x: Double, lower: Double, upper: Double)
 
@@ -17,15 +19,16 @@ package struct Plot {
     var title: String
     var axis: String
     var curves: [Curve] = []
-    /// The names of the values of a constant that is no number.
+    /// The labels of the horizontal axis, if the constant is not numeric.
     var names: [String] = []
     /// Whether values stay the same from one point to the next.
     var hasSteps = false
     var isDistribution = false
-    /// Whether it shows 1 minus each value, on a logarithmic axis.
+    /// Whether the panel shows 1 minus each value, on a logarithmic axis.
     var isComplement = false
 
-    /// The panels that show it: near 1 its complement, and for a distribution also its tail.
+    /// The panels to draw for this data. Values near 1 are shown as their complement, and a distribution also gets a
+    /// panel for its tail.
     var views: [Panel] {
       var complement = self
       (complement.isComplement, complement.title) = (true, isDistribution ? "\(title): tail" : "1 - \(title)")
@@ -52,7 +55,7 @@ package struct Plot {
 
   private var panels: [Panel] = []
   private static let (width, height) = (440.0, 300.0)
-  /// Okabe and Ito's, which people with any colour vision can tell apart.
+  /// The Okabe-Ito palette, whose colours can be told apart with any kind of colour vision.
   private static let colors = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000000"]
 
   package init(_ run: Run) {
@@ -60,19 +63,22 @@ package struct Plot {
       let parts = text.split(separator: "/").compactMap { Double($0) }
       return parts.first.map { parts.count == 2 ? $0 / parts[1] : $0 }
     }
+
     for model in run.models {
       let siblings = run.models.filter { $0.specification == model.specification }
       let counts = model.settings.map { setting in
         Set(siblings.compactMap { $0.settings.first { $0.name == setting.name }?.value }).count
       }
       let varied = model.settings.indices.filter { counts[$0] > 1 }
-      // The constant with the most values lies along the axis, and the others make curves of their own.
+      // The constant with the most values goes on the horizontal axis. Each combination of the others gets its own
+      // curve.
       let along = varied.max { counts[$0] < counts[$1] }
       func label(without left: Int?) -> String {
         let name = Set(siblings.map(\.model)).count > 1 ? [model.model ?? ""] : []
         return (name + varied.filter { $0 != left }.map { "\(model.settings[$0].name) = \(model.settings[$0].value)" })
           .joined(separator: ", ")
       }
+
       for quantity in model.quantities {
         for point in quantity.points {
           let panel = index(of: quantity.name, over: "time")
@@ -87,6 +93,7 @@ package struct Plot {
           number(text) ?? Double(panels[panel].names.firstIndex(of: text) ?? 0), value, to: label(without: along))
       }
     }
+
     panels = panels.flatMap(\.views)
   }
 
@@ -126,6 +133,7 @@ package struct Plot {
     func text(_ text: String, _ x: Double, _ y: Double, _ anchor: String, _ more: String = "") -> String {
       "<text x=\"\(x)\" y=\"\(y)\" text-anchor=\"\(anchor)\"\(more)>\(text.escapedForXML())</text>"
     }
+
     var elements = [
       text(
         panel.title + (up.isLogarithmic ? " (logarithmic)" : ""), 74, 20, "start",
@@ -139,6 +147,7 @@ package struct Plot {
     for (x, label) in across.ticks {
       elements += ["<path d=\"M\(x) \(height - 46)v4\" stroke=\"#888\"/>", text(label, x, height - 28, "middle")]
     }
+
     for (index, curve) in panel.curves.enumerated() {
       let (color, dashes) = (colors[index % colors.count], index < colors.count ? "" : " stroke-dasharray=\"5 3\"")
       let sorted = panel.bands(of: curve)
@@ -149,11 +158,12 @@ package struct Plot {
           }
         }
       }
+
       let (lower, upper) = (line(\.lower, sorted.indices), line(\.upper, sorted.indices))
       elements.append(
         "<polygon points=\"\((lower + upper.reversed()).joined(separator: " "))\" fill=\"\(color)\" opacity=\"0.15\"/>")
       for side: KeyPath<Band, Double> in lower == upper ? [\.lower] : [\.lower, \.upper] {
-        // No line leads to a value outside the scale, since its slope would mean nothing.
+        // Do not draw a line to a value outside the scale, since its slope would be meaningless.
         for part in sorted.indices.split(whereSeparator: { !up.contains(sorted[$0][keyPath: side]) }) {
           elements.append(
             "<polyline points=\"\(line(side, part).joined(separator: " "))\" fill=\"none\" stroke=\"\(color)\" stroke-width=\"1.5\"\(dashes)/>"
@@ -165,6 +175,7 @@ package struct Plot {
             "<circle cx=\"\(across[point.x])\" cy=\"\(y)\" r=\"2.5\" fill=\"\(fill)\" stroke=\"\(color)\"/>")
         }
       }
+
       guard panel.curves.count > 1 else { continue }
       let y = height + 4 + 16 * Double(index)
       elements += [

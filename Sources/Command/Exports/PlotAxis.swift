@@ -1,18 +1,19 @@
 import DistCheckReporting
 import Foundation
 
-/// Places numbers between two coordinates. It is logarithmic where they are positive and span three powers of ten.
+/// Maps numbers to positions between two coordinates. The axis is logarithmic if the numbers are positive and span
+/// three powers of ten.
 struct PlotAxis {
   let isLogarithmic: Bool
   private(set) var ticks: [(position: Double, label: String)] = []
-  /// Where ∞ is drawn, and 0 on a logarithmic axis: apart from the scale, and without a line of the grid.
+  /// The positions of ∞, and of 0 on a logarithmic axis. They are set apart from the scale, and have no grid line.
   private(set) var outliers: [(position: Double, label: String)] = []
   private let gap: Double
   private let (start, end): (Double, Double)
   /// The values at both ends; for a logarithmic axis, their exponents.
   private var (first, last): (Double, Double)
 
-  /// - Parameter names: Of the numbers 0, 1, 2, …, if they stand for names.
+  /// - Parameter names: The labels for the numbers 0, 1, 2, …, if these numbers represent names.
   init(
     _ numbers: [Double], from start: Double, to end: Double, names: [String] = [], beginsAtZero: Bool = false,
     prefersLogarithm: Bool = false
@@ -20,20 +21,24 @@ struct PlotAxis {
     let finite = numbers.filter { $0.isFinite && (!prefersLogarithm || $0 > 0) }
     var (least, most) = (finite.min() ?? 0, finite.max() ?? 1)
     (isLogarithmic, gap) = (least > 0 && (prefersLogarithm || most >= 1000 * least), end > start ? 24 : -24)
+
     let hasBottom = isLogarithmic ? numbers.contains { $0 <= 0 } : numbers.contains(-.infinity)
     if hasBottom { outliers.append((start, numbers.contains(-.infinity) ? "-∞" : "0")) }
     if numbers.contains(.infinity) { outliers.append((end, "∞")) }
     (self.start, self.end) = (hasBottom ? start + gap : start, numbers.contains(.infinity) ? end - gap : end)
+
     if isLogarithmic {
       (least, most) = (log10(least), log10(most))
     } else if beginsAtZero || least == most {
       (least, most) = (min(0, least), max(0, most))
     }
     if most - least < 1e-250 { most = least + 1 }
+
     let power = pow(10, log10((most - least) / 5).rounded(.down))
     var step = [1, 2, 5, 10].map { $0 * power }.first { (most - least) / $0 <= 7 } ?? power
     if isLogarithmic || finite.allSatisfy({ $0 == $0.rounded() }) && !beginsAtZero { step = max(1, step) }
     if !names.isEmpty { step = 1 }
+
     let lowest = Int((least / step + 1e-6).rounded(.down))
     let counts = lowest...max(lowest + 1, Int((most / step - 1e-6).rounded(.up)))
     (first, last) = (Double(counts.lowerBound) * step, Double(counts.upperBound) * step)

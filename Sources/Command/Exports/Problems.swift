@@ -20,7 +20,8 @@ extension Run {
     }
   }
 
-  /// GitLab's report on code quality, which merge requests show beside the lines: a subset of Code Climate's format.
+  /// The findings as a GitLab Code Quality report, which merge requests show next to the source lines. The format is a
+  /// subset of Code Climate's.
   public var codeQuality: String {
     let issues = findings.map { model, finding -> JSON in
       let lines = JSON.object(["begin": .integer(max(1, finding.line ?? 1))])
@@ -34,7 +35,8 @@ extension Run {
     return "\(JSON.array(issues))\n"
   }
 
-  /// Workflow commands of GitHub Actions, one a line: findings appear at their lines in the changed files.
+  /// The findings as GitHub Actions workflow commands, one per line. GitHub shows them at their lines in the changed
+  /// files.
   public var annotations: [String] {
     func escaped(_ text: String) -> String { text.replacingScalars(["%": "%25", "\r": "%0D", "\n": "%0A"]) }
     func property(_ text: String) -> String { escaped(text.visible()).replacingScalars([":": "%3A", ",": "%2C"]) }

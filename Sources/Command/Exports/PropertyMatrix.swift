@@ -1,15 +1,16 @@
 import DistCheckReporting
 
-/// The properties of a file by its models: what the terminal says of each property, and a mark for each model.
+/// A table of a file's properties by model. Each row has the terminal's summary of a property, and a mark for each
+/// model.
 struct PropertyMatrix {
   private let results: FileResults
-  /// By column, the index of its model in the run.
+  /// For each column, the index of its model in the run.
   private let indices: [Int]
 
   private static let legend =
     "✓ holds · ◆ fails in a model that is meant to fail · ✗ fails · ? not fully checked · empty: not checked"
 
-  /// One for each file of which some model was searched.
+  /// A matrix for each file in which at least one model was searched.
   static func all(of run: Run) -> [PropertyMatrix] {
     let files = Dictionary(grouping: run.models.indices.filter { run.models[$0].result != nil }) {
       run.models[$0].specification
@@ -41,17 +42,18 @@ struct PropertyMatrix {
       + results.hiddenDeadlocks
   }
 
-  /// Two specifications may mean different things by one name.
+  /// The property's name, followed by its specification if the file has several. Two specifications may use the same
+  /// name for different properties.
   private func name(of property: FileResults.PropertyResult) -> String {
     property.name + (results.hasSeveralSpecifications ? property.specification.map { " (\($0))" } ?? "" : "")
   }
 
-  /// With a star where the verdict of the model has a limit.
+  /// The symbol for a mark, with a star if the model's "holds" verdict is subject to a limit.
   private func sign(_ mark: FileResults.Mark, model: Int) -> String {
     mark.rawValue + (mark == .holds && results.models[model].report?.isLimited == true ? "*" : "")
   }
 
-  /// Columns have numbers, because names would make them too wide.
+  /// The table as Markdown. The columns are numbered, because model names would make them too wide.
   var markdown: String {
     let numbers = indices.indices.map { "\($0 + 1)" }
     let rows =

@@ -10,6 +10,7 @@ extension Run {
       case .inconclusive: .inconclusive
       case .nothingCompared: .notChecked
       }
+
     var model = ModelRun(
       specification: report.specification, model: report.model, status: status, verdict: report.conclusion)
     (model.remarks, model.seconds) = (report.remarks, report.seconds)
@@ -18,6 +19,7 @@ extension Run {
       let details = report.finding.map { $0.comparison + $0.explanation } ?? []
       model.findings = [Finding(rule: rule, message: report.conclusion, trace: report.finding?.trace, details: details)]
     }
+
     if let finding = report.finding, let trace = finding.trace {
       model.exhibits = [
         Exhibit(
@@ -28,6 +30,7 @@ extension Run {
     } else {
       model.remarks += report.finding?.explanation ?? []
     }
+
     self.init()
     models = [model]
   }

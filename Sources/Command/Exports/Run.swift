@@ -2,9 +2,10 @@ import DistCheckReporting
 
 /// The results of one run of the command, from which all exported files are made.
 public struct Run {
-  /// In the order in which they were checked.
+  /// The models, in the order in which they were checked.
   public var models: [ModelRun] = []
-  /// The work that was skipped or never evaluated without failing the run. A gap that fails it is among the models.
+  /// The work that was skipped or never evaluated without failing the run. A gap that fails the run is listed in
+  /// `models`.
   package var gaps: [Ledger.Gap] = []
 
   public init() {}
@@ -12,8 +13,8 @@ public struct Run {
   /// The models that did not pass.
   public var failures: [ModelRun] { models.filter { $0.status != .passed } }
 
-  /// The counterexample for formats that hold only one: that of the first unexpected result, or else the first of all.
-  /// A scenario stands in only where there is none.
+  /// The counterexample to use in formats that hold only one. It belongs to the first unexpected result, or else to the
+  /// first model that has one. A scenario is used only if there is no other trace.
   public var trace: Exhibit? {
     let firsts = (failures + models).compactMap(\.exhibits.first)
     return firsts.first { !$0.isScenario } ?? firsts.first
@@ -26,7 +27,7 @@ public struct ModelRun {
     /// Everything is as expected. This includes an expected violation.
     case passed
     case failed
-    /// The search was stopped, and nothing was wrong until then.
+    /// The search was stopped before it found anything wrong.
     case inconclusive
     case notChecked = "not checked"
   }
@@ -36,7 +37,7 @@ public struct ModelRun {
     public var kind: String
     public var verdict: String
     public var line: Int?
-    /// The companion file that has the line, or nil for the specification's own file.
+    /// The companion file that contains `line`, or nil for the specification's own file.
     package var file: String?
   }
 
@@ -45,13 +46,14 @@ public struct ModelRun {
     public var line: Int
     /// The kind of fault, if the action is a fault.
     public var fault: String?
-    /// How often it was enabled and taken, and how often that led to a new state, where that is known.
+    /// How often the action was enabled. `taken` counts how often it was taken, and `newStates` how often it led to a
+    /// new state, if that is known.
     public var enabled: Int
     public var taken: Int
     public var newStates: Int?
-    /// Whether it should have been enabled, and never was.
+    /// Whether the action was never enabled, although it should have been.
     public var isIdle: Bool
-    /// The companion file that has the line, or nil for the specification's own file.
+    /// The companion file that contains `line`, or nil for the specification's own file.
     package var file: String?
   }
 
@@ -62,17 +64,17 @@ public struct ModelRun {
   public var constants: [JSON.Member] = []
   /// In a sweep, the constants that differ from those of the model: `servers=5`.
   public var variation = ""
-  /// The same, each by itself.
+  /// The constants in `variation`, as separate names and values.
   var settings: [(name: String, value: String)] = []
   var quantities: [Quantity] = []
-  /// For the table of properties. Only a search has it.
+  /// The data for the table of properties. It is set only for a search.
   var result: FileResults.Model?
   public var status: Status
-  /// Whether it has passed by a violation that it expects. A tick beside that would read as "holds".
+  /// Whether the model passed because it has the violation that it expects. A tick would wrongly suggest "holds".
   var failsAsExpected = false
-  /// Whether a signal has skipped it, or an option has left out the violation that it expects.
+  /// Whether a signal caused the model to be skipped, or an option skipped the property that it is expected to violate.
   var isOpen = false
-  /// `violates "consistent" (as expected)`
+  /// The verdict as text, such as `violates "consistent" (as expected)`.
   public var verdict: String
   /// The statistics, and further remarks.
   public var remarks: [String] = []
@@ -84,10 +86,10 @@ public struct ModelRun {
   public var findings: [Finding] = []
   public var exhibits: [Exhibit] = []
 
-  /// `two terms`, or of a sweep `two terms, servers=5`.
+  /// The model's name, followed by its constants in a sweep: `two terms`, or `two terms, servers=5`.
   public var label: String? { model.map { variation.isEmpty ? $0 : "\($0), \(variation)" } }
 
-  /// `Specs/raft.swift: two terms`
+  /// The file and the label, such as `Specs/raft.swift: two terms`.
   public var title: String { label.map { "\(specification): \($0)" } ?? specification }
 
   /// The path of a companion or of the specification, without a leading `./`.
@@ -106,14 +108,14 @@ public struct Finding {
   public var trace: Report.Trace?
   /// Lines that follow the trace.
   var details: [String] = []
-  /// The companion file that has the line, or nil for the specification's own file.
+  /// The companion file that contains `line`, or nil for the specification's own file.
   package var file: String?
 
   /// Whether the check found no violation, but was incomplete or may have missed a deadlock.
   public var isWarning: Bool { rule == "inconclusive" || rule == "hidden-deadlock" }
   var level: String { isWarning ? "warning" : "error" }
 
-  /// The file that has the line.
+  /// The path of the file that contains `line`.
   func source(in model: ModelRun) -> String { file ?? model.specification }
 
   func text(in model: ModelRun) -> String { model.label.map { "\($0): \(message)" } ?? message }
@@ -121,7 +123,7 @@ public struct Finding {
 
 /// A counterexample, a witness that the user asked for, or a scenario that happens as written.
 public struct Exhibit {
-  /// `violates "consistent"`
+  /// What the execution shows, such as `violates "consistent"`.
   public var title: String
   public var specification: String
   public var model: String
@@ -133,6 +135,6 @@ public struct Exhibit {
   /// The expectation of a scenario with these steps, as Swift source: `.deadlocks`.
   var outcome: String?
   var isScenario = false
-  /// The values in which driven code differs, as a table with a heading.
+  /// The values on which the code under test differs from the specification, as a table with a heading row.
   var comparison: [[String]] = []
 }

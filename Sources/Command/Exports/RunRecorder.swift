@@ -3,10 +3,10 @@ import DistCheckReporting
 /// Collects the results of a run, for the files that are written at its end.
 public final class RunRecorder: Recorder {
   public private(set) var run = Run()
-  /// As `distcheck mutate --strict` does.
+  /// Whether an unnoticed mutant counts as a failure, as in `distcheck mutate --strict`.
   package var failsUnnoticedMutants = false
 
-  /// Says at the end of the run what was skipped or never evaluated.
+  /// The ledger, which tells the recorder at the end of the run what was skipped or never evaluated.
   package var ledger: Ledger = Ledger()
 
   public init() {}

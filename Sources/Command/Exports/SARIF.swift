@@ -1,14 +1,14 @@
 import DistCheckReporting
 import DistCheckRuntime
 
-/// The limits of GitHub's code scanning. It refuses a whole file that exceeds one.
+/// The limits of GitHub's code scanning, which rejects the whole file if any limit is exceeded.
 package struct SARIFLimits {
   package var results = 25_000
-  /// It takes 10,000 and shows 1,000 of its own choice.
+  /// The number of steps in a trace. GitHub accepts 10,000, but shows only 1,000 of its own choice.
   package var steps = 1_000
-  /// The limit is on the compressed file, which is never larger than this one.
+  /// The file size. GitHub's limit applies to the compressed file, which is never larger than the uncompressed one.
   package var bytes = 9_900_000
-  /// Unicode scalars of one message.
+  /// The number of Unicode scalars in one message.
   package var text = 20_000
 
   package init() {}
@@ -18,7 +18,7 @@ extension Run {
   /// Findings in the Static Analysis Results Interchange Format, version 2.1.0 (OASIS 2020). A counterexample is a code flow
   /// that steps through the declarations of its actions, with the state after each step.
   ///
-  /// The file stays within the limits of GitHub, and says what it leaves out for that.
+  /// The file stays within GitHub's limits, and says what it had to leave out to do so.
   public func sarif(version: String) -> String { sarif(version: version, limits: SARIFLimits()) }
 
   package func sarif(version: String, limits: SARIFLimits) -> String {
@@ -29,7 +29,8 @@ extension Run {
     let driver = JSON.object([
       "name": "distcheck", "version": .string(version), "rules": .array(rules.map(writer.rule)),
     ])
-    // Errors get room before warnings, and all findings before any steps.
+
+    // Allocate space to errors before warnings, and to all findings before any trace steps.
     var room = limits.bytes - driver.description.utf8.count - 1_000
     var results: [Int: JSON] = [:]
     let order = all.indices.filter { !all[$0].finding.isWarning } + all.indices.filter { all[$0].finding.isWarning }
@@ -37,6 +38,7 @@ extension Run {
       let result = writer.result(all[index].finding, all[index].model)
       if Self.fits(result, in: &room) { results[index] = result }
     }
+
     var abridged = 0
     for index in order {
       guard let result = results[index], let trace = all[index].finding.trace else { continue }
@@ -45,10 +47,12 @@ extension Run {
       if let flow { results[index] = result.with("codeFlows", .array([flow.element])) }
       if flow?.offset != 0 { abridged += 1 }
     }
+
     var run = JSON.object([
       "tool": .object(["driver": driver]), "columnKind": "unicodeCodePoints",
       "results": .array(all.indices.compactMap { results[$0] }),
     ])
+
     var notices = gaps.map(writer.notice).filter { Self.fits($0, in: &room) }
     if results.count < all.count || abridged > 0 || notices.count < gaps.count {
       let text =
@@ -60,13 +64,14 @@ extension Run {
       let invocation = JSON.object(["executionSuccessful": true, "toolExecutionNotifications": .array(notices)])
       run = run.with("invocations", .array([invocation]))
     }
+
     let log = JSON.object([
       "$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0", "runs": .array([run]),
     ])
     return "\(log)\n"
   }
 
-  /// Takes the room for a value, with its key and commas, if there is that much.
+  /// Subtracts the size of a value, with its key and commas, from `room`. Returns false if the value does not fit.
   private static func fits(_ value: JSON, in room: inout Int) -> Bool {
     let size = value.description.utf8.count + 16
     if size > room { return false }
@@ -124,7 +129,7 @@ private struct SARIFWriter {
     ])
   }
 
-  /// Of a trace that is too long, both ends.
+  /// The trace as a code flow. If the trace is too long, only its two ends are kept.
   func codeFlow(_ trace: Report.Trace, _ model: ModelRun, withStates: Bool) -> JSON {
     let omitted = max(0, trace.steps.count - limits.steps)
     let gap = limits.steps / 2..<limits.steps / 2 + omitted

@@ -14,20 +14,22 @@ public struct SequenceDiagram: Equatable {
     /// Whether the step that removes the message from the network loses it.
     public var isLost = false
 
-    /// For a diagram that draws it where it arrives: when it was sent, if other steps lie in between.
+    /// A note that says when the message was sent, for diagrams that draw it at its arrival. Nil unless other steps
+    /// happened in between.
     var departure: String? { receivedAt.flatMap { $0 > sentAt + 1 ? "sent at \(sentAt + 1)" : nil } }
   }
 
   /// The processes: everything that takes a step, or sends or receives a message.
   public private(set) var processes: [String] = []
-  /// The name of each process with its roles, unless the name says these: `customer c0`.
+  /// The name of each process with its roles, such as `customer c0`. The roles are omitted if the name already shows
+  /// them.
   private(set) var headings: [String] = []
   /// The process that takes each step; nil if there is none, or if it is unknown.
   public private(set) var owners: [Int?] = []
-  /// In the order in which they were sent.
+  /// The messages, in the order in which they were sent.
   public private(set) var messages: [Message] = []
 
-  /// Quadratic in the number of messages that are on their way at a time.
+  /// Builds the diagram of a trace. The running time is quadratic in the number of messages.
   public init(_ trace: Report.Trace) {
     let interactions = trace.steps.map(\.interaction)
     processes = Self.sorted(
@@ -41,15 +43,17 @@ public struct SequenceDiagram: Equatable {
       let roles = trace.presentation.roles.filter { $0.first == name }.compactMap(\.last)
       return roles.allSatisfy(name.hasPrefix) ? name : "\(roles.joined(separator: ", ")) \(name)"
     }
+
     let processIndices = Dictionary(uniqueKeysWithValues: processes.enumerated().map { ($1, $0) })
     owners = interactions.map { $0.process.flatMap { processIndices[$0] } }
-    /// A message that does not say where it goes has no receiver before it is read.
+
+    /// The messages sent so far. A message without an address has no receiver until it is read.
     var sent: [(message: Interaction.Message, sender: Int?, step: Int, wasRead: Bool)] = []
     for (step, interaction) in interactions.enumerated() {
       for (position, message) in (interaction.received + interaction.dropped).enumerated() {
         // The shards of earlier releases do not say when a message was sent.
         let origin: Int? = trace.presentation.origins.dropFirst(step).first?.dropFirst(position).first ?? nil
-        // A message that stays on its network can have another receiver each time.
+        // A message that stays on its network can have a different receiver each time it is read.
         let alike = sent.indices.filter {
           sent[$0].message.text == message.text && sent[$0].message.sender == message.sender
             && (origin ?? sent[$0].step) == sent[$0].step
@@ -58,6 +62,7 @@ public struct SequenceDiagram: Equatable {
         let candidates = exact.isEmpty ? alike : exact
         guard let index = candidates.first(where: { !sent[$0].wasRead }) ?? candidates.last else { continue }
         sent[index].wasRead = true
+
         guard let sender = sent[index].sender,
           let receiver = message.receiver.flatMap({ processIndices[$0] }) ?? owners[step]
         else { continue }
@@ -70,6 +75,7 @@ public struct SequenceDiagram: Equatable {
         sent.append((message, message.sender.flatMap { processIndices[$0] } ?? owners[step], step, false))
       }
     }
+
     for (message, sender, step, wasRead) in sent where !wasRead {
       guard let sender, let receiver = message.receiver.flatMap({ processIndices[$0] }) else { continue }
       messages.append(Message(text: message.text, sender: sender, receiver: receiver, sentAt: step))

@@ -4,8 +4,8 @@ extension HTMLPage {
   /// The style sheet of the page.
   public static let style = decoded(PackageResources.report_css)
 
-  /// The JavaScript class `Viewer`, which shows one trace, with its helpers. It reads `height`, the least height of a step in
-  /// pixels, and calls `choose` when the user selects a step.
+  /// The JavaScript class `Viewer`, which shows one trace, with its helpers. It reads `height`, the minimum height of a
+  /// step in pixels, and calls `choose` when the user selects a step.
   public static let viewer = decoded(PackageResources.tables_js) + decoded(PackageResources.viewer_js)
 
   static let script = viewer + decoded(PackageResources.report_js)
@@ -15,7 +15,7 @@ extension HTMLPage {
   static let scriptHash = "sha256-1h8k9f+v24RsYfPpwYyuQRteOflpP2vknSRCWObRgaM="
 }
 
-/// The files that `distcheck explore` serves, beside `HTMLPage.viewer`.
+/// The files that `distcheck explore` serves, in addition to `HTMLPage.viewer`.
 package enum ExplorerPage {
   package static let markup = decoded(PackageResources.explorer_html)
   package static let style = HTMLPage.style + decoded(PackageResources.explorer_css)
@@ -24,7 +24,8 @@ package enum ExplorerPage {
 
 func decoded(_ resource: [UInt8]) -> String { String(decoding: resource, as: UTF8.self) }
 
-/// Replaces each `{{name}}` of a template by its value. This takes one pass, so braces in a value stay as they are.
+/// Replaces each `{{name}}` in a template with its value. There is only one pass, so braces in a value are left
+/// unchanged.
 func filled(_ template: [UInt8], _ values: [String: String]) -> String {
   decoded(template).replacing(/\{\{(\w+)\}\}/) { match -> String in
     guard let value = values[String(match.output.1)] else { preconditionFailure("no value for \(match.output.0)") }

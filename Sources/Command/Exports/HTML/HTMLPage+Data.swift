@@ -1,8 +1,9 @@
 import DistCheckReporting
 
-// What the viewer draws: for each execution its processes, messages, and states.
+// The data that the viewer draws: the processes, messages and states of each execution.
 extension HTMLPage {
-  /// An object with a member for each execution, named `model.number`, as text that can stand in a `script` element.
+  /// A JSON object with a member for each execution, named `model.number`. The text is safe to embed in a `script`
+  /// element.
   var data: String {
     let members = run.models.enumerated().flatMap { number, model in
       model.exhibits.enumerated().map { JSON.Member(key: "\(number).\($0)", value: Self.data(of: $1.trace)) }
@@ -18,6 +19,7 @@ extension HTMLPage {
     let shownIndices = Dictionary(uniqueKeysWithValues: shown.enumerated().map { ($1, $0) })
     let diagram = SequenceDiagram(trace)
     var parts = StateParts()
+
     let steps = shown.map { index -> JSON in
       let step = trace.steps[index]
       let changes = step.state.isNull ? [] : parts.update(to: trace.presentation.namingAssertions(in: step))
@@ -34,6 +36,7 @@ extension HTMLPage {
       }
       return .object(members)
     }
+
     let messages = diagram.messages.compactMap { message -> JSON? in
       guard let sent = shownIndices[message.sentAt] else { return nil }
       let received = message.receivedAt.flatMap { shownIndices[$0] }
@@ -42,6 +45,7 @@ extension HTMLPage {
         .string(trace.brief(message.text)), .boolean(message.isLost),
       ])
     }
+
     return .object([
       "processes": .array(diagram.headings.map { .string($0.visible()) }),
       "paths": .array(parts.paths.map { .string($0.visible()) }),
@@ -52,17 +56,17 @@ extension HTMLPage {
   }
 }
 
-/// The parts of the states of a trace. They come and go: an optional struct is one part while it is nil, and else a part for
-/// each field.
+/// Tracks the parts of the states in a trace. Parts can appear and disappear: an optional struct is one part while it
+/// is nil, and otherwise has a part for each field.
 private struct StateParts {
-  /// In the order of their first appearance, which numbers them.
+  /// The paths of the parts, in order of first appearance. A part's number is its index in this array.
   private(set) var paths: [String] = []
-  /// Their numbers, in the order in which a state lists them.
+  /// The part numbers, in the order in which a state lists the parts.
   private(set) var order: [Int] = []
   private var numbers: [String: Int] = [:]
   private var texts: [Int: String] = [:]
 
-  /// - Returns: For each part that differs, its number, its text or null if it is gone, and a remark.
+  /// - Returns: For each part that changed: its number, its new text (or null if it has disappeared), and a remark.
   mutating func update(to step: Report.Step) -> [JSON] {
     var (changes, new, previous): ([JSON], [Int: String], Int?) = ([], [:], nil)
     for line in step.lines {

@@ -6,14 +6,14 @@ import DistCheckReporting
 /// by a viewer, which draws `HTMLPage.data`.
 public struct HTMLPage {
   let run: Run
-  /// Longer executions are shown without their middle.
+  /// The largest number of steps that are shown. The middle of a longer execution is omitted.
   static let shownSteps = 2_000
 
   public init(_ run: Run) { self.run = run }
 
   public var text: String {
     let (models, tables) = (run.models.indices, PropertyMatrix.all(of: run).map(\.html))
-    // With one model, its own section says it all.
+    // With only one model, an overview would just repeat that model's section.
     let overview = models.count > 1 && !tables.isEmpty
     let values: [String: String] = [
       "summary": escaped(summary), "style": Self.style, "script": Self.script, "scriptHash": Self.scriptHash,
@@ -26,7 +26,7 @@ public struct HTMLPage {
     return filled(PackageResources.report_html, values)
   }
 
-  /// `3 models: 2 as expected, 1 failed; 2 skipped; 1 file not checked`
+  /// A summary such as `3 models: 2 as expected, 1 failed; 2 skipped; 1 file not checked`.
   private var summary: String {
     let models = run.models.filter { $0.model != nil }
     let counts = [ModelRun.Status.passed, .failed, .inconclusive, .notChecked].compactMap { status in
@@ -168,7 +168,7 @@ public struct HTMLPage {
       """
   }
 
-  /// Indices of the steps that are shown: all, or those at both ends.
+  /// The indices of the steps that are shown: all of them, or only those at both ends of a long trace.
   static func shown(_ count: Int) -> [Int] {
     count <= shownSteps
       ? Array(0..<count) : Array(0..<shownSteps / 2) + Array(count - shownSteps / 2..<count)

@@ -26,6 +26,7 @@ package enum TimelinePage {
       )
     }
     let height = top + moments.count * rowHeight
+
     var parts = [
       #"<svg width="\#(lanes.count * laneWidth)" height="\#(height)" role="img" aria-label="The last events">"#,
       #"<marker id="head" markerWidth="8" markerHeight="6" refX="8" refY="3" orient="auto"><path d="M0 0L8 3L0 6z"/></marker>"#,
@@ -35,7 +36,8 @@ package enum TimelinePage {
       parts.append(#"<text class="process" x="\#(x)" y="16">\#(shortened(lane, keepsEnd: true))</text>"#)
       parts.append(#"<line class="lane" x1="\#(x)" y1="24" x2="\#(x)" y2="\#(height)"/>"#)
     }
-    // An arrow that passed behind a box would seem to begin there.
+
+    // Draw the boxes before the arrows. An arrow that passed behind a box would appear to start there.
     parts += zip(moments, centres).map { box($0, at: $1) }
     for (index, moment) in moments.enumerated() {
       for from in moment.causes.map({ centres[$0] }) {
@@ -58,7 +60,7 @@ package enum TimelinePage {
       case .waits: ", waits"
       }
     let whole = ["\(moment.place.file):\(moment.place.line):", moment.title, moment.place.text].compactMap { $0 }
-    // Without steps the line has to speak for itself, and its values say more than its punctuation.
+    // If the steps are unknown, show the log line itself. Its values matter more than its punctuation.
     let title = moment.title ?? moment.place.text.filter { !"{}\"".contains($0) }
     return """
       <g class="\(moment.kind.rawValue)"><title>\(whole.joined(separator: " ").escapedForXML())</title>\
@@ -68,7 +70,7 @@ package enum TimelinePage {
       """
   }
 
-  /// As much as a box has room for, escaped.
+  /// The text, truncated to fit in a box and escaped for XML.
   private static func shortened(_ text: String, keepsEnd: Bool = false) -> String {
     (text.count <= 26 ? text : keepsEnd ? "…" + text.suffix(25) : text.prefix(25) + "…").escapedForXML()
   }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckReporting
 
-/// The results of all shards of a job, as the events of one run.
+/// The results of all shards of a job, as the events of a single run.
 package struct MergedShards {
   package private(set) var events: [RunEvent] = []
   package let job: ShardedJob
@@ -43,7 +43,7 @@ package struct MergedShards {
   package var status: Status { ledger.status }
   package var isStrict: Bool { job.options.contains("--strict") }
 
-  /// The files, if the job has searched all their models, and no option asks for details.
+  /// The job's files, if the job searched all their models and no option asks for details. Otherwise nil.
   package var wholeFiles: [String]? {
     let detailed = ["--model", "-D", "--witness", "--explain", "--why-large", "--fewest-faults", "--scheduler"]
     guard job.command == .check, !job.options.contains(where: { detailed.contains(String($0.prefix { $0 != " " })) })
@@ -112,7 +112,8 @@ package struct MergedShards {
     }
   }
 
-  /// The results of several shards for one search. What kept some of them from it is told beside what the others found.
+  /// Merges the results of several shards for one search. Errors that stopped some shards are reported alongside the
+  /// results of the others.
   private static func merge(_ events: [RunEvent]) -> [RunEvent] {
     var searches: [(report: Report, context: RunEvent.Context)] = []
     var simulations: [(report: SimulationReport, context: RunEvent.Context)] = []
@@ -127,8 +128,9 @@ package struct MergedShards {
       default: break
       }
     }
+
     var merged = failures.map(RunEvent.notChecked)
-    // The shortest counterexample tells most, or else the search with the most states.
+    // Prefer the shortest counterexample, or else the search with the most states.
     let searchKeys = searches.map(\.report).map {
       (precedence($0.verdict, $0.expectation), $0.counterexample?.length ?? .max, ~$0.distinctStates)
     }
@@ -141,7 +143,8 @@ package struct MergedShards {
       }
       merged.insert(.checked(report, searches[best].context), at: 0)
     }
-    // Without a finding, a shard whose estimate contradicts a claim has the most to say.
+
+    // If no shard has a finding, prefer one whose estimate contradicts a claim.
     let walkKeys = simulations.map(\.report).map {
       (precedence($0.verdict, $0.expectation), $0.counterexample?.length ?? .max, -$0.expectation.mismatches.count)
     }
@@ -149,8 +152,9 @@ package struct MergedShards {
       let first = simulations.remove(at: best)
       merged.insert(.simulated(simulations.reduce(first.report) { $0.adding($1.report) }, first.context), at: 0)
     }
+
     if var report = mutations.first {
-      // The mutants went to the shards in turn.
+      // The mutants were assigned to the shards round-robin, so interleaving them restores their order.
       let turns = 0..<mutations.map(\.mutants.count).max()!
       report.mutants = turns.flatMap { turn in mutations.compactMap { $0.mutants.dropFirst(turn).first } }
       merged.insert(.mutated(report), at: 0)
@@ -159,8 +163,8 @@ package struct MergedShards {
   }
 }
 
-/// How much a verdict tells, the least number for the most. As in one run, an evaluation error comes before what a model is
-/// expected to show, and that before another violation.
+/// Ranks a verdict by importance, with 0 as the most important. As in a single run, an evaluation error comes first,
+/// then the violation that the model expects, and then any other violation.
 private func precedence(_ verdict: CheckResult.Verdict, _ expectation: Report.Expectation) -> Int {
   switch verdict {
   case .specificationError: 0
@@ -170,7 +174,7 @@ private func precedence(_ verdict: CheckResult.Verdict, _ expectation: Report.Ex
 }
 
 extension SimulationReport {
-  /// With the walks of another shard. The finding, the seed and the estimates stay those of this one.
+  /// This report with the walks of another shard added. It keeps its own finding, seed and estimates.
   fileprivate func adding(_ other: SimulationReport) -> SimulationReport {
     var sum = self
     let counts: [WritableKeyPath<SimulationReport, Int>] = [
@@ -182,6 +186,7 @@ extension SimulationReport {
     if verdict == .inconclusive && (stopReason == nil || other.stopReason == .interrupt) {
       sum.stopReason = other.stopReason
     }
+
     if other.walks > 0 {
       sum.lengths = SimulationResult.Lengths(
         shortest: walks == 0 ? other.lengths.shortest : min(lengths.shortest, other.lengths.shortest),
@@ -190,6 +195,7 @@ extension SimulationReport {
         longest: max(lengths.longest, other.lengths.longest),
         histogram: zip(lengths.histogram, other.lengths.histogram).map(&+))
     }
+
     for (index, action) in zip(actions.indices, other.actions) {
       sum.actions[index].enabled &+= action.enabled
       sum.actions[index].taken &+= action.taken

@@ -3,7 +3,7 @@ import DistCheckRuntime
 
 /// One of several independent runs that divide a job among themselves: `3/64`.
 package struct Shard: Hashable, Sendable, CustomStringConvertible {
-  /// From 1 to `count`.
+  /// The shard's number, from 1 to `count`.
   package let number: Int
   package let count: Int
 
@@ -16,13 +16,14 @@ package struct Shard: Hashable, Sendable, CustomStringConvertible {
 
   package var description: String { "\(number)/\(count)" }
 
-  /// Whether it has the thing with this index. Things go to the shards in turn.
+  /// Whether the item with this index belongs to this shard. Items are assigned round-robin.
   package func contains(_ index: Int) -> Bool { index % count == number - 1 }
 
-  /// How many of that many things it has.
+  /// The number of items that this shard gets out of the given total.
   package func share(of things: Int) -> Int { things / count + (number <= things % count ? 1 : 0) }
 
-  /// Different for each shard of a job, and unrelated to those of the next seed.
+  /// Derives this shard's seed from the job's seed. Each shard gets a different seed, and consecutive job seeds give
+  /// unrelated results.
   package func seed(from seed: Int) -> Int {
     Int(DistCheckRuntime.hash(UInt64(seed)) % 1_000_000_000) * Self.mostShards + number
   }
@@ -40,11 +41,11 @@ package struct ShardedJob: ReflectedCodable, Equatable, Sendable {
 
   package var command: Kind
   package var version: String
-  /// Tells the builds of one version apart. Shards of 4f62dfaa have none.
+  /// Distinguishes different builds of the same version. Shards written by release 4f62dfaa do not have it.
   package var build: String?
   /// A hash of each specification.
   package var specifications: [String]
-  /// Those that change what is checked: `--max-depth 20`.
+  /// The options that change what is checked, such as `--max-depth 20`.
   package var options: [String]
 
   package init(command: Kind, version: String, specifications: [String], options: [String]) {
@@ -52,10 +53,10 @@ package struct ShardedJob: ReflectedCodable, Equatable, Sendable {
   }
 }
 
-/// Where a result stands among all that the job would give without shards.
+/// The position of a result among all the results that the job would produce without sharding.
 package struct ShardPlace: Hashable, Comparable, Sendable {
   package var file: Int
-  /// Nil for what concerns the whole file.
+  /// The number of the search in its file. Nil for a result that concerns the whole file.
   package var search: Int?
 
   package init(file: Int, search: Int? = nil) { (self.file, self.search) = (file, search) }

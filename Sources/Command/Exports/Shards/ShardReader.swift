@@ -1,6 +1,6 @@
 import DistCheckReporting
 
-/// Reads the lines that the shards of one job have printed, and sees to it that they are all there, once each.
+/// Reads the lines that the shards of one job have printed, and checks that each shard is present exactly once.
 package struct ShardReader {
   package struct Refusal: Error {
     package var status: Status
@@ -16,7 +16,7 @@ package struct ShardReader {
   }
 
   struct Closing {
-    /// The file and the line.
+    /// The file name and line number of the closing line.
     var source: String
     var job: ShardedJob
     var leftOut: Int
@@ -27,13 +27,14 @@ package struct ShardReader {
 
   private(set) var results: [Result] = []
   private(set) var closings: [Shard: Closing] = [:]
-  /// Of each shard whose closing line has not come yet: where its first result stands, and how many there are.
+  /// For each shard whose closing line has not been read yet: the location of its first result, and its number of
+  /// results.
   private var open: [Shard: (source: String, count: Int)] = [:]
   private var first: Shard?
 
   package init() {}
 
-  /// - Parameter name: Of the file, for errors.
+  /// - Parameter name: The name of the file, for error messages.
   package mutating func read(_ text: String, from name: String) throws(Refusal) {
     let lines = text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false)
     var isEmpty = true
@@ -62,12 +63,14 @@ package struct ShardReader {
       throw Refusal(
         status: .usage, message: "\(source): shard \(shard) is there twice; it also ends at \(earlier.source)")
     }
+
     guard json["kind"].string == "shard" else {
       guard let result = Result(json, of: shard) else { throw unreadable }
       results.append(result)
       open[shard, default: (source, 0)].count += 1
       return
     }
+
     guard let job = try? json["job"].decoded(as: ShardedJob.self), let count = json["results"].integer,
       let leftOut = json["leftOut"].integer, 0...1 << 32 ~= leftOut,
       let status = json["exitCode"].integer.flatMap(Status.init(rawValue:))
@@ -81,6 +84,7 @@ package struct ShardReader {
         status: .notASpecification,
         message: "\(source): shard \(shard) has written \(count) results, but there are \(found)")
     }
+
     try compare(shard, job, at: source)
     closings[shard] = Closing(source: source, job: job, leftOut: leftOut, status: status, plans: plans)
     first = first ?? shard
@@ -126,11 +130,13 @@ extension ShardReader.Result {
     guard let file = notes["file"].integer else { return nil }
     (self.shard, place) = (shard, ShardPlace(file: file, search: notes["search"].integer))
     isInSweep = notes["sweep"] == true
+
     var context = RunEvent.Context(
       values: notes["values"].members.map { ($0.key, $0.value.string ?? "") }, isChosen: notes["chosen"] == true,
       replayCommand: notes["replay"].string)
     context.replayPrefix = notes["replayPrefix"].string ?? ""
     context.traits = try? notes["traits"].decoded(as: ModelTraits.self)
+
     if json["verdict"] == "not-checked" {
       guard let code = json["exitCode"].integer, Status(rawValue: code) ?? .success != .success else { return nil }
       event = .notChecked(
@@ -140,7 +146,7 @@ extension ShardReader.Result {
     } else if let report = MutationReport(json: json) {
       event = .mutated(report)
     } else if json["expectation"]["met"].boolean != json["expectation"]["mismatches"].array.isEmpty {
-      // A result that lacks its expectation would pass.
+      // Reject a missing or inconsistent expectation, since the result could otherwise count as a pass.
       return nil
     } else if let report = SimulationReport(json) {
       event = .simulated(report, context)

@@ -1,10 +1,10 @@
 import DistCheckReporting
 
-/// Prints the JSON of one shard: its results with all that `distcheck merge` needs, and a closing line.
+/// Prints the JSON of one shard: its results with everything that `distcheck merge` needs, and a closing line.
 ///
-/// The closing line tells a shard that has no results from one that was killed.
+/// The closing line distinguishes a shard that has no results from one that was killed.
 package final class ShardRecorder: Recorder {
-  /// Of the next result.
+  /// The position of the next result in the job.
   package var place = ShardPlace(file: 0)
   private let ledger: Ledger
   private let shard: Shard

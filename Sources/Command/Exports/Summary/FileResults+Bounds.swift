@@ -1,7 +1,8 @@
 import DistCheckReporting
 
 extension FileResults {
-  /// For each specification, a sentence with the constants of its models that hold, and whether it only counts some of them.
+  /// For each specification, a sentence that lists the constants of its models that hold. `isAbridged` is true if some
+  /// constants are only counted instead of listed.
   var bounds: [(text: String, isAbridged: Bool)] {
     let claims = properties.filter(\.isAssertion).map { Set($0.models(.holds)) }
     let searches = Set(holding + claims.joined()).sorted()
@@ -21,10 +22,12 @@ extension FileResults {
     let all = constants.map { key, members in
       (text: "\(key)=\(Self.text(of: members.map(\.value)))", isNumber: members.contains { $0.value.integer != nil })
     }
-    // Many switches would bury the sizes.
+
+    // A long list of non-numeric constants would hide the sizes, so they are only counted.
     let numbers = all.filter(\.isNumber).map(\.text)
     let isBrief = [0, all.count].contains(numbers.count) || all.map(\.text).joined(separator: ", ").width <= 100
     let texts = isBrief ? all.map(\.text) : numbers + ["and \(counted(all.count - numbers.count, "more constant"))"]
+
     func combinations(_ indices: [Int]) -> Double {
       Double(Set(indices.map { models[$0].constants.map(\.setting) }).count)
     }
@@ -38,7 +41,8 @@ extension FileResults {
     return (texts.joined(separator: ", ") + restriction, !isBrief)
   }
 
-  /// `1–4`, or `4|7`. "Up to 7" would claim the sizes in between.
+  /// Formats values as a range (`1–4`) or as alternatives (`4|7`). "Up to 7" would wrongly include the sizes in
+  /// between.
   private static func text(of values: [JSON]) -> String {
     let numbers = Set(values.compactMap(\.integer)).sorted()
     let isRange = numbers.count > 1 && zip(numbers, numbers.dropFirst()).allSatisfy { $0 + 1 == $1 }

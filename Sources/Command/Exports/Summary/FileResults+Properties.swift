@@ -8,29 +8,31 @@ extension FileResults {
     /// Nil for the absence of deadlocks, which all specifications share.
     var specification: String?
     var rank: Rank
-    /// By model; nil where the model does not check it.
+    /// The mark for each model. Nil if the model does not check the property.
     package var marks: [Mark?]
-    /// Whether it holds only within a limit in some model, and whether only under fairness.
+    /// Whether the property holds only within a limit in some model. `needsFairness` says whether it holds only under
+    /// fairness.
     var isLimited = false
     var needsFairness = false
     var vacuousCount = 0
-    /// Whether it stands for several properties, of which some are vacuous in fewer models.
+    /// Whether this result combines several properties that are vacuous in different numbers of models.
     var isUnevenlyVacuous = false
-    /// The models that are there to break it. Others may break it on the way to their own property.
+    /// The models that are expected to violate the property. Other models may violate it as a side effect.
     var breakers: [Int] = []
-    /// Why models have skipped it.
+    /// The reasons why models skipped the property.
     var skipReasons: [Ledger.Reason] = []
-    /// The models that were to check it, but never evaluated it.
+    /// The models that should have checked the property, but never evaluated it.
     var unevaluated: [(model: Int, reason: Ledger.Reason)] = []
 
     enum Rank: CaseIterable { case guarantee, lemma, deadlock, goal }
 
     var isGoal: Bool { rank == .goal }
-    /// Whether the specification asserts it of all its behaviours.
+    /// Whether the specification claims that the property holds in all its behaviours.
     var isAssertion: Bool { rank == .guarantee || rank == .lemma }
     var isAlwaysVacuous: Bool { vacuousCount == models(.holds).count }
 
-    /// Whether some model would have shown that it holds, but none of those has evaluated it.
+    /// Whether some model should have checked the property but never evaluated it, and no other model shows that it
+    /// holds or fails unexpectedly.
     var isNeverEvaluated: Bool { !unevaluated.isEmpty && !marks.contains(.holds) && !marks.contains(.fails) }
 
     package var mark: Mark {
@@ -52,7 +54,9 @@ extension FileResults {
     func key(_ model: Int, _ claim: Claim) -> [String?] {
       [claim.kind == .deadlock ? nil : models[model].specification, claim.kind?.rawValue, claim.name]
     }
-    // The first model need not check all properties, so a new one goes behind its predecessor.
+
+    // The first model may not check all properties, so a new property is inserted after its predecessor in its own
+    // model.
     var order: [[String?]] = []
     for model in models.indices {
       var next = order.count
@@ -61,6 +65,7 @@ extension FileResults {
         next += 1
       }
     }
+
     let positions = Dictionary(uniqueKeysWithValues: zip(order, 0...))
     let groups = claims.groups { key($0.model, $0.claim) }.sorted {
       positions[$0.key, default: .max] < positions[$1.key, default: .max]
@@ -77,6 +82,7 @@ extension FileResults {
       for (model, claim) in members { note(claim, of: models[model].report!, model: model, in: &result) }
       return result
     }
+
     let all = results + unreported(in: models, beside: results)
     return PropertyResult.Rank.allCases.flatMap { rank in all.filter { $0.rank == rank } }
   }
@@ -116,7 +122,7 @@ extension FileResults {
     }
   }
 
-  /// Properties that a loop has declared share a line if they have the same results: `node 0–2 decides`.
+  /// The properties, with those declared in a loop merged into one line if their results are equal: `node 0–2 decides`.
   var groupedProperties: [PropertyResult] {
     var groups: [(result: PropertyResult, run: (before: Substring, numbers: ClosedRange<Int>, after: Substring)?)] = []
     for result in properties {
@@ -130,6 +136,7 @@ extension FileResults {
         groups.append((result, run))
         continue
       }
+
       let numbers = open.numbers.lowerBound...run.1.upperBound
       groups[groups.count - 1].run?.numbers = numbers
       if last.result.vacuousCount != result.vacuousCount { groups[groups.count - 1].result.isUnevenlyVacuous = true }
@@ -153,10 +160,10 @@ extension FileResults {
     return "\(counted(count, "model")) (its condition is never true in \(share))"
   }
 
-  /// The settings that break a property on purpose.
+  /// The settings that are meant to violate a property.
   func causes(of property: PropertyResult) -> [String] {
     let holding = property.models(.holds).map { models[$0] }
-    // A side effect in a model that is broken on purpose says little about a property that holds in the others.
+    // A side effect in a deliberately broken model is listed only if the property holds in no other model.
     if property.breakers.isEmpty && holding.isEmpty {
       return property.models(.failsOnPurpose).map { "\(models[$0].name.quoted) (as a side effect)" }
     }
@@ -177,7 +184,7 @@ extension FileResults {
     }
   }
 
-  /// `"a" and "b"`, or `3 models`
+  /// The names of one or two models (`"a" and "b"`), or the number of models if there are more (`3 models`).
   func names(_ indices: [Int]) -> String {
     indices.count > 2 ? "\(indices.count) models" : indices.map { models[$0].name.quoted }.joined(separator: " and ")
   }

@@ -2,8 +2,7 @@ import DistCheckKernel
 import DistCheckReporting
 
 extension Report {
-  /// The bounds on which a "holds" of this search rests, beside its sizes and its budget for faults.
-  /// Each follows the word "properties".
+  /// Phrases to follow the word "properties", one for each limit on "holds" other than sizes and the fault budget.
   var limits: [String] {
     guard scenario == nil else { return [] }
     var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
@@ -35,7 +34,7 @@ extension Report {
 }
 
 extension FileResults {
-  /// One sentence with the budgets for faults, if there are any.
+  /// One sentence that lists the fault budgets, if there are any.
   var budgets: [String] {
     let found = collect { $0.hasClaimThatHolds && $0.scenario == nil ? $0.faults.map { [$0.budget.phrase] } ?? [] : [] }
     guard let first = found.first else { return [] }
@@ -44,7 +43,7 @@ extension FileResults {
     return ["In \(names(found.flatMap(\.models))), properties were checked only \(limit)."]
   }
 
-  /// A sentence for each other limit of a verdict.
+  /// A sentence for each limit on a verdict, apart from fault budgets.
   var limits: [String] {
     let limits = collect { $0.hasClaimThatHolds ? $0.limits : [] }
     let cut = collect { report in
@@ -62,13 +61,14 @@ extension FileResults {
 
   var isOfSafetyOnly: Bool { models.contains { $0.report?.verdict == .holds && $0.report?.isOfSafetyOnly ?? false } }
 
-  /// Whether what holds rests on more than the sizes and constants of the models.
+  /// Whether a property that holds depends on more than the sizes and constants of the models.
   var isQualified: Bool {
     let isAssumed = !(assumptions + ignoredDeadlocks).isEmpty
     return properties.contains { $0.mark == .holds && !$0.isGoal && (isAssumed || $0.isLimited || $0.needsFairness) }
   }
 
-  /// Where properties hold in a model that assumes more. A row of that model would say so too.
+  /// Sentences that name the models that assume different fairness, or symmetry. The rows of those models would show
+  /// the same information.
   var assumptions: [String] {
     let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
     return sentence("Other fairness is assumed", fair.filter { models[$0].hasOtherFairness })
@@ -77,7 +77,7 @@ extension FileResults {
 
   var ignoredDeadlocks: [String] { sentence("Deadlocks were not looked for", holding.filter { models[$0].mayStop }) }
 
-  /// The searches in which everything holds.
+  /// The indices of the searches in which all properties hold.
   var holding: [Int] {
     models.indices.filter { models[$0].report?.scenario == nil && models[$0].mark == .holds }
   }
@@ -86,7 +86,8 @@ extension FileResults {
     indices.isEmpty ? [] : [indices == holding ? "\(text)." : "\(text) in \(names(indices))."]
   }
 
-  /// Actions that no model enables. Only a complete search can tell, and one that was stopped might still enable them.
+  /// Lines for the actions that no model enables. Only a complete search can show this, and a search that was stopped
+  /// might still have enabled them.
   var idleActions: [String] {
     let reports = models.compactMap(\.report)
     let enabled = Set(reports.flatMap { $0.actions.filter { $0.coverage.enabled > 0 }.map($0.subject) })
@@ -98,7 +99,7 @@ extension FileResults {
     }.map { "never enabled in \(scope): \($0.text)" }
   }
 
-  /// The remarks on the specification, each once.
+  /// The remarks on the specification, without duplicates.
   var specificationNotes: [String] {
     collect(\.specificationNotes).map(\.text).filter { !$0.hasPrefix(HiddenDeadlock.title) }
   }
@@ -110,7 +111,7 @@ extension FileResults {
     return ["In \(names(found.flatMap(\.models).sorted())), there is a \(first.text)."]
   }
 
-  /// The behaviour that the models lack in which all holds.
+  /// Lines that list the behaviours missing from the models in which all properties hold.
   var omissions: [String] {
     let lines = collect(\.omissions).map { "  \($0)\($1.count < holding.count ? ", in \(names($1))" : "")" }
     return lines.isEmpty ? [] : ["Not modelled:"] + lines
@@ -125,7 +126,7 @@ extension FileResults {
     }
   }
 
-  /// Each text that some reports have, with their models.
+  /// Collects the distinct texts that `texts` returns for the reports, each with the indices of its models.
   private func collect(_ texts: (Report) -> [String]) -> [(text: String, models: [Int])] {
     let found = models.indices.flatMap { index -> [(text: String, model: Int)] in
       (models[index].report.map(texts) ?? []).withoutRepetitions.map { ($0, index) }

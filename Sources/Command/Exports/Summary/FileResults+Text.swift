@@ -2,18 +2,19 @@ import DistCheckKernel
 import DistCheckReporting
 
 extension FileResults {
-  /// A longer list of models shows only those that need attention or have quantities.
+  /// If a file has more models than this, only those that need attention or have quantities are listed.
   private static let mostListedModels: Int = 5
 
-  /// The answer first: the properties, then the models, then the limits of the verdicts.
+  /// The summary of the file: first the properties, then the models, and then the limits on the verdicts.
   ///
-  /// - Parameter counts: Has the numbers of skipped models, unless a later line will give them.
+  /// - Parameter counts: The numbers of skipped models, or nil if a later line will show them.
   func text(_ style: Style, columns: Int, counts: Ledger.Counts?) -> [String] {
     func paragraph(_ sentences: [String], _ color: (String) -> String = { $0 }) -> [String] {
       sentences.joined(separator: " ").visible().split(separator: " ").map(String.init).flowed(
         to: columns, separator: ""
       ).map(color)
     }
+
     let listed = models.filter {
       models.count <= Self.mostListedModels || ![.holds, .failsOnPurpose].contains($0.mark)
         || $0.report?.quantities.contains { $0.verdict != .leftOut } ?? false
@@ -24,12 +25,14 @@ extension FileResults {
     let options =
       (isShortened || bounds.contains(where: \.isAbridged) ? ["--verbose shows each model."] : [])
       + (counts.map(Self.skippedModels) ?? [])
+
     var remarks = bounds.flatMap { paragraph([$0.text]) }
     remarks += paragraph(star + limits + (isShortened ? budgets + assumptions : []) + ignoredDeadlocks, style.yellow)
     remarks += paragraph(hiddenDeadlocks, style.yellow)
     remarks += paragraph((bounds.isEmpty ? [] : ["Nothing is known beyond these bounds."]) + options)
     remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
     remarks += (omissions + specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(style.dim)
+
     let parts = [
       "\(path.visible()): \(outcome)".wrapped(to: columns).map(style.heading),
       PropertySummary(self, style, columns: columns).lines, lines(for: listed, style, columns), remarks,
@@ -46,7 +49,7 @@ extension FileResults {
     return sentences
   }
 
-  /// `24 models, all as expected (6.9 million states, 9.10 s)`
+  /// A phrase such as `24 models, all as expected (6.9 million states, 9.10 s)`.
   private var outcome: String {
     let unexpected = models.count { $0.mark == .fails || $0.mark == .notChecked }
     let open = models.count { $0.mark == .unsettled }
@@ -58,7 +61,7 @@ extension FileResults {
       + " (\(rounded(reports.reduce(0) { $0 + $1.distinctStates }, "state")), \(formatted(seconds: seconds)))"
   }
 
-  /// For a file among several, if it has passed.
+  /// A one-line summary, which is used for a file that passed when several files were checked.
   func line(_ style: Style, pathWidth: Int, columns: Int) -> String {
     let broken = models.count { $0.mark == .failsOnPurpose }
     let holding = properties.filter { $0.mark == .holds && $0.isAssertion }
@@ -68,6 +71,7 @@ extension FileResults {
     let open = properties.count { $0.mark == .unsettled } - unevaluated
     let hasNoDeadlock = holding.isEmpty && properties.contains { $0.rank == .deadlock && $0.mark == .holds }
     let mark = models.contains { $0.mark == .unsettled } ? Mark.unsettled : .holds
+
     let parts: [(count: Int, text: String)] = [
       (isOfSafetyOnly ? 1 : 0, "safety only"),
       (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
@@ -101,7 +105,7 @@ extension FileResults {
   }
 }
 
-/// `4,200 states`, `6.9 million states`
+/// Formats a count, rounding it if it is large: `4,200 states`, `6.9 million states`.
 private func rounded(_ count: Int, _ noun: String) -> String {
   count < 1_000_000 ? counted(count, noun) : "\(fixed(Double(count) / 1e6, digits: 1)) million \(noun)s"
 }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckReporting
 
-/// The results of all models of one file, for a report that says each thing once.
+/// The results of all models of one file, arranged for a summary that avoids repetition.
 package struct FileResults {
   /// The result of a model, or of a property in a model.
   package enum Mark: String {
@@ -23,11 +23,11 @@ package struct FileResults {
 
   package struct Model {
     package var name: String
-    /// Nil if it could not be checked.
+    /// Nil if the model could not be checked.
     package var report: Report?
     package var context: RunEvent.Context
     var constants: [JSON.Member]
-    /// Has the outcomes of its properties. Nil if it could not be checked.
+    /// The ledger entry with the outcomes of the model's properties. Nil if the model could not be checked.
     var entry: Ledger.Entry?
     private var isInterrupted = false
 
@@ -52,7 +52,7 @@ package struct FileResults {
 
     package var mark: Mark {
       guard let report else { return isInterrupted ? .unsettled : .notChecked }
-      // The entry also knows of properties on which the report is silent.
+      // The ledger entry also covers properties that the report does not mention.
       if report.isOpen || entry?.status == .inconclusive { return .unsettled }
       return !report.expectation.isMet ? .fails : report.verdict == .holds ? .holds : .failsOnPurpose
     }
@@ -64,7 +64,7 @@ package struct FileResults {
 
     var hasOtherFairness: Bool { context.traits?.hasOtherFairness ?? false }
 
-    /// Its constants and its budget for faults, as they can follow the word "with".
+    /// The model's constants and fault budget, as phrases that can follow the word "with".
     fileprivate var allSettings: [String] {
       let faults = budget.phrase.trimmingPrefix("with ").trimmingPrefix("at most ")
       return constants.map(\.setting) + [faults == "without faults" ? "no faults" : String(faults)]
@@ -74,13 +74,13 @@ package struct FileResults {
       defaults?.allSatisfy { $0.key != constant.key } ?? false
     }
 
-    /// The other settings on which its verdict depends, in brackets.
+    /// The other settings that affect the model's verdict, each in brackets.
     package var notes: [String] { (context.traits?.notes ?? []).map { "(\($0))" } }
   }
 
   package let path: String
   package let models: [Model]
-  /// In the order of their declaration, with the quantities of which something is claimed. Lemmas and goals come last.
+  /// The properties in declaration order, including quantities that have claims. Lemmas and goals come last.
   package let properties: [PropertyResult]
 
   package init(path: String, models: [Model]) {
@@ -94,8 +94,9 @@ package struct FileResults {
 
   // MARK: What sets a model apart
 
-  /// The usual values among the models that have the same constants: the most common sizes, and the
-  /// defaults, which can depend on these. Shards of earlier releases tell no defaults, so there the values take their place.
+  /// The usual value of each constant among the models that have the same constant names. This is the most common size,
+  /// or the most common default, since defaults can depend on sizes. Shards of earlier releases record no defaults, so
+  /// their actual values are used instead.
   private func usualConstants(of model: Model) -> [JSON.Member] {
     let alike = models.filter {
       $0.constants.map(\.key) == model.constants.map(\.key)
@@ -109,7 +110,8 @@ package struct FileResults {
     }
   }
 
-  /// Its sizes if the models differ in them, its changed constants, and its budget for faults.
+  /// The settings that distinguish a model: any sizes that vary between models, its changed constants, and its fault
+  /// budget.
   func settings(of model: Model) -> [String] {
     let changed = zip(model.constants, usualConstants(of: model)).filter { $0 != $1 }.map(\.0)
     let shown = model.constants.filter { constant in
@@ -118,9 +120,11 @@ package struct FileResults {
     return shown.map(\.setting) + (model.budget == .unlimited ? [] : ["(\(model.budget.phrase))"])
   }
 
-  /// The setting that breaks a model; its name unless a model that holds shows that.
+  /// The setting that makes a model fail. Returns the model's name instead, unless a model that holds isolates that
+  /// setting as the cause.
   ///
-  /// None of the models that hold may have the setting, and one must differ in nothing else. Even a smaller number could be the cause.
+  /// No model that holds may have the setting, and one of them must differ in nothing else. Otherwise any difference
+  /// could be the cause, even a smaller number.
   func difference(of model: Model, from holding: [Model]) -> String {
     let others = holding.filter { $0.specification == model.specification }
     let own = model.allSettings.filter { setting in !others.contains { $0.allSettings.contains(setting) } }
@@ -128,7 +132,7 @@ package struct FileResults {
       !other.hasOtherFairness && model.allSettings.filter { !other.allSettings.contains($0) } == own
     }
     guard own.count == 1 && hasTwin && !model.hasOtherFairness else { return model.name.quoted }
-    // A number or a fault may only bring out the bug of a switch.
+    // A number or a fault may merely expose a bug that a non-numeric constant has switched on.
     let switches = model.constants.filter { $0.value.integer == nil }
     let isAlone =
       switches.contains { $0.setting == own[0] } || others.allSatisfy { switches.allSatisfy($0.constants.contains) }

@@ -1,6 +1,6 @@
 import DistCheckReporting
 
-/// The table of a file's properties: where each holds, and what breaks it on purpose.
+/// The table of a file's properties: the models in which each holds, and the settings that are meant to violate it.
 struct PropertySummary {
   private typealias Property = FileResults.PropertyResult
 
@@ -8,7 +8,7 @@ struct PropertySummary {
   private let style: Style
   private let columns: Int
   private let listed: [Property]
-  /// The lemmas, goals and deadlocks of which there is no more to say than that all is well.
+  /// The lemmas, goals and deadlock checks that simply passed. They share a single line.
   private let minor: [Property]
 
   init(_ file: FileResults, _ style: Style, columns: Int) {
@@ -24,12 +24,13 @@ struct PropertySummary {
   }
 
   var lines: [String] {
-    // A few long names must not take the room of all results.
+    // Ignore very long names, so that they do not leave too little room for the results.
     let nameWidth = listed.map { name(of: $0).width }.filter { $0 <= columns * 9 / 20 }.max() ?? 0
     let hasCauses = listed.contains { !file.causes(of: $0).isEmpty }
     let countWidth = listed.contains { $0.models(.holds).count > 9 } ? 9 : 8
     var heading = listed.contains { $0.mark == .holds } || hasCauses ? "holds in" : ""
     if hasCauses { heading = heading.padded(to: countWidth) + "  and fails, as it should, with" }
+
     var lines: [String] = []
     for (specification, properties) in listed.groups(by: { file.hasSeveralSpecifications ? $0.specification : nil }) {
       let owner = file.hasSeveralSpecifications ? "  " + (specification ?? "all specifications") : ""
@@ -52,7 +53,7 @@ struct PropertySummary {
     (property.isGoal ? "sometimes " : "") + property.name + (property.needsFairness ? " (assuming fairness)" : "")
   }
 
-  /// `6 lemmas; no deadlock; 3 goals reached`
+  /// The line for the minor properties, such as `6 lemmas; no deadlock; 3 goals reached`.
   private var minorText: String {
     let lemmas = minor.filter { $0.rank == .lemma }
     let fair = lemmas.count(where: \.needsFairness)

@@ -1,16 +1,16 @@
 import DistCheckReporting
 
-/// Text for a person who has asked about whole files: a summary of each file, and then what was not expected, in full.
+/// Prints the text report for whole files: a summary of each file, followed by the full details of unexpected results.
 package final class SummaryRecorder: Recorder {
   private let style: Style
   private let options: TextRecorder.Options
-  /// Of the longest path, if there are several files. A file that passes then takes one line.
+  /// The width of the longest path, if there are several files. In that case, a file that passes takes only one line.
   private let pathWidth: Int?
   private let write: (String) -> Void
   private let details: TextRecorder
   private let ledger: Ledger
   private var file: (path: String, models: [FileResults.Model])?
-  /// The models that have not passed, of all files.
+  /// The events of the models that did not pass, across all files.
   private var unexpected: [RunEvent] = []
   private var needsFootnote = false
 
@@ -25,7 +25,7 @@ package final class SummaryRecorder: Recorder {
 
     pathWidth = paths.count > 1 ? paths.map { $0.visible().width }.max() : nil
     var detailed = options
-    // For a person at a terminal, not for a log.
+    // The hint is for a person at a terminal, and is left out of logs.
     if style.isColored && paths.count == 1 { detailed.hint = "; --model NAME says more" }
     details = TextRecorder(style: style, options: detailed, write: write)
     details.ledger = ledger
@@ -49,6 +49,7 @@ package final class SummaryRecorder: Recorder {
       if pathWidth == nil && file?.models.allSatisfy(\.isAsExpected) == true && unexpected.isEmpty {
         return showFile(isOnlyModel: isOnlyModel, counts: counts)
       }
+
       showFile(isOnlyModel: isOnlyModel)
       showFilesWithoutModels()
       if needsFootnote {
@@ -56,6 +57,7 @@ package final class SummaryRecorder: Recorder {
           "* only under fairness, a state constraint or another limit; the file's own report says which"
         for line in note.wrapped(to: options.columns) { write(style.yellow(line)) }
       }
+
       for event in unexpected {
         write("")
         details.record(event)
@@ -65,10 +67,12 @@ package final class SummaryRecorder: Recorder {
     }
   }
 
-  /// No more models of a file come. The only file waits for the end of the run, which can still withdraw a verdict.
+  /// Signals that the current file has no more models. If it is the only file, its summary waits for the end of the
+  /// run, because a verdict can still be withdrawn.
   package func endFile() { if pathWidth != nil { showFile() } }
 
-  /// Among several files, one of which nothing was checked gets a line too. Standard error has the reason.
+  /// When there are several files, prints a line for each file in which nothing was checked. The reason goes to
+  /// standard error.
   private func showFilesWithoutModels() {
     guard pathWidth != nil else { return }
     for gap in ledger.gaps where gap.kind == .file && !gap.isSkipped {
@@ -86,7 +90,7 @@ package final class SummaryRecorder: Recorder {
     guard let file = file.map(FileResults.init) else { return }
     self.file = nil
     let events = file.models.map { model in model.report.map { RunEvent.checked($0, model.context) } }
-    // The error of what could not be checked is on standard error.
+    // If nothing could be checked, the error messages are already on standard error.
     if events.allSatisfy({ $0 == nil }) {
       if pathWidth != nil { write(style.red("\(FileResults.Mark.notChecked.rawValue) \(file.path): not checked")) }
       return

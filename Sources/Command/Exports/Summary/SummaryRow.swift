@@ -1,6 +1,6 @@
 import DistCheckReporting
 
-/// A property or a model in a summary. Text that does not fit goes on in the next line.
+/// A row of a summary, for a property or a model. Text that does not fit continues on the next line.
 struct SummaryRow {
   var mark: FileResults.Mark
   var name: String

@@ -2,8 +2,8 @@ import DistCheckReporting
 
 /// The Informal Trace Format of Apalache and Quint (Apalache's ADR 15).
 ///
-/// Each part of the state is a variable, and so is the action, by the name that Quint gives it. The form of a value follows
-/// from its type, so a variable has one form in all states.
+/// Each part of the state becomes a variable. So does the action, under the name that Quint uses for it. A value's
+/// encoding depends on its type, so a variable has the same form in all states.
 struct InformalTrace {
   /// Whether the fields of records get names that Python allows. The reader itf-py makes named tuples of records.
   var usesPythonNames = false
@@ -31,14 +31,15 @@ struct InformalTrace {
   private func typed(_ value: JSON, _ shape: JSON) -> JSON {
     if case let wrapped = shape["optional"], !wrapped.isNull {
       if value.isNull { return .object(["case": "None"]) }
-      // The JSON of a state marks only an optional whose content is nil.
+      // The JSON of a state marks an optional as present only if its content is itself nil.
       let isMarked = !wrapped["optional"].isNull && value == .object(["case": "some", "value": .null])
       return .object(["case": "Some", "value": typed(isMarked ? .null : value, wrapped)])
     }
+
     if !shape["cases"].isNull {
       guard let name = value["case"].string else { return .object(["case": value]) }
       let payload = shape["cases"][name]
-      // The fields of a struct or a tuple stand beside `case`. Any other payload is one `value`.
+      // The fields of a struct or tuple payload are siblings of `case`. Any other payload is a single `value`.
       let isOne = payload["record"]["value"].isNull && value.members.map(\.key) == ["case", "value"]
       let fields = isOne ? .object(["value": payload]) : payload["record"]
       let rest = record(.object(Array(value.members.dropFirst())), fields).members
@@ -46,11 +47,12 @@ struct InformalTrace {
         [.init(key: "case", value: .string(name))]
           + rest.map { $0.key == "case" ? .init(key: "case_", value: $0.value) : $0 })
     }
+
     switch value {
     case .integer(let integer): return shape == "text" ? .string("\(integer)") : Self.bigint("\(integer)")
-    // An unsigned integer of 64 bits can be too large for the JSON of a state.
+    // An unsigned 64-bit integer can be too large for a JSON integer, so the state has it as a string.
     case .string(let text) where shape == "integer" && UInt64(text) != nil: return Self.bigint(text)
-    // A shown value whose code has failed.
+    // A shown value whose code had an evaluation error.
     case .string(let text) where ![.null, "plain", "text"].contains(shape):
       return .object(["#unserializable": .string(text)])
     case .null: return "nil"
@@ -76,12 +78,12 @@ struct InformalTrace {
     members.map { JSON.Member(key: name($0.key), value: typed($0.value, fields[$0.key])) }
   }
 
-  /// The format keeps names that begin with `#` to itself.
+  /// Escapes a name that begins with `#`, since the format reserves such names.
   private static func unreserved(_ name: String) -> String { name.utf8.first == UInt8(ascii: "#") ? "_\(name)" : name }
 
   private static func pythonName(_ name: String) -> String {
     let word = String(name.unicodeScalars.map { $0.properties.isXIDContinue ? Character($0) : "_" })
-    // itf-py takes a record of `tag` and `value` for a variant.
+    // itf-py would mistake a record with the fields `tag` and `value` for a variant.
     if pythonKeywords.contains(word[...]) || word == "tag" { return word + "_" }
     return word.unicodeScalars.first?.properties.isXIDStart ?? false ? word : "field" + word
   }

@@ -2,12 +2,12 @@ import DistCheckKernel
 import DistCheckReporting
 
 extension Report.Trace {
-  /// A sequence diagram in text: a column for each process, its steps in it with their changes, and messages as arrows.
+  /// A sequence diagram as text: a column for each process, with its steps and changes, and arrows for messages.
   ///
-  /// - Parameter width: Columns of the terminal; no line is longer.
+  /// - Parameter width: The width of the terminal in columns. No line is longer than this.
   public func lanes(width: Int) -> [String] { Lanes(self, width: width).lines }
 
-  /// A title or a message without the fields that tell nothing. A message keeps at least one field.
+  /// Shortens a title or message by removing uninformative fields. A message keeps at least one field.
   func brief(_ text: String) -> String {
     presentation.defaults.reduce(text) { text, field in
       text.replacing(", \(field),", with: ",").replacing(", \(field))", with: ")").replacing("(\(field), ", with: "(")
@@ -16,7 +16,8 @@ extension Report.Trace {
 }
 
 private struct Lanes {
-  /// With this many columns on its right, text wraps there. On the left it could seem to belong to another process.
+  /// If at least this many columns are free on the right of a lane, text wraps there. On the left, it could appear to
+  /// belong to another process.
   private static let leastRoom: Int = 28
 
   private let trace: Report.Trace
@@ -24,7 +25,7 @@ private struct Lanes {
   private let diagram: SequenceDiagram
   private let margin: Int
   private let gap: Int
-  /// Where each process has its line. Empty if there are too many processes for arrows.
+  /// The column of each process's vertical line. Empty if there are too many processes to draw arrows.
   private let columns: [Int]
 
   init(_ trace: Report.Trace, width: Int) {
@@ -73,13 +74,14 @@ private struct Lanes {
       ? [] : ["messages leave out (\(omitted.joined(separator: ", ")))".visible()].flowed(to: width, separator: "")
   }
 
-  /// The parts of the initial state that no change shows. A change of one entry shows all that are equal.
+  /// The parts of the initial state whose values no later change reveals. If all entries of a map start equal, a change
+  /// to one entry reveals them all.
   private var constantParts: [String] {
     let changes = Dictionary(grouping: trace.steps.lazy.flatMap(\.changes)) { Value.field(of: $0.path) }
     let entries = Dictionary(grouping: trace.openingLines) { Value.field(of: $0.path) }
     let uniform = changes.filter { Set(entries[$0.key]?.map(\.text) ?? []).count <= 1 }
     let hidden = trace.presentation.bookkeeping + uniform.filter { $1.contains { $0.before != nil } }.keys
-    // The change of a set or a network says only what comes and goes.
+    // A change to a set or a network shows only what was added and removed.
     let hiddenIfEmpty = trace.presentation.networks + uniform.keys
     let lines = trace.openingLines.filter {
       !hidden.covers($0.path) && !(["{}", "[]"].contains($0.text) && hiddenIfEmpty.covers($0.path))
@@ -100,7 +102,7 @@ private struct Lanes {
     }
   }
 
-  /// A row with the lines of the processes, and a text over them.
+  /// A row with the vertical lines of the processes, and a text drawn over them.
   private func row(_ text: String = "", at start: Int = 0) -> TextRow {
     var row = TextRow(width: width)
     for column in columns { row.put("│", at: column) }
@@ -108,7 +110,7 @@ private struct Lanes {
     return row
   }
 
-  /// A dot in the column of the process, and the text on the side that has room for it.
+  /// Draws a step as a dot in its process's column, with its text on the side that has room.
   private func draw(_ step: Report.Step, number: Int, owner: Int?, notes: [String]) -> [TextRow] {
     let name = columns.isEmpty ? owner.map { "\(diagram.processes[$0]): " } ?? "" : ""
     let remark =
@@ -116,6 +118,7 @@ private struct Lanes {
       ? trace.omittedFieldCount.map { "\(counted($0, "field")) omitted" } : step.fault.map { "fault: \($0)" }
     let title = trace.brief(name + step.title + (remark.map { " (\($0))" } ?? ""))
     let notes = notes.map { $0.visible() }
+
     let column = columns.isEmpty ? margin - 2 : columns[owner ?? 0]
     let right = width - column - 2
     let left = column - margin - 3
@@ -124,6 +127,7 @@ private struct Lanes {
       || ([title] + notes).contains { $0.split(separator: " ").contains { $0.width + 5 > right } }
     let isLeft = left > right && isNarrow && (title.width > right || notes.contains { $0.width + 2 > right })
     let room = isLeft ? left : right
+
     let texts =
       [title].flowed(to: room, separator: "")
       + notes.flowed(to: room - 2, separator: ";").map { isLeft ? $0 : "  " + $0 }
@@ -134,21 +138,25 @@ private struct Lanes {
     return rows
   }
 
-  /// An arrow, dashed if the message is still on its way at the end. Text that has no room on it stands beside or above it.
+  /// Draws a message as an arrow, which is dashed if the message is still in flight at the end. A label that does not
+  /// fit on the arrow goes beside or above it.
   private func draw(_ message: SequenceDiagram.Message) -> [TextRow] {
     let isRightward = message.sender < message.receiver
     let left = columns[min(message.sender, message.receiver)] + 1
     let right = columns[max(message.sender, message.receiver)] - 1
     let isOpen = message.receivedAt == nil
+
     var arrow = row()
     arrow.put(String(repeating: isOpen ? "┄" : "─", count: right - left + 1), at: left)
     let heads = isOpen ? ["▷", "◁"] : message.isLost ? ["✗", "✗"] : ["▶", "◀"]
     arrow.put(heads[isRightward ? 0 : 1], at: isRightward ? right : left)
+
     let label = trace.brief(message.text)
     let fits = label.width + 4 <= right - left
     if fits { arrow.put(" \(label) ", at: left + (right - left - label.width - 2) / 2 + (isRightward ? 0 : 1)) }
     let parts = [fits ? nil : label, message.departure].compactMap { $0 }
     let note = parts.joined(separator: ", ")
+
     if note.isEmpty { return [arrow] }
     if right + 3 + note.width <= width {
       arrow.put("\(note) ", at: right + 3)
@@ -162,7 +170,7 @@ private struct Lanes {
   }
 }
 
-/// One line of a terminal, written into at any column.
+/// One line of a terminal, into which text can be written at any column.
 private struct TextRow {
   /// The content of each column. It is empty after a character that takes two columns.
   private var cells: [String]

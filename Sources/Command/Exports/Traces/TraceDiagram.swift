@@ -11,7 +11,7 @@ struct TraceDiagram {
     diagram = SequenceDiagram(trace)
   }
 
-  /// For Mermaid, which GitHub and GitLab draw in Markdown.
+  /// The diagram in Mermaid's language, which GitHub and GitLab render in Markdown.
   var mermaid: [String] {
     func escaped(_ text: String) -> String { Self.encoded(text, allowing: " ,.:()=+-_→") { "#\($0);" } }
     return draw(
@@ -23,7 +23,7 @@ struct TraceDiagram {
   }
 
   var plantUML: [String] {
-    // PlantUML also has `&#36;`, but some versions then take a dollar or a backslash for a part of a pattern.
+    // PlantUML also supports `&#36;`, but some versions then treat a dollar sign or a backslash as part of a pattern.
     func escaped(_ text: String) -> String {
       Self.encoded(text, allowing: " ,.:()=") { "<U+\(String(hexadecimal: $0, digits: 4))>" }
     }
@@ -44,6 +44,7 @@ struct TraceDiagram {
     var lines = head + names.enumerated().map { participant($0, $1) }
     let everybody = names.count == 1 ? [0] : [0, names.count - 1]
     let isLoop = trace.loop.map { $0 < trace.steps.count - 1 } ?? false
+
     for (index, step, isRun) in trace.foldedSteps {
       for part in diagram.messages where part.receivedAt == index {
         let text = [part.text, part.departure].compactMap { $0 }.joined(separator: ", ")
@@ -58,6 +59,7 @@ struct TraceDiagram {
       }
       if isLoop && index == trace.loop { lines.append(beginning) }
     }
+
     if isLoop { return lines + [end] }
     return lines + TraceListing(trace: trace).endings.map { note(everybody, $0) }
   }
@@ -71,8 +73,8 @@ struct TraceDiagram {
     }.joined()
   }
 
-  /// A log with vector clocks for ShiViz (Beschastnikh et al., "Debugging Distributed Systems", 2016): first the regular
-  /// expression that reads it. Steps that belong to no process are those of `environment`.
+  /// A log with vector clocks for ShiViz (Beschastnikh et al., "Debugging Distributed Systems", 2016). Its first line
+  /// is the regular expression that parses it. Steps that belong to no process are assigned to `environment`.
   var shiViz: [String] {
     let hosts = diagram.processes.map(Self.host) + ["environment"]
     var clocks = hosts.map { _ in hosts.map { _ in 0 } }
@@ -93,7 +95,7 @@ struct TraceDiagram {
     return lines
   }
 
-  /// A name without spaces.
+  /// The name with its whitespace replaced by underscores.
   private static func host(_ name: String) -> String {
     // The `\s` of JavaScript also matches U+FEFF.
     name.visible().unicodeScalars.map { $0.properties.isWhitespace || $0 == "\u{FEFF}" ? "_" : String($0) }.joined()

@@ -1,6 +1,6 @@
 import DistCheckReporting
 
-/// A form in which one execution can be written.
+/// A format in which one execution can be exported.
 public enum TraceFormat: String, CaseIterable, Sendable {
   case text, json, itf, mermaid, plantuml, shiviz, dot, markdown, scenario
   case itfForPython = "itf-py"
@@ -36,7 +36,7 @@ struct TraceListing {
     return step.notes + step.changes.map { $0.text(.plain) }
   }
 
-  /// States as a graph for Graphviz: a path, and back again where it is a lasso.
+  /// The trace as a Graphviz graph: a path of states, with a back edge if the trace is a lasso.
   var dot: [String] {
     func quoted(_ lines: [String]) -> String {
       let text = lines.map { $0.visible().escapedForDOT }
