@@ -3,11 +3,11 @@ import DistCheckReporting
 import DistCheckSystem
 import Foundation
 
-/// A compiled specification in a cache: a folder with the program, a manifest, and what is known of its models.
+/// A compiled specification in the cache: a folder with the program, a manifest, and cached facts about its models.
 ///
-/// The name of the folder is a hash of the inputs. The manifest holds the inputs in full, with size and checksum of the
-/// program, and is compared: a collision or damage costs a compilation, never a wrong verdict. Nothing is taken for an
-/// entry, let alone removed, that does not say so in such a manifest.
+/// The folder's name is a hash of the inputs. The manifest holds the full inputs, and the program's size and checksum.
+/// It is checked before the program is used, so a hash collision or a damaged file causes a recompilation, never a
+/// wrong verdict. A folder without such a manifest is never treated as an entry, and never evicted.
 package struct CacheEntry {
   let folder: URL
 
@@ -28,14 +28,14 @@ package struct CacheEntry {
 
   // MARK: In use
 
-  /// A program that is being used: as long as this exists, no distcheck removes it.
+  /// A program that is in use. No distcheck process removes the program while its lease exists.
   struct Lease: Sendable {
     let program: URL
     /// Holds a shared lock while it is open.
     let manifest: Descriptor
   }
 
-  /// The program, if the entry is intact, is of these inputs, and is this user's.
+  /// Leases the program. Returns nil unless the entry is intact, was built from these inputs, and belongs to this user.
   func lease(inputs: String) -> Lease? {
     guard isOwn(folder, S_IFDIR), isOwn(program, S_IFREG), access(program.path, X_OK) == 0,
       let descriptor = openManifest(lock: LOCK_SH),
@@ -46,7 +46,7 @@ package struct CacheEntry {
     return Lease(program: program, manifest: descriptor)
   }
 
-  /// Makes a folder with a program an entry.
+  /// Writes the manifest that turns a folder with a program into a cache entry.
   static func writeManifest(inputs: String, in work: URL) throws {
     let program = try Data(contentsOf: work.appending(path: "program"), options: .alwaysMapped)
     try Data(manifest(inputs: inputs, program: program).utf8).write(to: work.appending(path: "manifest"))
@@ -58,7 +58,8 @@ package struct CacheEntry {
     return "\(magic)\nprogram \(program.count) \(Checksum.ofFile(program))\(runtime)\n\(inputs)"
   }
 
-  /// This user's, and only this user can change it; links are not followed.
+  /// Whether the file has the given type and belongs to this user. A folder must also not be writable by anyone else.
+  /// Symbolic links are not followed.
   private func isOwn(_ file: URL, _ kind: mode_t) -> Bool {
     var status = stat()
     guard lstat(file.path, &status) == 0, status.st_mode & S_IFMT == kind, status.st_uid == geteuid() else {
@@ -68,15 +69,15 @@ package struct CacheEntry {
   }
 
   private func openManifest(lock: Int32) -> Descriptor? {
-    // NFS locks only what is open for writing. A cache can also be read-only.
+    // NFS can lock a file only if it is open for writing. But the cache may be read-only, so fall back to reading.
     let flags = O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC
     var descriptor = open(manifest.path, O_RDWR | flags)
     if descriptor < 0 { descriptor = open(manifest.path, O_RDONLY | flags) }
     guard descriptor >= 0 else { return nil }
     let file = Descriptor(descriptor)
     var status = stat()
-    // Whoever removes an entry holds the lock until the name is gone.
-    // Where there are no locks, an entry counts as in use for a day.
+    // A process that removes an entry holds the lock until the manifest is unlinked. On a file system without locks, an
+    // entry counts as in use for a day after its last use.
     let isFree = flock(descriptor, lock) == 0 || errno != EWOULDBLOCK && (lock & LOCK_SH != 0 || !wasUsedToday)
     guard isFree, fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
     return status.st_nlink > 0 ? file : nil
@@ -94,7 +95,7 @@ package struct CacheEntry {
 
   // MARK: What is known of the program
 
-  /// The models that it lists, if it has listed them before.
+  /// The program's models, if they were cached by an earlier run.
   package static func models(of program: URL) -> [Event.ModelDescription]? {
     guard let text = try? String(contentsOf: modelsFile(program), encoding: .utf8) else { return nil }
     return try? JSON(parsing: text)?.decoded(as: [Event.ModelDescription].self)
@@ -113,24 +114,24 @@ package struct CacheEntry {
 
   // MARK: Removal
 
-  /// Whether it says that it is an entry, of this version or of an earlier one.
+  /// Whether the folder has a valid manifest, written by this version of distcheck or an earlier one.
   var isEntry: Bool { validManifest(lock: LOCK_SH | LOCK_NB) != nil }
 
   private func validManifest(lock: Int32) -> Descriptor? {
     guard isOwn(folder, S_IFDIR), let file = openManifest(lock: lock), let text = text(file) else { return nil }
-    // The program's line, before which earlier versions had none.
+    // The inputs follow the line that describes the program. Earlier versions had no magic line before it.
     let lines = text.split(separator: "\n", maxSplits: text.hasPrefix("\(Self.magic)\n") ? 2 : 1)
     guard let inputs = lines.last, lines.dropLast().last?.hasPrefix("program ") == true else { return nil }
     return Checksum.name(of: inputs) == folder.lastPathComponent ? file : nil
   }
 
-  /// Removes what an entry consists of, if it is one that nobody uses. What else lies in the folder stays, and the folder
-  /// with it.
+  /// Removes the entry's files if it is a valid entry that is not in use. Any other files are left alone, and so is the
+  /// folder that contains them.
   func remove() {
     if let locked = validManifest(lock: LOCK_EX | LOCK_NB) { withExtendedLifetime(locked) { removeFiles() } }
   }
 
-  /// Takes what is in the place of a new entry out of the way: a damaged entry, a link, whatever it is.
+  /// Removes or renames whatever occupies the path of a new entry, such as a damaged entry or a symbolic link.
   func clear() {
     var status = stat()
     guard lstat(folder.path, &status) == 0 else { return }

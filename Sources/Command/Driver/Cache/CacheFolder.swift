@@ -2,14 +2,14 @@ import DistCheckReporting
 import DistCheckSystem
 import Foundation
 
-/// Where compiled specifications are kept, and who may write there: what is found in it is run.
+/// Locates the cache of compiled specifications, and checks who can write to it, since its programs will be run.
 package enum CacheFolder {
-  /// Why there is no such folder, though nothing is wrong with what was asked for.
+  /// The reason why the cache folder cannot be used, in cases where the user has done nothing wrong.
   package struct Unusable: Error {
     package var reason: String
   }
 
-  /// The folder that the environment names.
+  /// The path of the cache folder, according to the environment variables.
   package static func path() throws(Unusable) -> String {
     let environment = ProcessInfo.processInfo.environment
     if let path = environment["DISTCHECK_CACHE"], !path.isEmpty { return URL(fileURLWithPath: path).path }
@@ -22,18 +22,20 @@ package enum CacheFolder {
     throw Unusable(reason: "there is no place for compiled specifications")
   }
 
-  /// Makes the folder if it is not there, for this user alone.
+  /// Creates the folder if it does not exist, with access for this user only.
   ///
-  /// - Throws: `Unusable` when the system does not give one; `CommandError` for a folder from which nothing is to be run, or
-  ///   in which other things are.
+  /// - Throws: `Unusable` if the system cannot provide the folder. `CommandError` if it is unsafe to run programs from
+  ///   the folder, or if the folder contains unrelated files and no cache entry.
   package static func prepare(_ path: String) throws {
-    // The compiler cannot have it in the names of its files.
+    // The compiler cannot handle line breaks in file names.
     if path.contains(where: \.isNewline) { throw Unusable(path, "its name has a line break") }
+
     make(path)
     var status = stat()
     if stat(path, &status) != 0, let target = danglingTarget(path) {
       make(target)
     }
+
     guard stat(path, &status) == 0 else { throw Unusable(path, String(cString: strerror(errno))) }
     guard status.st_mode & S_IFMT == S_IFDIR else { throw Unusable(path, "is no folder") }
     var link = stat()
@@ -45,6 +47,7 @@ package enum CacheFolder {
         "\(path): belongs to user \(status.st_uid) and has mode \(mode), so others could put programs there; "
           + "DISTCHECK_CACHE names a folder of your own, of mode 700")
     }
+
     if runsNoPrograms(path) { throw Unusable(path, "it is on a file system that runs no programs") }
     guard let names = try? FileManager.default.contentsOfDirectory(atPath: path) else {
       throw Unusable(path, String(cString: strerror(EACCES)))
@@ -57,12 +60,13 @@ package enum CacheFolder {
     }
   }
 
-  /// How many programs it holds.
+  /// The number of programs in the cache folder.
   package static func entryCount(_ path: String) -> Int {
     ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).count(where: CacheEntry.isName)
   }
 
-  /// Owned by this user; and if it is no link, nobody else may write there.
+  /// Whether a folder belongs to this user and nobody else can write to it. A symbolic link must belong to this user or
+  /// to root.
   private static func isTrusted(_ status: stat) -> Bool {
     if status.st_mode & S_IFMT == S_IFLNK { return status.st_uid == geteuid() || status.st_uid == 0 }
     return status.st_uid == geteuid() && status.st_mode & 0o022 == 0
@@ -89,7 +93,8 @@ package enum CacheFolder {
   /// A new name for a folder to compile in.
   static var workName: String { "work-\(getpid())-\(UInt32.random(in: 0...UInt32.max))" }
 
-  /// The process that compiles in a folder of this name; nil when it is no such name.
+  /// The ID of the process that compiles in the work folder with this name. Nil if the name is not that of a work
+  /// folder.
   static func worker(_ name: String) -> pid_t? {
     let parts = name.split(separator: "-", omittingEmptySubsequences: false)
     guard parts.count == 3, parts[0] == "work", UInt32(parts[2]) != nil else { return nil }

@@ -2,7 +2,8 @@ import DistCheckRuntime
 import DistCheckSystem
 import Foundation
 
-/// A line of text that the cache remembers for as long as some files keep their paths, sizes and times. The last few lines are kept.
+/// A line of text that the cache remembers for as long as some files keep their paths, sizes and timestamps. Only the
+/// most recent lines are kept.
 struct CacheMemo {
   static let fileName: String = ".digests"
   private static let mostLines: Int = 16
@@ -21,14 +22,15 @@ struct CacheMemo {
 
   func write(_ line: String) {
     let text = (lines.suffix(Self.mostLines - 1) + ["\(key)\(line)\n"]).joined(separator: "\n")
-    // Under a name of its own first, so that no other distcheck reads half of it.
+    // Write to a temporary name first, so that no other distcheck process reads a partial file.
     let draft = WholeFile.draftName(for: file.path)
     if (try? Data(text.utf8).write(to: URL(fileURLWithPath: draft))) == nil || rename(draft, file.path) != 0 {
       unlink(draft)
     }
   }
 
-  /// Changes whenever the contents do: unlike the time of modification, the time of change cannot be set.
+  /// A stamp that changes whenever the file's contents do. It uses the status change time (ctime), which, unlike the
+  /// modification time, cannot be set by the user.
   private static func stamp(_ file: String) -> String {
     var status = stat()
     stat(file, &status)

@@ -2,18 +2,18 @@ import CDistCheckCommand
 import DistCheckRuntime
 import Foundation
 
-/// 64-bit hashes of bytes: against damage and for names, not against forgery.
+/// 64-bit hashes for detecting damage and for naming files. They do not protect against forgery.
 package enum Checksum {
-  /// For megabytes.
+  /// A checksum that is fast enough for megabytes of data.
   static func ofFile(_ data: Data) -> UInt64 { data.withUnsafeBytes { cc_checksum($0.baseAddress, $0.count) } }
 
-  /// For short texts, as digits and letters that can be part of a file's name.
+  /// A hash of a short text, written with digits and letters so that it can be part of a file name.
   package static func name(of text: some StringProtocol) -> String {
     String(fnv1a(text.utf8), radix: 36)
   }
 }
 
-/// A hash of the contents of many files, whatever their folder and their times.
+/// A hash of the contents of many files, which does not depend on their locations or timestamps.
 ///
 /// Reading the library takes longer than a small search, so the cache remembers the digest.
 enum ContentDigest {

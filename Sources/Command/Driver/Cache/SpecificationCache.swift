@@ -2,17 +2,19 @@ import DistCheckReporting
 import DistCheckSystem
 import Foundation
 
-/// Compiled specifications, by all that went into them: contents, sizes, flags, compiler and distcheck itself.
+/// The cache of compiled specifications, keyed by all their inputs: contents, sizes, flags, compiler and distcheck
+/// itself.
 ///
-/// An entry comes into being by renaming a finished folder, so there are no half-written ones; several distchecks may work
-/// on one cache. Changes are made under a lock on the folder, and no entry is removed that another distcheck uses. Where the
-/// folder cannot be used, a private one takes its place for this command.
+/// An entry is created by renaming a finished folder, so it is never half-written, and several distcheck processes can
+/// share one cache. Changes are made under a lock on the folder, and an entry is never removed while another process
+/// uses it. If the folder cannot be used, this command uses a private temporary folder instead.
 final class SpecificationCache: @unchecked Sendable {
-  /// How many entries are kept, and how many bytes of programs. The longest unused ones go first.
+  /// The limits on the number of entries and on the total size of their programs. The least recently used entries are
+  /// evicted first.
   private static let mostEntries = 1000
   private static let mostBytes = 4 << 30
 
-  /// The one of this command.
+  /// The cache that this command uses.
   static let shared = Result { try SpecificationCache() }.mapError(CommandError.init)
 
   private let lock = NSLock()
@@ -47,7 +49,8 @@ final class SpecificationCache: @unchecked Sendable {
     lock.withLock { isPrivate || !ModuleCache.isDefaultUsable ? current.appending(path: ModuleCache.folderName) : nil }
   }
 
-  /// Changes with the compiler and with the contents of distcheck, but not with their times.
+  /// A string that changes when the compiler or the contents of distcheck's files change. The timestamps of those files
+  /// do not affect it.
   func identity(of toolchain: Toolchain) -> String {
     lock.withLock {
       let identity =
@@ -84,13 +87,14 @@ final class SpecificationCache: @unchecked Sendable {
     throw CommandError(.internalError, "\(folder.path): no place for compiled specifications: \(reason)")
   }
 
-  /// Makes the program in a work folder an entry, and returns where it is then.
+  /// Turns a work folder into a cache entry, and returns the new location of its program.
   func add(_ work: WorkFolder, inputs: String) throws(CommandError) -> URL {
     do { try CacheEntry.writeManifest(inputs: inputs, in: work.url) } catch { throw cannotBeKept(systemReason(error)) }
     Self.removeScratch(in: work.url)
     let (lease, reason) = locked { () -> (CacheEntry.Lease?, String) in
       let entry = CacheEntry(inputs: inputs, in: folder)
-      // The lock may not reach other machines. But a rename replaces no entry, so whoever comes second uses that of the first.
+      // The lock may not work across machines. But renaming never replaces an existing entry, so the second process to
+      // finish uses the entry of the first.
       _ = rename(work.url.path, entry.folder.path)
       if let lease = entry.lease(inputs: inputs) { return (lease, "") }
       entry.clear()
@@ -107,7 +111,8 @@ final class SpecificationCache: @unchecked Sendable {
     CommandError(.internalError, "\(folder.path): the compiled specification cannot be kept: \(reason)")
   }
 
-  /// Keeps other distchecks from changing the folder meanwhile. Where folders cannot be locked, renaming has to do.
+  /// Runs `body` while other distcheck processes are locked out of changing the folder. If the folder cannot be locked,
+  /// the cache relies on atomic renames alone.
   private func locked<T>(_ body: () -> T) -> T {
     let descriptor = open(folder.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     defer { if descriptor >= 0 { close(descriptor) } }
@@ -123,11 +128,14 @@ final class SpecificationCache: @unchecked Sendable {
       let isFolder = lstat("\(path)/\(name)", &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
       return isFolder ? status.modificationTime.tv_sec : Int.max
     }
+
     for name in names {
-      // Left behind by a process that was killed; here, or on another machine that shares the folder.
+      // Remove work folders that killed processes have left behind, on this machine or on another that shares the
+      // cache.
       guard let worker = CacheFolder.worker(name), kill(worker, 0) != 0, errno == ESRCH else { continue }
       if lastUse(name) < time(nil) - 3600 { removeWork(name) }
     }
+
     let entries = names.filter(CacheEntry.isName).map { (name: $0, time: lastUse($0)) }.sorted { $0.time > $1.time }
     var bytes = 0
     for (count, entry) in entries.enumerated() {
@@ -144,7 +152,7 @@ final class SpecificationCache: @unchecked Sendable {
     }
   }
 
-  /// Removes what a compilation leaves in its folder; what else lies there stays.
+  /// Removes the files that a compilation leaves in its work folder. Any other files are left alone.
   private func removeWork(_ name: String) {
     let work = folder.appending(path: name)
     Self.removeScratch(in: work)

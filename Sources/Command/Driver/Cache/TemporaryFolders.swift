@@ -3,7 +3,7 @@ import DistCheckSystem
 import Foundation
 import Synchronization
 
-/// A folder for this process alone, gone when the command ends.
+/// A temporary folder for this process only, which is removed when the command ends.
 package enum PrivateFolder {
   private static let made: Mutex<[URL]> = Mutex([])
 
@@ -79,10 +79,11 @@ final class WorkFolder: Sendable {
   deinit { try? FileManager.default.removeItem(at: url) }
 
   var program: URL { url.appending(path: "program") }
-  /// For sources, objects and the compiler's temporary files: all that is no part of an entry.
+  /// The folder for everything that is not part of a cache entry: sources, object files and the compiler's temporary
+  /// files.
   var scratch: URL { url.appending(path: Self.scratchName) }
 
-  /// Writes a file of `scratch`, and returns its path.
+  /// Writes a file in `scratch`, and returns its path.
   func write(_ text: String, to name: String) throws(CommandError) -> String {
     let file = scratch.appending(path: name)
     do { try Data(text.utf8).write(to: file) } catch {
