@@ -1,15 +1,16 @@
-/// Something in the compiled code that has no translation.
+/// An error for compiled code that cannot be translated into formulas.
 package struct Untranslatable: Error {
   package enum Kind: Sendable {
     case refusal
-    /// The path has no way to go on. A stray access was noted for it, which a proof has to exclude.
+    /// The path cannot continue. A stray memory access was recorded for it, which a proof has to exclude.
     case deadEnd
-    /// No solver can help: the time or the room for terms is used up.
+    /// The translation ran out of time, or of memory for terms, so no solver can help.
     case limit
   }
 
   package var reason: String
-  /// The number of its debug location, where it is known. The executor adds that of the current instruction.
+  /// The metadata number of the debug location, if it is known. The executor fills in the location of the current
+  /// instruction.
   package var location: Int?
   var kind: Kind
 
@@ -21,12 +22,12 @@ package struct Untranslatable: Error {
 
   /// An instruction that has no translation.
   static func instruction(_ name: String, at location: Int?) -> Untranslatable {
-    // `fadd`, `fcmp`, `sitofp`, `fptoui`; `fence` is none of them.
+    // Matches instructions such as `fadd`, `fcmp`, `sitofp` and `fptoui`, but not `fence`.
     let isFloating = name.contains("fp") || ["fadd", "fsub", "fmul", "fdiv", "frem", "fneg", "fcmp"].contains(name)
     return Untranslatable(isFloating ? Reason.floatingPoint : Reason.unknown("the instruction \(name)"), at: location)
   }
 
-  /// A function that the LLVM IR of the specification does not have.
+  /// The error for a call to a function that is not in the specification's LLVM IR.
   static func function(_ symbol: String) -> Untranslatable {
     let name = Demangling.name(of: symbol)
     let hashing = [

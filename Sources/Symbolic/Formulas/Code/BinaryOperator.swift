@@ -1,6 +1,6 @@
-/// An operator or a comparison of LLVM, expressed by an operation of terms.
+/// An LLVM binary operator or comparison, expressed as an operation on terms.
 struct BinaryOperator {
-  /// How it differs from the operation. `opposite` changes the sign of the second operand.
+  /// How the LLVM operator differs from `operation`. `opposite` changes the sign of the second operand.
   private enum Form { case plain, opposite, swapped, negated, swappedAndNegated }
 
   private let operation: Terms.Operation
@@ -48,7 +48,7 @@ struct BinaryOperator {
     return isNegated ? terms.not(result) : result
   }
 
-  /// Each kind of division by zero gives zero.
+  /// Applies the operator to two numbers. Every kind of division by zero gives zero.
   func value(_ first: UInt64, _ second: UInt64, width: Int) -> UInt64 {
     let (a, b) = isSwapped ? (second, first) : (first, second)
     if b == 0, operation == .unsignedRemainder || operation == .signedDivide { return 0 }

@@ -1,17 +1,18 @@
-/// A weak topological order of a function's blocks: blocks of a loop stand together, and what follows a loop stands
-/// after it. (Bourdoncle, "Efficient Chaotic Iteration Strategies with Widenings", 1993.)
+/// A weak topological order of a function's blocks: the blocks of a loop are adjacent, and the blocks that follow a
+/// loop come after it. (Bourdoncle, "Efficient Chaotic Iteration Strategies with Widenings", 1993.)
 ///
-/// In this order, a block runs only after all paths of the same round have arrived at it.
+/// In this order, a block runs only after all paths in the same loop iteration have reached it.
 struct BlockOrder {
   /// The position of each block in the order.
   private(set) var positions: [Int]
-  /// By block, the heads of the loops around it, the outermost first. A head belongs to its own loop.
+  /// For each block, the heads of its enclosing loops, outermost first. A head belongs to its own loop.
   private(set) var loops: [[Int]]
 
   init(successors: [[Int]]) {
     var builder = Builder(successors: successors, numbers: successors.map { _ in 0 })
     var components: [Component] = []
     builder.visit(0, &components)
+
     positions = Array(repeating: 0, count: successors.count)
     loops = Array(repeating: [], count: successors.count)
     var next = 0
@@ -27,7 +28,7 @@ struct BlockOrder {
     number(components, within: [])
   }
 
-  /// A block, or a loop with its head; last ones first.
+  /// A single block, or a loop with its head. Lists of components are in reverse order.
   private struct Component {
     var block: Int
     var body: [Component]?
@@ -46,6 +47,7 @@ struct BlockOrder {
       numbers[block] = count
       var head = count
       var isLoop = false
+
       for next in successors[block] {
         let lowest = numbers[next] == 0 ? visit(next, &components) : numbers[next]
         if lowest <= head {
@@ -53,6 +55,7 @@ struct BlockOrder {
           isLoop = true
         }
       }
+
       if head == numbers[block] {
         numbers[block] = .max
         var element = stack.removeLast()

@@ -47,7 +47,7 @@ struct CodeScanner {
     }
   }
 
-  /// A word, such as a keyword, a type or a number; empty where none comes next.
+  /// Reads a word, such as a keyword, a type or a number. Returns an empty string if no word comes next.
   mutating func word() -> String {
     skipSpaces()
     let start = position
@@ -55,7 +55,7 @@ struct CodeScanner {
     return String(decoding: text[start..<position], as: UTF8.self)
   }
 
-  /// The word that comes next, without reading it.
+  /// The next word, without consuming it.
   func peekWord() -> String {
     var copy = self
     return copy.word()
@@ -68,7 +68,7 @@ struct CodeScanner {
     return true
   }
 
-  /// The name after `%`, `@` or `!`: a word, or a text in quotes.
+  /// Reads the name after `%`, `@` or `!`, which is either a word or quoted text.
   mutating func name() -> String {
     guard position < end, text[position] == UInt8(ascii: "\"") else { return word() }
     position += 1
@@ -78,7 +78,7 @@ struct CodeScanner {
     return String(decoding: text[start..<position], as: UTF8.self)
   }
 
-  /// Reads the head of a definition up to the name of its function.
+  /// Reads the start of a function definition, and returns the function's name.
   mutating func functionName() -> String {
     while position < end, text[position] != UInt8(ascii: "@") {
       if text[position] == UInt8(ascii: "\"") { _ = name() } else { position += 1 }
@@ -94,7 +94,7 @@ struct CodeScanner {
     return accept(",")
   }
 
-  /// Skips what is in parentheses, and what is in quotes there.
+  /// Skips a parenthesised group, ignoring any parentheses inside quotes.
   mutating func skipParentheses() {
     guard accept("(") else { return }
     var depth = 1

@@ -1,12 +1,12 @@
-/// A type of LLVM's, with the sizes that the data layout of 64-bit platforms gives it.
+/// An LLVM type, with the size and alignment that it has on 64-bit platforms.
 indirect enum CodeType: Equatable {
   case void
-  /// Of up to 64 bits, or 128.
+  /// An integer of up to 64 bits, or of 128 bits.
   case integer(Int)
   case pointer
   case array(Int, CodeType)
   case structure([CodeType], isPacked: Bool)
-  /// Floating point, vectors: what no specification should need.
+  /// A type that no specification should need, such as a floating-point or vector type.
   case other(String)
 
   var alignment: Int {
@@ -25,10 +25,10 @@ indirect enum CodeType: Equatable {
     return bytes
   }
 
-  /// Bytes from one value to the next.
+  /// The distance in bytes between consecutive values in an array.
   var stride: Int { (size + alignment - 1) / alignment * alignment }
 
-  /// Bytes that a store writes.
+  /// The number of bytes that a store writes.
   var size: Int {
     switch self {
     case .other(let name): ["half": 2, "float": 4, "double": 8, "x86_fp80": 16][name] ?? 0
@@ -52,7 +52,7 @@ indirect enum CodeType: Equatable {
     }
   }
 
-  /// The bits that a number or an address uses of a word.
+  /// The number of bits that an integer or an address occupies in a 64-bit word.
   var bits: Int { if case .integer(let bits) = self { min(64, bits) } else { 64 } }
 
   /// The width of a term for a value of this type.
@@ -66,7 +66,7 @@ indirect enum CodeType: Equatable {
     }
   }
 
-  /// Where a member of a structure begins.
+  /// The byte offset of a member of a structure.
   func offset(of index: Int) -> Int {
     guard case .structure(let members, let isPacked) = self else { return 0 }
     var offset = 0

@@ -5,8 +5,8 @@ package struct SourcePosition: Hashable {
 
 /// The functions of a compiled specification, read from LLVM IR when they are needed.
 ///
-/// The text is what the compiler makes of optimised SIL before LLVM optimises it: the form in which conditions still
-/// are those of the source.
+/// The IR is generated from optimised SIL, but has not been optimised by LLVM. In this form, its conditions still match
+/// those in the source.
 package final class CompiledCode {
   let text: [UInt8]
   private var functionRanges: [String: Range<Int>] = [:]
@@ -22,6 +22,7 @@ package final class CompiledCode {
   init(_ text: [UInt8], fileName: String) {
     self.text = text
     self.fileName = fileName
+
     var start = 0
     var function: (name: String, start: Int)?
     while start < text.count {
@@ -51,7 +52,7 @@ package final class CompiledCode {
     }
   }
 
-  /// Nil for what is defined elsewhere.
+  /// The function with this name, or nil if it is defined elsewhere.
   func function(named name: String) throws(Untranslatable) -> CompiledFunction? {
     if let function = functions[name] { return function }
     guard let range = functionRanges[name] else { return nil }
@@ -123,7 +124,8 @@ package final class CompiledCode {
     return (positions.last { $0.isSpecification } ?? positions.last)?.position
   }
 
-  /// The same, but nil for what the library does by itself.
+  /// The source position of an instruction in the specification's file. Nil for library code that was not inlined
+  /// there.
   func specificationPosition(of location: Int) -> SourcePosition? {
     positions(of: location).last { $0.isSpecification }?.position
   }
@@ -143,11 +145,12 @@ package final class CompiledCode {
     return positions
   }
 
-  /// Whether a function or a block stands in the specification's file.
+  /// Whether a debug scope, such as a function or a block, is in the specification's file.
   private func isSpecification(scope: String?) -> Bool {
     guard let scope = scope.flatMap({ Int($0.dropFirst()) }) else { return false }
     if let known = scopes[scope] { return known }
     scopes[scope] = false  // for scopes within each other
+
     guard let start = metadataStarts[scope] else { return false }
     let fields = members(at: start)
     var result = false

@@ -5,7 +5,7 @@ package enum Demangling {
     @convention(c) (UnsafePointer<CChar>, Int, UnsafeMutablePointer<CChar>?, UnsafeMutablePointer<Int>?, UInt32) ->
     UnsafeMutablePointer<CChar>?
 
-  /// The whole declaration of a symbol, with modules and types.
+  /// The full demangled declaration of a symbol, with its modules and types.
   package static func declaration(of symbol: String) -> String {
     guard let function = loadedSymbol("swift_demangle"),
       let text = unsafeBitCast(function, to: Demangle.self)(symbol, symbol.utf8.count, nil, nil, 0)
@@ -14,7 +14,7 @@ package enum Demangling {
     return String(cString: text)
   }
 
-  /// The name of a function as its source has it, without its parameters.
+  /// The name of a function as it appears in the source, without its parameters.
   static func name(of symbol: String) -> String {
     var name = Substring(declaration(of: symbol))
     if name.hasPrefix("("), let end = name.firstRange(of: "):") { name = name[end.upperBound...] }

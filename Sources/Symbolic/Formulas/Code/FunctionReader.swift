@@ -1,4 +1,4 @@
-/// Reads one function, or one global.
+/// Parses one function or one global from LLVM IR.
 struct FunctionReader {
   let code: CompiledCode
   private var scanner: CodeScanner
@@ -13,6 +13,7 @@ struct FunctionReader {
   mutating func read() throws(Untranslatable) -> CompiledFunction {
     _ = scanner.functionName()
     try scanner.expect("(")
+
     var parameters: [Int] = []
     while !scanner.accept(")") {
       _ = try code.type(&scanner)
@@ -22,11 +23,12 @@ struct FunctionReader {
       _ = scanner.accept(",")
     }
     while scanner.text[scanner.position] != 10 { scanner.position += 1 }
+
     var blocks: [CompiledFunction.Block] = []
     var current = 0
     while scanner.next != nil {
       if let label = label() {
-        // Blocks are numbered as they are named; those that are named before they come keep their number.
+        // A block is numbered when its label first appears, even if that is a reference before its definition.
         current = block(label)
         while blocks.count <= current { blocks.append(CompiledFunction.Block()) }
         continue
@@ -37,11 +39,13 @@ struct FunctionReader {
       }
       try readInstruction(into: &blocks[current])
     }
+
     while blocks.count < labels.count { blocks.append(CompiledFunction.Block()) }
     return CompiledFunction(parameters: parameters, blocks: blocks, registerCount: registers.count)
   }
 
-  /// `@name = internal constant [2 x i64] zeroinitializer, align 8`
+  /// Reads a global such as `@name = internal constant [2 x i64] zeroinitializer, align 8`. Returns nil if it is
+  /// external.
   mutating func readGlobal() throws(Untranslatable) -> (type: CodeType, value: Operand)? {
     scanner.position += 1
     _ = scanner.name()
@@ -64,7 +68,7 @@ struct FunctionReader {
     return number
   }
 
-  /// `entry:` or `12:` at the beginning of a line.
+  /// Reads a label such as `entry:` or `12:` at the beginning of a line.
   private mutating func label() -> String? {
     var copy = scanner
     let name = copy.name()
@@ -86,7 +90,7 @@ struct FunctionReader {
     "swifttailcc", "coldcc", "dso_local", "nusw", "inrange",
   ]
 
-  /// - Returns: Whether they say that an argument is passed as `self`.
+  /// - Returns: Whether the attributes say that the argument is passed as `self`.
   @discardableResult
   private mutating func skipAttributes() -> Bool {
     var isContext = false
@@ -94,7 +98,7 @@ struct FunctionReader {
       let word = scanner.word()
       if word == "swiftself" { isContext = true }
       if word == "align", !(scanner.next == UInt8(ascii: "(")) { _ = scanner.word() }
-      // Of constant expressions, the operands are in parentheses.
+      // Parentheses after a flag hold the operands of a constant expression, so they must not be skipped.
       if !Self.flags.contains(word) { scanner.skipParentheses() }
     }
     return isContext
@@ -110,7 +114,7 @@ struct FunctionReader {
     return (type, try operand(type))
   }
 
-  /// A comma, a type and a value.
+  /// Reads a comma, a type and a value.
   private mutating func nextOperand() throws(Untranslatable) -> Operand {
     try scanner.expect(",")
     return try typed().1
@@ -140,7 +144,7 @@ struct FunctionReader {
     }
   }
 
-  /// `"abc\\00"`, with bytes in hexadecimal.
+  /// Reads a string constant such as `"abc\00"`, whose escapes are bytes in hexadecimal.
   private mutating func text() -> Operand {
     let bytes = Array(scanner.name().utf8)
     var members: [Operand] = []
@@ -201,6 +205,7 @@ struct FunctionReader {
       result = register(scanner.name())
       try scanner.expect("=")
     }
+
     skipAttributes()
     let operation = scanner.word()
     if operation == "phi" {
@@ -218,6 +223,7 @@ struct FunctionReader {
       _ = finishLine()
       return
     }
+
     block.instructions.append(Instruction(result: result, kind: try kind(of: operation), location: finishLine()))
   }
 
@@ -232,7 +238,8 @@ struct FunctionReader {
     return location
   }
 
-  /// - Parameter isConstant: Whether it is a constant expression, which repeats the type before its second operand.
+  /// - Parameter isConstant: Whether the operation is a constant expression, which repeats the type before its second
+  ///   operand.
   private mutating func kind(of operation: String, isConstant: Bool = false) throws(Untranslatable) -> Instruction.Kind
   {
     skipAttributes()
@@ -291,11 +298,12 @@ struct FunctionReader {
     let result = try code.type(&scanner)
     if scanner.next == UInt8(ascii: "(") { scanner.skipParentheses() }
     if scanner.accept(word: "asm") {
-      // Swift keeps its traps apart with empty assembler code.
+      // Swift emits empty inline assembly to stop LLVM from merging its traps.
       _ = scanner.accept(word: "sideeffect")
       scanner.skipSpaces()
       return scanner.name().isEmpty ? .nothing : .unknown("asm")
     }
+
     let callee = try operand(.pointer)
     try scanner.expect("(")
     var arguments: [Operand] = []

@@ -1,4 +1,4 @@
-/// A value as an instruction names it.
+/// An operand of an LLVM instruction.
 indirect enum Operand {
   case register(Int)
   case constant(UInt64, CodeType)
@@ -9,7 +9,7 @@ indirect enum Operand {
   case expression(Instruction.Kind)
 }
 
-/// The content of a register: a number of up to 64 bits, or several.
+/// The content of a register: a number of up to 64 bits, or an aggregate of such numbers.
 enum RegisterValue<Scalar: Equatable>: Equatable {
   case scalar(Scalar)
   case aggregate([RegisterValue])
@@ -23,7 +23,7 @@ enum RegisterValue<Scalar: Equatable>: Equatable {
 
 struct Instruction {
   enum Kind {
-    /// A type, and how many of it.
+    /// Allocates stack memory, given a type and a number of values.
     case allocate(CodeType, Operand)
     case load(CodeType, Operand)
     case store(CodeType, Operand, to: Operand)
@@ -34,11 +34,11 @@ struct Instruction {
     case choose(Operand, Operand, Operand)
     case extract(Operand, [Int])
     case insert(Operand, member: Operand, [Int])
-    /// `context` says which of the arguments is passed as Swift passes `self`.
+    /// `context` is the index of the argument that is passed as Swift's `self`.
     case call(Operand, result: CodeType, [Operand], context: Int?)
     case freeze(Operand)
     case nothing
-    /// One that nobody can execute here: it is refused where a path comes to it.
+    /// An unsupported instruction. It causes an error only if a path reaches it.
     case unknown(String)
 
     case branch(Int)
@@ -50,14 +50,14 @@ struct Instruction {
 
   var result: Int?
   var kind: Kind
-  /// The number of its debug location.
+  /// The metadata number of the instruction's debug location.
   var location: Int?
 }
 
 /// A function of a compiled specification.
 final class CompiledFunction {
   struct Block {
-    /// By predecessor, the value that each of the first registers gets.
+    /// The phi nodes at the start of the block. Each has its result register, and a value for each predecessor.
     var phis: [(result: Int, values: [Int: Operand])] = []
     var instructions: [Instruction] = []
 
@@ -75,7 +75,7 @@ final class CompiledFunction {
   let parameters: [Int]
   let blocks: [Block]
   let registerCount: Int
-  /// In which order blocks are executed, see ``BlockOrder``.
+  /// The order in which the blocks are executed. See ``BlockOrder``.
   let order: BlockOrder
 
   init(parameters: [Int], blocks: [Block], registerCount: Int) {

@@ -1,17 +1,17 @@
 internal import CDistCheckEngine
 import DistCheckKernel
 
-/// Executes compiled functions step by step, in the memory of this process, and notes which conditions of the
-/// specification were evaluated.
+/// Interprets compiled functions in this process's memory, and records which of the specification's conditions were
+/// evaluated.
 ///
-/// A hundred times slower than the compiled code, and it can say what that cannot: why a guard was false. Any condition
-/// can be turned over on the way.
+/// The interpreter is a hundred times slower than the compiled code, but it can explain why a guard was false. It can
+/// also invert any condition as it runs.
 package final class Interpreter {
   private typealias NativeValue = RegisterValue<UInt64>
 
   private let code: CompiledCode
   private let symbols: SymbolTable
-  /// Where functions keep what they allocate.
+  /// The memory for the stack allocations of interpreted functions.
   private let stack: UnsafeMutableRawPointer
   private var top = 0
   private static let stackSize = 1 << 22
@@ -19,15 +19,15 @@ package final class Interpreter {
   private var depth = 0
   private var steps = 0
 
-  /// The positions at which the last call has computed truth values, in order.
+  /// The source positions at which the last call computed truth values, in order.
   package private(set) var truths: [SourcePosition] = []
-  /// Which bytes of the watched memory were read, in this order.
+  /// The offsets in the watched memory that the last call read, in order.
   package private(set) var reads: [Int] = []
-  /// The memory whose reads are noted.
+  /// The range of addresses whose reads are recorded.
   package var watched: Range<UInt> = 0..<0
-  /// Where copies of parts of it lie: functions read from these.
+  /// The places to which parts of the watched memory were copied. Reads from these copies are recorded too.
   private var copies: [(range: Range<UInt>, offset: Int)] = []
-  /// Truth values that are to be the opposite, by their numbers.
+  /// The truth values to invert, given by their indices in `truths`.
   package var turned: Set<Int> = []
 
   package init(_ program: ProgramCode) {
@@ -38,7 +38,7 @@ package final class Interpreter {
 
   deinit { stack.deallocate() }
 
-  /// Calls a closure with some words; nil if it never returns.
+  /// Calls a closure with word-sized arguments. Returns nil if the closure never returns.
   package func call(_ closure: Closure, _ arguments: [UInt64]) throws(Untranslatable) -> UInt64? {
     (truths, reads, copies, top, depth, steps) = ([], [], [], 0, 0, 0)
     guard let name = symbols.symbol(at: UInt64(closure.code)), let function = try code.function(named: name) else {
@@ -52,7 +52,7 @@ package final class Interpreter {
 
   // MARK: Functions
 
-  /// - Parameter position: Where the specification called into the library; nil in its own code.
+  /// - Parameter position: Where the specification called into the library. Nil while in the specification's own code.
   private func call(
     _ function: CompiledFunction, _ arguments: [NativeValue], _ position: SourcePosition?
   ) throws(Untranslatable) -> NativeValue? {
@@ -60,8 +60,10 @@ package final class Interpreter {
     depth += 1
     defer { (top, depth) = (frame, depth - 1) }
     if depth > 200 { throw Untranslatable("a function calls itself too deeply") }
+
     var registers = [NativeValue?](repeating: nil, count: function.registerCount)
     for (parameter, argument) in zip(function.parameters, arguments) { registers[parameter] = argument }
+
     var (block, previous) = (0, 0)
     while true {
       let phis = function.blocks[block].phis
@@ -70,6 +72,7 @@ package final class Interpreter {
         for phi in phis { values.append(try value(phi.values[previous]!, registers)) }
         for (phi, value) in zip(phis, values) { registers[phi.result] = value }
       }
+
       previous = block
       instructions: for instruction in function.blocks[block].instructions {
         steps += 1
@@ -102,7 +105,7 @@ package final class Interpreter {
     return found
   }
 
-  /// Notes a truth value that the specification has computed, and turns it over if that is wanted.
+  /// Records a truth value that the specification has computed, and inverts it if it is listed in `turned`.
   private func noted(_ value: NativeValue, _ instruction: Instruction, _ position: SourcePosition?) -> NativeValue {
     guard case .scalar(let word) = value, let position = position ?? specificationPosition(instruction.location) else {
       return value
@@ -115,7 +118,7 @@ package final class Interpreter {
 
   // MARK: Instructions
 
-  /// Nil where the function ends without a result.
+  /// Executes an instruction and returns its result. Returns nil if it calls a function that never returns.
   private func result(
     of instruction: Instruction, _ registers: [NativeValue?], _ position: SourcePosition?
   ) throws(Untranslatable) -> NativeValue? {
@@ -204,7 +207,7 @@ package final class Interpreter {
 
   // MARK: Memory
 
-  /// By name, constants that the optimiser has left nothing of in this process.
+  /// The addresses of recreated constants, by name. The optimiser has removed these constants from the executable.
   private var constants: [String: UInt64] = [:]
 
   private func address(of symbol: String) throws(Untranslatable) -> UInt64 {
@@ -263,6 +266,7 @@ package final class Interpreter {
       address = try word(callee, registers)
       name = symbols.symbol(at: address)
     }
+
     if let name {
       if name == "ce_begin_failure" { return nil }
       if ["$s15DistCheckKernel20specificationFailure", "$ss17_assertionFailure"].contains(where: name.hasPrefix) {
@@ -273,11 +277,13 @@ package final class Interpreter {
       }
       if address == 0 { address = try self.address(of: name) }
     }
+
     guard address != 0 else { throw Untranslatable("it calls \(name ?? "a function"), which is nowhere", at: location) }
     var rest = words
     let own = context.map { rest.remove(at: $0) } ?? 0
     guard rest.count <= 4 else { throw Untranslatable("it calls \(name ?? "a function") with too much", at: location) }
     rest += Array(repeating: 0, count: 4 - rest.count)
+
     let found = ce_call(UnsafeRawPointer(bitPattern: UInt(address))!, rest, UnsafeRawPointer(bitPattern: UInt(own)))
     if case .structure(let members, _) = result, members.count == 2 {
       return .aggregate([

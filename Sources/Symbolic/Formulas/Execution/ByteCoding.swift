@@ -1,7 +1,8 @@
 /// Converts between the values of registers and their bytes in memory.
 final class ByteCoding {
   private let terms: Terms
-  /// The stored numbers, by their bytes. Joining the bytes again would give a larger term with a wider range.
+  /// The stored numbers, keyed by their bytes. Concatenating the bytes again would give a larger term with a wider
+  /// range.
   private var wholes: [[Term]: Term] = [:]
 
   init(_ terms: Terms) { self.terms = terms }
@@ -17,8 +18,8 @@ final class ByteCoding {
     return .scalar(terms.extract(number, from: 0, width: width))
   }
 
-  /// - Parameter choices: How many choices between numbers are looked for. An address has to be found again; of other
-  ///   numbers the fewer conditions are repeated the better.
+  /// - Parameter choices: How many nested choices between numbers to reconstruct. An address must be recovered exactly,
+  ///   but for other numbers it is better to repeat fewer conditions.
   private func whole(of bytes: [Term], choices: Int) -> Term {
     if bytes.count > 1, let known = wholes[bytes] { return known }
     if bytes.count > 1, choices > 0, let choice = bytes.first(where: { terms.node($0).operation == .choose }) {

@@ -5,17 +5,19 @@ import DistCheckKernel
 struct Call {
   var name: String
   var arguments: [SymbolicValue]
-  /// Which of the arguments is passed as Swift passes `self`.
+  /// The index of the argument that is passed as Swift's `self`.
   var context: Int?
   var result: CodeType
 
   func term(_ index: Int) throws(Untranslatable) -> Term { try arguments[index].term() }
 
-  /// Runs a function that this process has, but not as LLVM IR. Nil unless all arguments are constants.
+  /// Runs a function that is linked into this process, but is not available as LLVM IR. Returns nil unless all
+  /// arguments are constants.
   ///
-  /// Such a function gives a size or the description of a type, or initialises a constant.
+  /// Such a function typically returns a size or type metadata, or initialises a constant.
   func runNatively(_ symbols: SymbolTable, _ terms: Terms) -> SymbolicValue? {
     guard let address = symbols.address(of: name) ?? ProcessMemory.address(of: name) else { return nil }
+
     var words: [UInt64] = []
     var own: UInt64 = 0
     for (index, argument) in arguments.enumerated() {
@@ -24,9 +26,11 @@ struct Call {
       }
       if index == context { own = value } else { words.append(value) }
     }
+
     guard Self.onlyCalculates(name, words + [own]), words.count <= 4, let widths = Self.widths(of: result) else {
       return nil
     }
+
     words += Array(repeating: 0, count: 4 - words.count)
     let function = UnsafeRawPointer(bitPattern: UInt(address))
     let receiver = UnsafeRawPointer(bitPattern: UInt(own))
@@ -36,7 +40,8 @@ struct Call {
     return values.first ?? .aggregate([])
   }
 
-  /// A function of C can have a new result each time. One of Swift's library can change or free its arguments.
+  /// Whether a function is safe to run natively. A C function may return a different result each time, and a function
+  /// from Swift's standard library may change or free its arguments.
   private static func onlyCalculates(_ name: String, _ arguments: [UInt64]) -> Bool {
     let runtime = [
       "__swift_instantiate", "swift_get", "swift_checkMetadataState", "swift_once", "swift_stdlib_isStack",
@@ -48,7 +53,7 @@ struct Call {
       || arguments.allSatisfy { Int32(exactly: Int64(bitPattern: $0)) != nil }
   }
 
-  /// The widths of the registers in which a result comes back; nil if two are not enough.
+  /// The widths of the registers in which a result is returned. Nil if two registers are not enough.
   private static func widths(of type: CodeType) -> [Int]? {
     switch type {
     case .void: return []

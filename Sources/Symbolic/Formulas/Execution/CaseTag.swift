@@ -1,12 +1,12 @@
 import DistCheckKernel
 
-/// The bits of an enum's value that tell one of its cases.
+/// The bits of an enum's value that identify one of its cases.
 package struct CaseTag {
-  /// By byte: which bits these are, and the values that they have.
+  /// For each byte, the bits that belong to the tag. `pattern` has the values of these bits.
   let mask: [UInt8]
   let pattern: [UInt8]
 
-  /// One for each case.
+  /// The tags of all cases of an enum.
   package static func all(of enumeration: Layout.Enumeration, size: Int) -> [CaseTag] {
     enumeration.tagBits(size: size).enumerated().map { index, mask in
       var image = [UInt8](repeating: 0, count: (size + 15) / 8 * 8)
@@ -23,7 +23,7 @@ package struct CaseTag {
       })
   }
 
-  /// The first bytes of a value of this case, without the tag.
+  /// The first `size` bytes of a value of this case, with the tag bits cleared.
   package func payload(of bytes: [Term], size: Int, _ terms: Terms) -> [Term] {
     (0..<size).map { terms.and(bytes[$0], terms.constant(UInt64(~mask[$0]), 8)) }
   }

@@ -1,10 +1,10 @@
-/// Arithmetic that says whether it overflows.
+/// Builds terms for arithmetic operations, together with the conditions under which they overflow.
 struct CheckedArithmetic {
   let terms: Terms
-  /// Its ranges show that most operations cannot overflow.
+  /// The current path condition, whose ranges show that most operations cannot overflow.
   let condition: PathCondition
 
-  /// - Parameter operation: As LLVM calls it: `sadd`, `umul`.
+  /// - Parameter operation: The name of the LLVM intrinsic, such as `sadd` or `umul`.
   func calculate(_ operation: String, _ a: Term, _ b: Term) -> (value: Term, overflows: Term) {
     let width = terms.width(a)
     func highest(_ term: Term) -> Term { terms.extract(term, from: width - 1, width: 1) }
@@ -33,7 +33,7 @@ struct CheckedArithmetic {
     }
   }
 
-  /// The range of an operation on two signed numbers; nil where it may not fit into a width.
+  /// The range of the result of an operation on two signed numbers. Nil if the result may not fit in `width` bits.
   private func combined(
     _ a: Term, _ b: Term, _ width: Int, depth: Int = 5, _ operation: (Int128, Int128) -> Int128
   ) -> ClosedRange<Int128>? {
@@ -45,7 +45,8 @@ struct CheckedArithmetic {
     return low >= -sign && high < sign ? low...high : nil
   }
 
-  /// ``Facts`` are unsigned, and know nothing of a number that can be on either side of zero.
+  /// The signed range of a term. ``Facts`` are unsigned, so they cannot bound a number that may be on either side of
+  /// zero.
   private func signedRange(of term: Term, depth: Int) -> ClosedRange<Int128> {
     let (node, facts) = (terms.node(term), condition.facts(of: term, terms))
     let width = Int(node.width)
@@ -69,12 +70,13 @@ struct CheckedArithmetic {
 }
 
 extension Terms {
-  /// Whether an unsigned product is too large: then one factor is larger than the limit divided by the other.
+  /// Whether an unsigned product overflows, which happens if one factor exceeds the maximum divided by the other.
   func overflowsUnsigned(_ a: Term, times b: Term) -> Term {
     exceeds(a, times: b, constant(.max, width(a)))
   }
 
-  /// The same of a signed product, by the amounts of its factors. A negative product can be larger by one.
+  /// Whether a signed product overflows, judged by the magnitudes of its factors. The limit is larger by one for a
+  /// negative product.
   func overflowsSigned(_ a: Term, times b: Term) -> Term {
     let width = width(a)
     let (sign, zero) = (UInt64(1) << UInt64(width - 1), constant(0, width))

@@ -1,31 +1,33 @@
 /// An address that a pointer can have.
 struct PointerTarget {
-  /// Whether it has it.
+  /// The condition under which the pointer has this address.
   var isChosen: Term
   var address: UInt64
 }
 
 extension Executor {
-  /// How many objects one pointer can point into, and how many addresses it can have in one of them.
+  /// The maximum number of objects that one pointer can point into, and of addresses that it can have within one
+  /// object.
   private static let mostObjects = 256
   private static let mostAddresses: UInt64 = 4096
 
-  /// The object that all empty arrays share, and the address of its elements, of which it has none.
+  /// The address range of the storage that all empty arrays share, from its header to where its elements would start.
   static let emptyArray: ClosedRange<UInt64> = {
     let start = unsafeBitCast([Int](), to: UInt64.self)
     return start...start + 32
   }()
 
-  /// Every address that a pointer can have, of those where there is memory for so many bytes.
+  /// The possible addresses of a pointer at which `size` bytes can be accessed.
   ///
-  /// Swift checks indices, so no run should come to another address. That is not taken on trust: the rest is noted as a
-  /// stray access, which a proof has to exclude.
+  /// Swift checks indices, so no run should reach any other address. This is not taken on trust: the remaining cases
+  /// are recorded as a stray access, which a proof has to exclude.
   func targets(of pointer: Term, size: Int, _ memory: Memory) throws(Untranslatable) -> [PointerTarget] {
     var found: [PointerTarget] = []
     var known: [Term: [Alternative]] = [:]
     for (isMeant, address) in try alternatives(of: pointer, &known) {
       guard let condition = condition.adding(isMeant, terms) else { continue }
       let facts = condition.facts(of: address, terms)
+
       var isAll = false
       var candidates = try addresses(within: facts, near: base(of: address), size: size, memory)
       if candidates == nil { (candidates, isAll) = (values(of: address, where: condition), true) }
@@ -33,7 +35,8 @@ extension Executor {
       let valid = candidates.filter { address in
         room(at: address, memory).map { $0 >= size } ?? (ProcessMemory.read(max(1, size), at: address) != nil)
       }
-      // How many addresses there can be after the first.
+
+      // The number of possible addresses, minus one.
       let count = isAll ? UInt64(candidates.count) &- 1 : (facts.high - facts.low) / max(1, facts.step)
       let tests = valid.map { facts.isConstant ? terms.isTrue : terms.equal(address, terms.constant($0, 64)) }
       found += zip(tests, valid).map { PointerTarget(isChosen: terms.and(isMeant, $0), address: $1) }
@@ -41,28 +44,30 @@ extension Executor {
         noteStray(terms.and(isMeant, terms.not(terms.any(tests))))
       }
     }
+
     if found.isEmpty { throw .deadEnd }
     return found
   }
 
-  /// Notes that the path reads or writes memory that it does not have, where a term is true.
+  /// Records that the current path accesses invalid memory if `term` is true.
   func noteStray(_ term: Term) {
     if condition.decides(term, terms) == false { return }
     let term = terms.and(condition.term(terms), term)
     strays.append(Failure(condition: term, location: specificationLocation(location)))
   }
 
-  /// How many bytes there are from an address to the end of its object; nil in the memory of the process.
+  /// The number of bytes from an address to the end of its object. Nil for an address in the process's own memory.
   func room(at address: UInt64, _ memory: Memory) -> Int? {
     Memory.region(at: address).map { (bytes(in: $0.number, memory)?.count ?? -1) - $0.offset }
   }
 
-  /// The addresses of an interval, as far as they are in the object that a base belongs to; nil if they are too many.
+  /// The addresses in an interval that are inside the same object as `base`. Nil if there are too many.
   private func addresses(
     within facts: Facts, near base: UInt64?, size: Int, _ memory: Memory
   ) throws(Untranslatable) -> [UInt64]? {
     let step = max(1, facts.step)
     var (low, high) = (facts.low, facts.high)
+
     if let region = (facts.isConstant ? low : base).flatMap(Memory.region(near:)) {
       guard let count = bytes(in: region, memory)?.count else {
         if named.values.contains(Memory.address(of: region)) { throw Untranslatable(Reason.foreign) }
@@ -73,14 +78,16 @@ extension Executor {
       if low < start { low += (start - low + step - 1) / step * step }
       high = min(high, start + UInt64(count - size))
     } else if !facts.isConstant, let base, Self.emptyArray.contains(base) {
-      // An index into it is behind a check that intervals cannot see.
+      // Indexing the empty array is prevented by a bounds check that interval analysis cannot see.
       return size == 0 && facts.contains(Self.emptyArray.upperBound) ? [Self.emptyArray.upperBound] : []
     }
+
     if low > high { return [] }
     return (high - low) / step < Self.mostAddresses ? Array(stride(from: low, through: high, by: Int(step))) : nil
   }
 
-  /// All values of a term, as the solver finds them one by one; nil if they are too many, or it gives no answer.
+  /// All possible values of a term, enumerated with the solver. Nil if there are too many, or if the solver gives no
+  /// answer.
   private func values(of term: Term, where condition: PathCondition) -> [UInt64]? {
     var (found, query) = ([UInt64](), condition.term(terms))
     var evaluation = Evaluation(of: [term], terms)
@@ -106,6 +113,7 @@ extension Executor {
     of pointer: Term, _ known: inout [Term: [Alternative]]
   ) throws(Untranslatable) -> [Alternative] {
     if let found = known[pointer] { return found }
+
     let node = terms.node(pointer)
     var all: [Alternative] = []
     if node.operation == .choose {
@@ -117,6 +125,7 @@ extension Executor {
     } else {
       all = [(terms.isTrue, pointer)]
     }
+
     var found: [Alternative] = []
     for next in all where next.isMeant != terms.isFalse {
       if let index = found.firstIndex(where: { $0.address == next.address }) {
@@ -125,21 +134,22 @@ extension Executor {
         found.append(next)
       }
     }
+
     guard found.count <= Self.mostObjects else { throw Untranslatable(Reason.anyAddress) }
     known[pointer] = found
     return found
   }
 
-  /// The operands of a sum, the likely pointer first. The other order is correct too, but gives larger terms.
+  /// The operands of a sum, with the likely pointer first. The other order is correct too, but gives larger terms.
   private func pointerAndOffset(_ sum: Terms.Node) -> (Term, Term)? {
     [(sum.a, sum.b), (sum.b, sum.a)].first { terms.value($0.0) == nil && base(of: $0.0) != nil }
   }
 
-  /// An address from which a term is calculated.
+  /// A constant address from which the term is calculated, if there is one.
   private func base(of term: Term, depth: Int = 12) -> UInt64? {
     let node = terms.node(term)
     switch node.operation {
-    // Offsets are small, or small and negative.
+    // Offsets are small positive or small negative numbers, so anything in between is an address.
     case .constant: return (1 << 32..<1 << 62).contains(node.value) ? node.value : nil
     case .add where depth > 0: return base(of: node.b, depth: depth - 1) ?? base(of: node.a, depth: depth - 1)
     case .choose where depth > 0: return base(of: node.b, depth: depth - 1) ?? base(of: node.c, depth: depth - 1)

@@ -1,8 +1,8 @@
 import DistCheckKernel
 
-/// Where a function fails instead of returning: by a trap, or because the specification says so.
+/// A place where a function fails instead of returning, because it traps or because the specification reports an error.
 package struct Failure {
-  /// Of the path that ends there.
+  /// The condition of the path that ends in this failure.
   package var condition: Term
   package var message: String?
   package var location: Int?
@@ -12,9 +12,9 @@ package struct Failure {
 }
 
 extension Executor {
-  /// Calls a function that is compiled with the specification, or does what one does that is not.
+  /// Executes a call. A function that is compiled with the specification is run symbolically, and others are modelled.
   ///
-  /// Nil if it never returns.
+  /// Returns nil if the function never returns.
   func call(_ call: Call, _ path: inout CodePath) throws(Untranslatable) -> SymbolicValue? {
     let name = call.name
     if name.hasPrefix("llvm.") {
@@ -26,17 +26,20 @@ extension Executor {
       fail(message, path)
       return nil
     }
+
     if name.hasPrefix("__swift_instantiateConcreteTypeFromMangledName") || name.hasSuffix("Wl") || name.hasSuffix("Ma")
     {
-      // Finds the description of a type or of a conformance, and remembers it.
+      // These functions look up and cache type metadata or a protocol conformance.
       if let type = call.runNatively(symbols, terms) { return type }
     }
     if let known = try callHeap(call, &path.memory) { return known }
     if let known = try callEngine(call, &path.memory) { return known }
+
     guard let function = try code.function(named: name) else {
       if let known = call.runNatively(symbols, terms) { return known }
       throw .function(name)
     }
+
     let outer = callSite
     callSite = specificationLocation(location)
     defer { callSite = outer }
@@ -61,17 +64,19 @@ extension Executor {
 
   /// The message of a function that reports an evaluation error; nil for all others.
   private func failure(_ call: Call, _ memory: Memory) throws(Untranslatable) -> String? {
-    // Each prefix begins with a module, so that no function of a specification has it.
+    // Each prefix starts with a module name, so it cannot match a function of the specification.
     if ["$ss17_assertionFailure", "$ss18_fatalErrorMessage", "ce_begin_failure"].contains(where: call.name.hasPrefix) {
       return "a failed precondition"
     }
+
     guard call.name.hasPrefix("$s15DistCheckKernel20specificationFailure"), call.arguments.count > 2 else { return nil }
     let address = try call.term(0)
     let count = terms.value(try call.term(1)) ?? 0
     let text = try loadBytes(min(Int(count), 200), from: address, memory)
     let pieces = String(decoding: text.map { UInt8(terms.value($0) ?? 0) }, as: UTF8.self)
       .split(separator: "%", omittingEmptySubsequences: false)
-    // The last number of a message is mostly a capacity or a bound, and known.
+
+    // The last number in a message is usually a capacity or a bound, and so a known constant.
     return pieces.indices.dropFirst().reduce(String(pieces[0])) { message, index in
       var number = index == 1 ? "x" : "y"
       if index == pieces.count - 1, call.arguments.indices.contains(index + 2),
@@ -83,7 +88,7 @@ extension Executor {
     }
   }
 
-  /// Executes a function of the engine; nil for all others.
+  /// Executes a call to one of the engine's functions. Returns nil for any other function.
   private func callEngine(_ call: Call, _ memory: inout Memory) throws(Untranslatable) -> SymbolicValue? {
     switch call.name {
     case "ce_clear_blanks":
@@ -105,7 +110,7 @@ extension Executor {
     return nil
   }
 
-  /// Executes an intrinsic of LLVM; nil if it never returns.
+  /// Executes an LLVM intrinsic. Returns nil if it never returns.
   private func callIntrinsic(_ call: Call, _ memory: inout Memory) throws(Untranslatable) -> SymbolicValue? {
     let parts = call.name.split(separator: ".").map(String.init)
     switch parts[1] {

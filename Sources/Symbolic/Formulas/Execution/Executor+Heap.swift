@@ -1,13 +1,13 @@
-/// A model of the functions of Swift's runtime for arrays and closures.
+/// A model of the Swift runtime's functions for arrays and closures.
 ///
-/// Objects are never freed, and references are not counted: every object counts as shared. An array then copies its
-/// elements before each change, which gives the values that copy on write gives. Only a class could tell the
-/// difference, so classes are refused.
+/// Objects are never freed, and references are not counted: every object counts as shared. An array therefore copies
+/// its elements before each change, which gives the same values as copy-on-write. Only a class could observe the
+/// difference, so classes are rejected.
 extension Executor {
-  /// The most bytes that an array can have.
+  /// The maximum size of an array in bytes.
   private static let mostBytes: UInt64 = 4096
 
-  /// Nil for functions that have nothing to do with the heap.
+  /// Executes a call to a heap function of the runtime. Returns nil for any other function.
   func callHeap(_ call: Call, _ memory: inout Memory) throws(Untranslatable) -> SymbolicValue? {
     switch call.name {
     case "swift_retain", "swift_retain_n", "swift_bridgeObjectRetain", "swift_bridgeObjectRetain_n":
@@ -18,7 +18,7 @@ extension Executor {
       return .aggregate([])
     case "swift_isUniquelyReferenced_nonNull_native", "swift_isUniquelyReferenced_nonNull_bridgeObject":
       return .scalar(terms.isFalse)
-    // The compiler has placed an array there, and nothing reads its header.
+    // The compiler has placed an array in static memory, and nothing reads its header.
     case "swift_initStaticObject": return call.arguments[1]
     case "swift_initStackObject":
       _ = try isArray(try call.term(0))
@@ -53,12 +53,12 @@ extension Executor {
     terms.constant(Memory.address(of: newRegion(zeros: try bound(of: size), in: &memory)), 64)
   }
 
-  /// The stride is in the table of value witnesses, whose address stands before the description of the type.
+  /// The stride of a type. It is stored in the value witness table, whose address comes just before the type metadata.
   private func stride(of type: Term, _ memory: Memory) throws(Untranslatable) -> Term {
     try word(at: field(72, of: try word(at: field(-8, of: type), memory)), memory)
   }
 
-  /// An array without elements. Its header has four words, the last of which is twice its capacity.
+  /// Allocates an empty array. Its header has four words, the last of which is twice its capacity.
   func allocateArray(capacity: Term, stride: Term, _ memory: inout Memory) throws(Untranslatable) -> Term {
     hasArrays = true
     let array = try allocate(field(32, of: terms.multiply(capacity, stride)), &memory)
@@ -66,10 +66,11 @@ extension Executor {
     return array
   }
 
-  /// False for the context of a closure. Other types are refused.
+  /// Whether type metadata describes an array's storage. Returns false for a closure context, and throws for any other
+  /// type.
   private func isArray(_ type: Term) throws(Untranslatable) -> Bool {
-    // The description of a class begins with zero, or on macOS with an address. That of a closure's context begins with
-    // a small number.
+    // The metadata of a class starts with zero, or with an address on macOS. The metadata of a closure context starts
+    // with a small number.
     guard let address = terms.value(type), let bytes = ProcessMemory.read(8, at: address),
       !(1...0x7FF).contains(bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) })
     else { return false }
@@ -78,7 +79,7 @@ extension Executor {
     throw Untranslatable(name.hasPrefix("Swift.") ? Reason.hashing : Reason.classInstance)
   }
 
-  /// A number that an amount of bytes does not exceed on this path.
+  /// An upper bound on a number of bytes, on the current path.
   func bound(of amount: Term) throws(Untranslatable) -> Int {
     let facts = condition.facts(of: amount, terms)
     if facts.isConstant, facts.low < 1 << 20 { return Int(facts.low) }

@@ -1,5 +1,5 @@
 extension Executor {
-  /// The bytes at an address. If only the first `needed` of them are wanted, the others need not be there.
+  /// Loads `count` bytes from an address. If only the first `needed` bytes are used, the others do not have to exist.
   func loadBytes(
     _ count: Int, needed: Term? = nil, from pointer: Term, _ memory: Memory
   ) throws(Untranslatable) -> [Term] {
@@ -20,14 +20,14 @@ extension Executor {
     if let (region, offset) = Memory.region(at: address) {
       return Array(bytes(in: region, memory)![offset...].prefix(count))
     }
-    // The process has memory in whole pages.
+    // The process's memory is mapped in whole pages, so read one page at a time.
     let inPage = min(count, 4096 - Int(address % 4096))
     guard let bytes = ProcessMemory.read(inPage, at: address) else { return [] }
     let rest = inPage < count ? self.bytes(atMost: count - inPage, at: address + UInt64(inPage), memory) : []
     return bytes.map { terms.constant(UInt64($0), 8) } + rest
   }
 
-  /// Writes bytes, or the first `needed` of them.
+  /// Writes bytes to an address. If `needed` is given, only that many bytes are written.
   func store(_ bytes: [Term], needed: Term? = nil, to pointer: Term, _ memory: inout Memory) throws(Untranslatable) {
     if bytes.isEmpty { return }
     func isNeeded(_ index: Int) -> Term {
@@ -49,14 +49,15 @@ extension Executor {
   }
 
   private func refuseWrite(to address: UInt64, where test: Term) throws(Untranslatable) {
-    // The runtime remembers the descriptions of types there, and finds them again if it does not.
+    // The runtime caches type metadata in these variables. The write can be skipped, since the runtime then just looks
+    // the metadata up again.
     let name = symbol(at: address) ?? ""
     if name.hasPrefix("$s"), ["WL", "ML", "Md", "MD"].contains(where: name.hasSuffix) { return }
     if Self.emptyArray.contains(address) { return noteStray(test) }
     if !isExcluded(test) { throw Untranslatable(Reason.global) }
   }
 
-  /// Copies an amount of bytes that can depend on the state.
+  /// Copies a number of bytes that may depend on the state.
   func copy(_ amount: Term, from source: Term, to target: Term, _ memory: inout Memory) throws(Untranslatable) {
     let needed = terms.value(amount) == nil ? amount : nil
     let bytes = try loadBytes(try bound(of: amount), needed: needed, from: source, memory)

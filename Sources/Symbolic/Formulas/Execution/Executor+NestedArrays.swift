@@ -1,15 +1,17 @@
-/// Functions for arrays whose elements are references, such as other arrays. Swift's library has them compiled already,
-/// so that they are not in the LLVM IR of a specification.
+/// Models of the functions for arrays whose elements are references, such as other arrays. These functions are
+/// precompiled in Swift's standard library, so they are not in the LLVM IR of a specification.
 extension Executor {
-  /// Nil for all other functions.
+  /// Executes a call to one of these array functions. Returns nil for any other function.
   func callForNestedArray(_ call: Call, _ memory: inout Memory) throws(Untranslatable) -> SymbolicValue? {
     let name = call.name
     guard name.hasSuffix("yXl_Ts5"), name.hasPrefix("$sSa") || name.hasPrefix("$ss") else { return nil }
+
     let (own, one) = (try call.term(call.arguments.count - 1), terms.constant(1, 64))
     if name.contains("_consumeAndCreateNew") {
       return .scalar(try copy(of: own, capacity: try call.term(1), &memory))
     }
-    // The others get the address of the array.
+
+    // The remaining functions receive the address of the array variable.
     let array = try word(at: own, memory)
     let capacity: Term
     if name.contains("_endMutation") {
@@ -27,11 +29,13 @@ extension Executor {
     } else {
       return nil
     }
+
     try store(try copy(of: array, capacity: capacity, &memory), at: own, &memory)
     return .aggregate([])
   }
 
-  /// An array has its count at byte 16, twice its capacity at 24, and its elements from 32 on.
+  /// Copies an array into new storage. An array stores its count at byte 16, twice its capacity at byte 24, and its
+  /// elements from byte 32.
   private func copy(of array: Term, capacity: Term, _ memory: inout Memory) throws(Untranslatable) -> Term {
     let count = try word(at: field(16, of: array), memory)
     let capacity = terms.choose(terms.less(capacity, count), count, capacity)

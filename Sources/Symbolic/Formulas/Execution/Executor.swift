@@ -9,7 +9,7 @@ extension RegisterValue where Scalar == Term {
   }
 }
 
-/// Executes compiled functions on terms instead of numbers: all paths at once, joined where they meet.
+/// Executes compiled functions on terms instead of numbers. It follows all paths, and merges them where they meet.
 ///
 /// (Symbolic execution: King 1976. With joins: Kuznetsov et al., "Efficient State Merging in Symbolic Execution",
 /// 2012.)
@@ -18,12 +18,12 @@ package final class Executor {
   let terms: Terms
   let symbols: SymbolTable
   private var regionCount = 0
-  /// By name, the address of what has none in this process.
+  /// The addresses assigned to symbols that have no address in this process, by name.
   private(set) var named: [String: UInt64] = [:]
-  /// By region, constants that this process does not have.
+  /// The bytes of constants that do not exist in this process, by region number.
   private var constants: [Int: [Term]] = [:]
   let coding: ByteCoding
-  /// The calls that have not returned, each with the length that the condition had at its beginning.
+  /// The call stack. Each call has the number of terms that the path condition had when the call began.
   private var stack: [(function: CompiledFunction, start: Int)] = []
   /// The condition of the path that is being executed.
   private(set) var condition = PathCondition()
@@ -31,16 +31,17 @@ package final class Executor {
   private(set) var location: Int?
   /// The innermost call in the specification's own file that has not returned.
   var callSite: Int?
-  /// Since ``begin()``: where functions can fail, and where they can touch memory that they do not have.
+  /// The places since ``begin()`` where functions can fail. `strays` has the places where they can access invalid
+  /// memory.
   var failures: [Failure] = []
   var strays: [Failure] = []
-  /// Since ``begin()``: by branch that depends on the state, the conditions of the first few paths that take it.
+  /// For each state-dependent branch since ``begin()``, the conditions of the first few paths that take it.
   private(set) var branches: [Branch: [[Term]]] = [:]
   /// Whether an array was allocated since ``begin()``, and the solver is still worth asking about loops.
   var hasArrays = false
-  /// By the head of a loop, a round that the solver could not exclude.
+  /// For each loop head, an iteration that the solver could not rule out.
   private var knownRounds: [Branch: Int] = [:]
-  /// By function, a depth of recursion that some run can have.
+  /// For each function, a recursion depth that some run can reach.
   private var knownDepths: [ObjectIdentifier: Int] = [:]
   /// How many instructions may still be executed.
   private var budget = Executor.allowance
@@ -59,7 +60,7 @@ package final class Executor {
     var target: Int
   }
 
-  /// - Parameter isStopped: Asked now and then.
+  /// - Parameter isStopped: Polled regularly to find out whether to stop.
   init(_ program: ProgramCode, _ terms: Terms, isStopped: @escaping () -> Bool) {
     code = program.code
     symbols = program.symbols
@@ -86,12 +87,12 @@ package final class Executor {
     if query == terms.isTrue { return false }
     if let known = exclusions[query] { return known }
     let answer = solver.check(query, milliseconds: milliseconds)
-    // Later rounds of a loop have larger conditions.
+    // If this query got no answer, stop asking about loops: later iterations have even larger conditions.
     if case .unknown = answer { hasArrays = false } else { exclusions[query] = answer.isImpossible }
     return answer.isImpossible
   }
 
-  /// In the library's code, the specification's call of it is meant.
+  /// The location to report. Inside library code, this is the place where the specification called the library.
   func specificationLocation(_ location: Int?) -> Int? {
     location.flatMap { code.specificationPosition(of: $0) } != nil ? location : callSite ?? location
   }
@@ -104,7 +105,7 @@ package final class Executor {
     var condition: PathCondition
   }
 
-  /// Nil if the function never returns.
+  /// Executes a function symbolically. Returns nil if the function never returns.
   func call(
     _ function: CompiledFunction, _ arguments: [SymbolicValue], _ memory: Memory, _ condition: PathCondition
   ) throws(Untranslatable) -> Outcome? {
@@ -112,6 +113,7 @@ package final class Executor {
     stack.append((function, condition.terms.count))
     defer { stack.removeLast() }
     if stack.count > 200 { throw Untranslatable(Reason.recursion, kind: .limit) }
+
     var paths = Paths(function, arguments, memory, condition, terms)
     while var path = paths.next() {
       var lastKnown: Int?
@@ -135,12 +137,14 @@ package final class Executor {
         throw located
       }
     }
+
     return paths.finish()
   }
 
-  /// Whether no run lets a function call itself as often as this path does.
+  /// Whether no run can reach the recursion depth of this path.
   ///
-  /// The tests that end a recursion are mostly within it. Leaving out earlier ones keeps the query small.
+  /// The tests that end a recursion are usually inside the recursive function. Leaving out earlier tests keeps the
+  /// query small.
   private func isBeyondLastCall(of function: CompiledFunction, _ condition: PathCondition) -> Bool {
     let outer = stack.filter { $0.function === function }
     guard outer.count > knownDepths[ObjectIdentifier(function), default: 1] else { return false }
@@ -150,21 +154,21 @@ package final class Executor {
     return outer.count > 8 && isUnsatisfiable(condition.term(terms), milliseconds: 10_000)
   }
 
-  /// Whether no run takes a loop as often as this path does.
+  /// Whether no run can reach the loop iteration that this path is in.
   ///
-  /// Intervals show the end of most loops. Queries are slow, so the solver is asked only in rounds 16, 32 and so on,
-  /// and not about rounds that the loop is known to have on other paths.
+  /// Interval analysis finds the end of most loops. SMT queries are slow, so the solver is asked only in iterations 16,
+  /// 32 and so on, and not about iterations that the loop is known to reach on other paths.
   private func isBeyondLastRound(_ path: CodePath, of function: CompiledFunction) throws(Untranslatable) -> Bool {
     guard path.round > 0, function.order.loops[path.block].last == path.block else { return false }
     // The length of an array goes through memory, where intervals are lost.
     if hasArrays, isExcluded(terms.isTrue, milliseconds: 1_000) { return true }
     let loop = Branch(function: ObjectIdentifier(function), source: path.block, target: path.block)
-    // A loop that is shared by paths of different lengths is asked about again after 64 rounds.
+    // A loop may be shared by paths of different lengths, so always ask again beyond 64 iterations.
     if path.round.nonzeroBitCount == 1, path.round > min(knownRounds[loop] ?? 8, 64) {
       if isExcluded(terms.isTrue, milliseconds: path.round < 64 ? 1_000 : 10_000) { return true }
       knownRounds[loop] = path.round
     }
-    // Each round that depends on the state has added to the condition.
+    // Each iteration that depends on the state adds a term to the path condition.
     if path.condition.terms.count > 1_200 { throw Untranslatable(Reason.unboundedLoop, kind: .limit) }
     return false
   }
@@ -179,7 +183,7 @@ package final class Executor {
     if isOver { throw Untranslatable(Reason.tooLarge, kind: .limit) }
   }
 
-  /// False where the path ends.
+  /// Executes one instruction. Returns false if the path cannot continue.
   private func execute(
     _ instruction: Instruction, _ path: inout CodePath, _ paths: inout Paths
   ) throws(Untranslatable) -> Bool {
@@ -241,7 +245,7 @@ package final class Executor {
     try go(to: target, path, &paths)
   }
 
-  /// Gives the first registers of a block their values, and puts the path where it waits for others to the same block.
+  /// Evaluates the phi nodes of the target block, and queues the path there to wait for other paths to the same block.
   private func go(to target: Int, _ path: CodePath, _ paths: inout Paths) throws(Untranslatable) {
     var result = path
     for phi in paths.function.blocks[target].phis {
@@ -280,12 +284,12 @@ package final class Executor {
 
   func symbol(at address: UInt64) -> String? { symbols.symbol(at: address) ?? named.first { $1 == address }?.key }
 
-  /// The address of something that has a name.
+  /// The address of a symbol.
   func address(of symbol: String) throws(Untranslatable) -> UInt64 {
     if let address = symbols.address(of: symbol) ?? named[symbol] ?? ProcessMemory.address(of: symbol) {
       return address
     }
-    // Where the optimiser has left nothing of a constant, the text still has it.
+    // Even if the optimiser has removed a constant from the executable, the LLVM IR still has it.
     let global = try code.global(named: symbol)
     regionCount += 1
     let region = regionCount

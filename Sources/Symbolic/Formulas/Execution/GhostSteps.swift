@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Extends the steps of a specification by those that fail only because of a ghost field.
+/// Extends the steps of a specification with those that fail only because of a ghost field.
 ///
 /// A search erases a ghost that no property reads, and then takes steps in which that ghost would overflow or trap. A
 /// proof has to cover those steps too. So a step that can fail is translated again, from a state in which a free variable
@@ -18,7 +18,8 @@ package struct GhostSteps {
   private let ghosts: [Ghost]
   private var terms: Terms { formulas.terms }
 
-  /// Makes new variables. One value serves all alternatives for a step, but each further step of a run needs its own.
+  /// Creates new variables. One `GhostSteps` serves all alternatives for a step, but each further step of a run needs
+  /// its own.
   package init(_ formulas: SystemFormulas) {
     self.formulas = formulas
     let sites = formulas.system.layout.sites { $0 == .ghost }
@@ -29,7 +30,7 @@ package struct GhostSteps {
     }
   }
 
-  /// An instance of an action, which no ghost can disable.
+  /// The formulas of an action instance, extended so that no ghost can disable it.
   package func step(_ action: ActionTable, _ ordinal: Int, from state: [Term]? = nil) throws(Untranslatable)
     -> SystemFormulas.Step
   {

@@ -1,9 +1,9 @@
-/// Memory as one path sees it. What a function allocates, the state and its successor are regions of terms, a byte
-/// each. All else is the memory of this process, which nobody writes to.
+/// The memory that one path sees. A function's allocations, the state and its successor are regions with one term for
+/// each byte. Everything else is the memory of this process, which is treated as read-only.
 struct Memory {
   private(set) var regions: [Int: [Term]] = [:]
 
-  /// Regions lie where no process has memory, 4 GB apart.
+  /// The address of a region. Regions are 4 GB apart, in a range where no process has memory.
   static func address(of region: Int) -> UInt64 { 1 << 60 + UInt64(region) << 32 }
 
   static func region(at address: UInt64) -> (number: Int, offset: Int)? {
@@ -11,7 +11,7 @@ struct Memory {
     return (Int((address - 1 << 60) >> 32), Int(address & 0xFFFF_FFFF))
   }
 
-  /// The region that an address is in, or shortly before or behind.
+  /// The region that contains an address, or that is just before or after it.
   static func region(near address: UInt64) -> Int? { region(at: address &+ 1 << 31)?.number }
 
   subscript(region: Int) -> [Term]? {
@@ -23,7 +23,7 @@ struct Memory {
     regions[region]!.replaceSubrange(offset..<offset + bytes.count, with: bytes)
   }
 
-  /// Where two paths meet.
+  /// Merges the memories of two paths that meet. `isFirst` is true on the path that `self` belongs to.
   func joined(_ other: Memory, isFirst: Term, _ all: Terms) -> Memory {
     var result = self
     for (number, bytes) in other.regions {

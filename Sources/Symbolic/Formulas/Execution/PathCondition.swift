@@ -1,10 +1,10 @@
-/// Under which condition a path is taken: all of these terms are true.
+/// The condition under which a path is taken, as a conjunction of terms.
 struct PathCondition {
   private(set) var terms: [Term] = []
   /// The ranges of numbers that follow from the terms.
   var ranges = Ranges()
 
-  /// The condition with one more term; nil if that cannot be.
+  /// The condition with one more term. Nil if the result is known to be unsatisfiable.
   func adding(_ term: Term, _ all: Terms) -> PathCondition? {
     if term == all.isTrue || terms.contains(term) { return self }
     if term == all.isFalse || terms.contains(all.not(term)) { return nil }
@@ -15,7 +15,7 @@ struct PathCondition {
     return result.ranges.learn(term, is: true, all) ? result : nil
   }
 
-  /// The value of a truth value on this path; nil if it can have either.
+  /// The value of a Boolean term on this path, or nil if it is not known.
   func decides(_ term: Term, _ all: Terms) -> Bool? {
     if let value = all.value(term) { return value == 1 }
     if terms.contains(term) { return true }
@@ -23,7 +23,7 @@ struct PathCondition {
     let node = all.node(term)
     if node.operation == .not { return decides(node.a, all).map { !$0 } }
     if let known = ranges.decides(term, all) { return known }
-    // If something has one value, it has no other.
+    // A term that is known to equal one constant cannot equal another.
     if node.operation == .equal, let (subject, value) = Self.sides(node, all) {
       for known in terms {
         let other = all.node(known)
@@ -44,7 +44,7 @@ struct PathCondition {
     return nil
   }
 
-  /// Where two paths meet: what holds on both, and on which of them one is.
+  /// Merges the conditions of two paths that meet. `isFirst` tells which of the two paths was taken.
   func joined(_ other: PathCondition, _ all: Terms) -> (condition: PathCondition, isFirst: Term) {
     let common = terms.filter { other.terms.contains($0) }
     let (first, second) = (terms.filter { !common.contains($0) }, other.terms.filter { !common.contains($0) })
@@ -56,7 +56,7 @@ struct PathCondition {
     condition.ranges = ranges.union(other.ranges)
     let either = all.or(left, right)
     if let possible = condition.adding(either, all) { return (possible, opposite ?? left) }
-    // Neither path can be taken, which shows only now. They still have to be told from those that can.
+    // It turns out only now that neither path is feasible. They must still be distinguished from the feasible paths.
     condition.terms.append(either)
     return (condition, opposite ?? left)
   }

@@ -1,25 +1,25 @@
 /// A path through a function, up to a block.
 struct CodePath {
   var block = 0
-  /// For each loop around the block the position of its head and the round, then the position of the block: paths go on
-  /// in this order, so that all paths to a block have come to it before it is executed.
+  /// For each enclosing loop, the position of its head and the iteration, followed by the position of the block. Paths
+  /// are executed in this order, so all paths to a block arrive before the block is executed.
   var position: [Int] = [0]
   var condition: PathCondition
   var memory: Memory
   var registers: [SymbolicValue?]
 
-  /// In which round the innermost loop around the block is.
+  /// The current iteration of the innermost enclosing loop.
   var round: Int { position.count < 3 ? 0 : position[position.count - 2] }
 }
 
-/// The paths through one call of a function that still go on.
+/// The unfinished paths through one call of a function.
 struct Paths {
   let function: CompiledFunction
   let terms: Terms
   private var waiting: [CodePath] = []
   /// The regions on the stack, which are released when the function returns.
   var frame: [Int] = []
-  /// Of all paths that have come to their end.
+  /// The merged outcome of all paths that have returned.
   private var outcome: Executor.Outcome?
 
   init(
@@ -40,7 +40,7 @@ struct Paths {
     return waiting.remove(at: first)
   }
 
-  /// A path goes on at a block; together with those that wait there in the same round.
+  /// Queues a path at a block, merging it with any path that is waiting there in the same iteration.
   mutating func add(_ path: CodePath, to target: Int) {
     var path = path
     path.position = position(of: target, after: path)
@@ -90,13 +90,15 @@ struct Paths {
     var result = first
     result.condition = condition
     result.memory = first.memory.joined(second.memory, isFirst: isFirst, terms)
+
     for index in result.registers.indices {
       guard let left = first.registers[index], let right = second.registers[index] else {
-        // Defined on one path only: nobody uses it from here on.
+        // A register that is defined on only one of the paths is never used after this point.
         result.registers[index] = nil
         continue
       }
       if left == right { continue }
+
       let value = terms.choose(isFirst, left, right)
       result.registers[index] = value
       if case (.scalar(let left), .scalar(let right), .scalar(let both)) = (left, right, value), terms.width(both) >= 16
@@ -111,7 +113,7 @@ struct Paths {
 }
 
 extension Terms {
-  /// The first if the condition is true, otherwise the second, member by member.
+  /// Chooses `first` if the condition is true and `second` otherwise, member by member.
   func choose(_ condition: Term, _ first: SymbolicValue, _ second: SymbolicValue) -> SymbolicValue {
     switch (first, second) {
     case (.scalar(let left), .scalar(let right)) where width(left) == width(right):

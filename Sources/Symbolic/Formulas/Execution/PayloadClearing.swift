@@ -91,7 +91,7 @@ struct PayloadClearing {
   private mutating func choose(
     _ instruction: ce_blank, from next: Int32, to end: Int32, at base: Int
   ) throws(Untranslatable) -> Int32 {
-    // The first body stands behind the switch; all bodies continue at the same instruction.
+    // The first case body comes right after the switch, and all bodies continue at the same instruction.
     var copy = self
     let exit = try copy.run(from: next, to: end, at: base)
     let old = self

@@ -2,7 +2,7 @@ import DistCheckRuntime
 
 /// The ranges of numbers that follow from the comparisons on a path.
 ///
-/// They show that a loop over a list ends: the index is below the count, which is at most the capacity.
+/// These ranges show that a loop over a list ends: the index is below the count, which is at most the capacity.
 struct Ranges {
   private struct Range {
     var term: Term
@@ -10,7 +10,7 @@ struct Ranges {
     var high: UInt64
   }
 
-  /// In the order of their terms.
+  /// The known ranges, sorted by term.
   private var known: [Range] = []
 
   /// The ranges that hold on both of two paths.
@@ -27,7 +27,7 @@ struct Ranges {
     return result
   }
 
-  /// Where a term is, or would be.
+  /// The index of a term in `known`, or the index at which it would be inserted.
   private func position(of term: Term) -> Int {
     known.indices.bisect { known[$0].term >= term }
   }
@@ -52,10 +52,12 @@ struct Ranges {
   func facts(of term: Term, _ all: Terms, depth: Int = 8) -> Facts {
     let found = all.facts(of: term)
     if found.isConstant || depth == 0 { return found }
+
     let node = all.node(term)
     let width = Int(node.width)
     let mask = Facts.mask(width)
     func facts(of term: Term) -> Facts { self.facts(of: term, all, depth: depth - 1) }
+
     var result = found
     switch node.operation {
     case .add:
@@ -79,7 +81,7 @@ struct Ranges {
       let first = facts(of: node.a)
       if first.high > mask >> shift { break }
       result = .range(first.low << shift, first.high << shift, step: first.step << shift)
-    // A difference is a sum with a complement.
+    // Subtraction is represented as adding a complement, so this case is needed for differences.
     case .not where width > 1:
       let first = facts(of: node.a)
       result = .range(mask - first.high, mask - first.low)
@@ -89,8 +91,9 @@ struct Ranges {
       if first.high <= mask { result = .range(first.low, first.high, step: first.step) }
     default: break
     }
+
     if let range = self[term] {
-      // Steps are counted from the lowest value that there was.
+      // Round the new lower bound up, since steps are counted from the previous lowest value.
       if result.step > 1, range.low > result.low {
         let rest = (range.low - result.low) % result.step
         let (low, isBeyond) = range.low.addingReportingOverflow(rest == 0 ? 0 : result.step - rest)
@@ -128,10 +131,10 @@ struct Ranges {
 
   // MARK: Learning
 
-  /// False if that cannot be.
+  /// Narrows the ranges, given that `term` has the value `value`. Returns false if that is impossible.
   ///
-  /// - Parameter choices: The depth to which nested choices are followed. Each recursive call gets it, since their
-  ///   conditions have choices again.
+  /// - Parameter choices: The depth to which nested choices are followed. It is passed to each recursive call, since
+  ///   the conditions of choices can contain further choices.
   mutating func learn(_ term: Term, is value: Bool, _ all: Terms, choices: Int = 3) -> Bool {
     let node = all.node(term)
     switch node.operation {
@@ -162,7 +165,7 @@ struct Ranges {
     }
   }
 
-  /// Learns what follows from both of two possibilities.
+  /// Learns what holds in both of two alternative cases. Returns false if neither case is possible.
   private mutating func either(_ first: (inout Ranges) -> Bool, _ second: (inout Ranges) -> Bool) -> Bool {
     var (left, right) = (self, self)
     let (canBeFirst, canBeSecond) = (first(&left), second(&right))
@@ -181,7 +184,7 @@ struct Ranges {
       && restrict(b, first.low + 1, .max, all, choices: choices)
   }
 
-  /// A value that something does not have matters where it is the lowest or the highest.
+  /// Learns that a term differs from a value. This narrows its range only if the value is one of the bounds.
   private mutating func exclude(_ value: Facts, from term: Term, _ own: Facts, _ all: Terms, _ choices: Int) -> Bool {
     guard value.isConstant else { return true }
     if own.isConstant { return own.low != value.low }
@@ -201,6 +204,7 @@ struct Ranges {
     let found = facts(of: term, all)
     if low > found.high || high < found.low { return false }
     if found.isConstant || low <= found.low && high >= found.high { return true }
+
     let node = all.node(term)
     let mask = Facts.mask(Int(node.width))
     switch node.operation {
@@ -209,7 +213,7 @@ struct Ranges {
       guard let amount = all.value(node.b) else { break }
       let (first, last) = ((low &- amount) & mask, (min(high, mask) &- amount) & mask)
       if first <= last { return restrict(node.a, first, last, all, choices: choices) }
-      // From `first` to the highest number, and on from 0 to `last`.
+      // The range wraps around: it runs from `first` to the maximum, and then from 0 to `last`.
       let inner = facts(of: node.a, all)
       if inner.high < first { return restrict(node.a, 0, last, all, choices: choices) }
       if inner.low > last { return restrict(node.a, first, mask, all, choices: choices) }
@@ -217,7 +221,7 @@ struct Ranges {
       guard let factor = all.value(node.b), factor > 0, facts(of: node.a, all).high <= mask / factor else { break }
       return restrict(node.a, low / factor + (low % factor == 0 ? 0 : 1), high / factor, all, choices: choices)
     case .choose where choices > 0:
-      // One of the two is in the range, and the condition is accordingly.
+      // One of the two branches is in the range, and the condition has the value that selects that branch.
       func restrict(_ ranges: inout Ranges, _ isFirst: Bool) -> Bool {
         ranges.learn(node.a, is: isFirst, all, choices: choices - 1)
           && ranges.restrict(isFirst ? node.b : node.c, low, high, all, choices: choices - 1)
@@ -225,6 +229,7 @@ struct Ranges {
       if !either({ restrict(&$0, true) }, { restrict(&$0, false) }) { return false }
     default: break
     }
+
     set(term, max(low, found.low), min(high, found.high))
     return true
   }

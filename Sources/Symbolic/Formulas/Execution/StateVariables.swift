@@ -1,16 +1,16 @@
 import DistCheckKernel
 
-/// A state of which nothing is known but that it is one: a variable for each of its parts, with the values of its type.
+/// An arbitrary state. It has a variable for each of its parts, which ranges over the values of that part's type.
 package struct StateVariables {
   /// The state, byte by byte.
   package var bytes: [Term] { part.bytes }
-  /// True if unordered lists are sorted, and sets have each element once.
+  /// The condition that unordered lists are sorted, and that sets have no duplicates.
   package let isOrdered: Term
   private let part: Part
-  /// The numbers of its variables.
+  /// The numbers of the state's variables.
   package let variables: Range<Int>
 
-  /// - Parameter example: Some state. Networks treat their messages as in this one.
+  /// - Parameter example: Any state. Each network gets the transport that it has in this state.
   init(_ layout: Layout, named name: String, like example: [UInt64], _ terms: Terms) {
     let first = terms.variables.count
     let builder = StateBuilder(terms: terms)
@@ -19,20 +19,20 @@ package struct StateVariables {
     variables = first..<terms.variables.count
   }
 
-  /// Whether this is the state that some bytes stand for.
+  /// The condition that the given bytes represent this state.
   package func isMeant(by bytes: [Term]) -> Term { part.matches(bytes) }
 
-  /// Whether the variables can stand for some bytes at all: what is hidden in a state, as the transport of a network
-  /// is, has the value that it has in the example.
+  /// The condition that the variables can represent the given bytes at all. The hidden parts of a state, such as a
+  /// network's transport, must have the same values as in the example state.
   package func canBeMeant(by bytes: [Term], _ terms: Terms) -> Term { part.fits?(bytes) ?? terms.isTrue }
 
-  /// The same of what lies at some offsets of the state, and of what belongs to it.
+  /// Like `isMeant(by:)`, but compares only the fields and elements that overlap the given offsets.
   package func isMeant(by bytes: [Term], at offsets: Set<Int>, _ terms: Terms) -> Term {
     part.pieces.filter { piece in piece.offsets.contains { offsets.contains($0) } }
       .reduce(terms.isTrue) { terms.and($0, $1.matches(Array(bytes[$1.offsets]))) }
   }
 
-  /// Writes the values that the variables have in a state, by their numbers.
+  /// Stores the value that each variable has in a concrete state in `values`, indexed by variable number.
   package func read(_ state: [UInt64], into values: inout [UInt64]) {
     for number in variables { values[number] = 0 }
     state.withUnsafeBytes { part.read($0.baseAddress!, &values) }
@@ -42,14 +42,14 @@ package struct StateVariables {
 /// A part of a state.
 private struct Part {
   var bytes: [Term]
-  /// Whether bytes have the same meaning as the variables: padding, and what an enum's case leaves of the room for its
-  /// payload, can be anything.
+  /// The condition that some bytes represent the same value as the variables. Padding and unused payload bytes can have
+  /// any value.
   var matches: ([Term]) -> Term
-  /// Notes the values that its variables have at an address.
+  /// Reads the values of the part's variables from the concrete value at an address.
   var read: (UnsafeRawPointer, inout [UInt64]) -> Void
-  /// Whether bytes have what is hidden in it; nil where nothing is.
+  /// The condition that some bytes have the same hidden values as this part. Nil if the part has no hidden values.
   var fits: (([Term]) -> Term)?
-  /// Where it consists of fields or elements, these; otherwise itself.
+  /// The fields or elements of the part, or the part itself if it has none.
   var pieces: [Piece] { inner.isEmpty ? [Piece(offsets: bytes.indices, matches: matches)] : inner }
   var inner: [Piece] = []
 
@@ -105,7 +105,7 @@ private final class StateBuilder {
   }
 
   private func number(_ name: String, _ size: Int, _ range: ClosedRange<UInt64>) -> Part {
-    // A type with one value can take no memory, and solvers have no variables without bits.
+    // A type with only one value may have size zero, and solvers do not allow variables of width zero.
     guard size > 0 else { return joined([], 0) }
     let number = terms.variables.count
     let variable = terms.variable(name, width: size * 8, range)
@@ -119,7 +119,7 @@ private final class StateBuilder {
       })
   }
 
-  /// Parts that lie beside each other.
+  /// Combines parts that are stored side by side.
   private func joined(_ parts: [(offset: Int, part: Part)], _ size: Int) -> Part {
     var bytes = Array(repeating: terms.constant(0, 8), count: size)
     for (offset, part) in parts { bytes.replaceSubrange(offset..<offset + part.bytes.count, with: part.bytes) }
@@ -144,13 +144,14 @@ private final class StateBuilder {
       })
   }
 
-  /// A counted run of elements: beyond the count, bytes are zero.
+  /// A list, stored as a count and its elements. The bytes beyond the count are zero.
   private func run(_ list: Layout.List, _ size: Int, _ name: String, like example: UnsafeRawPointer) -> Part {
     let count = number("\(name).count", 2, 0...UInt64(list.capacity))
     let length = terms.concatenate(count.bytes[0], count.bytes[1])
     let zero = terms.constant(0, 8)
     let keepsOrder = list.isOrdered || list.links?.keepsOrder(example) ?? false
     let isSet = list.isSet(example)
+
     var last: [Term]?
     var fitting: [(index: Int, offsets: Range<Int>, fits: ([Term]) -> Term)] = []
     let elements = (0..<list.capacity).map { index -> (Int, Part) in
@@ -174,6 +175,7 @@ private final class StateBuilder {
           })
       )
     }
+
     var whole = joined([(list.countOffset, count)] + elements, size)
     if fitting.isEmpty { return whole }
     whole.fits = { [terms] other in
@@ -186,15 +188,16 @@ private final class StateBuilder {
     return whole
   }
 
-  /// The payload of the case that it is, and the bits that tell the case.
+  /// An enum, stored as the payload of its current case and the tag bits that identify the case.
   private func choice(
     _ enumeration: Layout.Enumeration, _ size: Int, _ name: String, like example: UnsafeRawPointer
   ) -> Part {
     let tagNumber = terms.variables.count
     let tag = terms.variable("\(name) case", width: 8, 0...UInt64(enumeration.cases.count - 1))
     let tags = CaseTag.all(of: enumeration, size: size)
-    // Payloads in which something hidden lies are like those of zeros.
+    // Hidden values inside payloads are taken from an example that is all zeros.
     let zeros = [UInt64](repeating: 0, count: size / 8 + 3)
+
     var own: [Term]?
     var conditions: [(isCase: Term, matches: ([Term]) -> Term)] = []
     var fitting: [([Term]) -> Term] = []
@@ -206,6 +209,7 @@ private final class StateBuilder {
       let payload = enumCase.payload.map { part($0, "\(name).\(enumCase.name)", like: zeros) }
       payloads.append(payload)
       for (offset, byte) in (payload?.bytes ?? []).enumerated() { bytes[offset] = terms.or(bytes[offset], byte) }
+
       let isCase = terms.equal(tag, terms.constant(UInt64(index), 8))
       own = own.map { zip(bytes, $0).map { terms.choose(isCase, $0, $1) } } ?? bytes
       let isTold = { [terms] in caseTag.isSet(in: $0, terms) }
@@ -220,6 +224,7 @@ private final class StateBuilder {
       }
     }
     payloads.reverse()
+
     return Part(
       bytes: own!,
       matches: { [terms] other in

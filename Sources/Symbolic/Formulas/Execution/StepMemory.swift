@@ -1,15 +1,15 @@
 import DistCheckKernel
 
-/// Where a step begins, and where the states go that it leads to: one, or those of several instances of an action.
+/// The memory for running a step: the source state, and the successors of one or more instances of an action.
 ///
-/// All of it is behind pointers, since an evaluation error leaves the step by a jump.
+/// Everything is stored behind pointers, since an evaluation error exits the step with a non-local jump.
 package final class StepMemory {
   package let source: UnsafeMutableRawPointer
   package let successor: UnsafeMutableRawPointer
   package let buffer: UnsafeMutablePointer<SuccessorBuffer>
-  /// By successor, which instance leads to it.
+  /// For each successor, the ordinal of the instance that leads to it.
   let ordinals: UnsafeMutablePointer<UInt32>
-  /// Bytes of a state.
+  /// The size of a state in bytes.
   package let size: Int
   /// How many successors there is room for.
   let room: Int
@@ -31,7 +31,7 @@ package final class StepMemory {
     ordinals.deallocate()
   }
 
-  /// Makes room for the successors of a state.
+  /// Copies in the source state, and empties the successor buffer.
   package func begin(from state: [UInt64]) {
     source.copyMemory(from: state, byteCount: size)
     buffer.initialize(to: SuccessorBuffer(next: successor, room: room, stride: size, ordinals: ordinals))
@@ -43,7 +43,7 @@ package final class StepMemory {
   /// Whether the step was enabled.
   package var isTaken: Bool { count > 0 }
 
-  /// One of the successors, as the effect has left it.
+  /// The words of a successor, exactly as the action's effect left them.
   func words(_ index: Int) -> [UInt64] {
     let start = (successor + index * size).assumingMemoryBound(to: UInt64.self)
     return Array(UnsafeBufferPointer(start: start, count: size / 8))

@@ -1,12 +1,12 @@
 import DistCheckRuntime
 import DistCheckSystem
 
-/// The functions and variables of this process, as its own file names them.
+/// The functions and variables of this process, read from the symbol table of its executable.
 struct SymbolTable {
   private var addresses: [String: UInt64] = [:]
   private var names: [UInt64: String] = [:]
 
-  /// Nil where the process cannot read its own file.
+  /// Fails if the process cannot read its own executable.
   init?() {
     guard let file = WholeFile.read(OwnExecutable.path), let headers = OwnExecutable.headers,
       let symbols = ExecutableSymbols(file, headers: headers)

@@ -5,11 +5,11 @@ package final class SystemFormulas {
   /// One instance of an action.
   package struct Step {
     package var isEnabled: Term
-    /// The state that it leads to, byte by byte.
+    /// The successor state, byte by byte.
     package var successor: [Term]
-    /// Where it can fail, which is no step.
+    /// The ways in which the instance can fail. A failure does not count as a step.
     package var failures: [Failure] = []
-    /// Where it can touch memory that it does not have. The other formulas say nothing of such a step.
+    /// The ways in which the instance can access invalid memory. The other formulas say nothing about such a step.
     package var strays: [Failure] = []
   }
 
@@ -27,7 +27,7 @@ package final class SystemFormulas {
     state = StateVariables(system.layout, named: "s", like: system.initialStates[0], terms)
   }
 
-  /// Another specification that is spoken of in the same formulas.
+  /// Translates a second specification, sharing the terms of `other` so that one formula can refer to both.
   package init(_ system: TransitionSystem, named name: String, beside other: SystemFormulas) {
     self.system = system
     (terms, executor) = (other.terms, other.executor)
@@ -36,13 +36,13 @@ package final class SystemFormulas {
 
   // MARK: Actions
 
-  /// How many instances of an action there are at most in any state.
+  /// The maximum number of instances that an action has in any state.
   package func instanceLimit(of action: ActionTable) throws(Untranslatable) -> Int {
     if case .ordinals(let parameters, let counts) = action.identity, parameters > 0 { return counts().reduce(1, *) }
     var memory = Memory()
     let source = executor.newRegion(whole(state.bytes), in: &memory)
     let closure = Closure(ofCount: action.instanceCount)
-    // Where it is the library's affair, it is the same in all states.
+    // If precompiled library code computes the count, then it is the same in all states.
     guard let name = executor.symbols.symbol(at: UInt64(closure.code)), try executor.code.function(named: name) != nil
     else { return system.initialStates[0].withUnsafeBytes { action.instanceCount($0.baseAddress!) } }
     guard let outcome = try call(closure, [Memory.address(of: source)], memory),
@@ -51,12 +51,13 @@ package final class SystemFormulas {
     return Int(terms.facts(of: count).high)
   }
 
-  /// A state, and what lies behind it in its last word.
+  /// The bytes of a state, padded with zeros to a whole number of words.
   private func whole(_ state: [Term]) -> [Term] {
     state + Array(repeating: terms.constant(0, 8), count: system.layout.words * 8 - state.count)
   }
 
-  /// - Parameter state: The bytes of the state where the step begins; nil for the one that all formulas speak of.
+  /// - Parameter state: The bytes of the source state, or nil for the default symbolic state that all formulas refer
+  ///   to.
   package func step(_ action: ActionTable, _ ordinal: Int, from state: [Term]? = nil) throws(Untranslatable) -> Step {
     let state = state ?? self.state.bytes
     let (outcome, buffer, target) = try expand(action, ordinal, from: state, room: 1)
@@ -79,7 +80,7 @@ package final class SystemFormulas {
     return terms.all([outcome.condition.term(terms), terms.equal(next, terms.constant(.max, 64)), staysInMemory])
   }
 
-  /// - Returns: With the outcome, the addresses of the `SuccessorBuffer` and of the successor.
+  /// - Returns: The outcome, and the addresses of the `SuccessorBuffer` and of the successor.
   private func expand(
     _ action: ActionTable, _ ordinal: Int, from state: [Term], room: UInt64
   ) throws(Untranslatable) -> (outcome: Executor.Outcome?, buffer: UInt64, target: UInt64) {
@@ -98,14 +99,14 @@ package final class SystemFormulas {
 
   // MARK: Predicates
 
-  /// Whether a predicate is true of a state. Where it fails, it is not.
+  /// The condition that a predicate is true in a state. It is false if evaluating the predicate fails.
   package func holds(
     _ predicate: @escaping (UnsafeRawPointer) -> Bool, in bytes: [Term]
   ) throws(Untranslatable) -> Term {
     try truth(of: Closure(of: predicate), [bytes])
   }
 
-  /// Whether a predicate is false of a state. Where it fails, it is not that either.
+  /// The condition that a predicate is false in a state. It is also false if evaluating the predicate fails.
   package func isFalse(_ predicate: @escaping (UnsafeRawPointer) -> Bool, in bytes: [Term]) throws(Untranslatable)
     -> Term
   {
@@ -149,7 +150,7 @@ package final class SystemFormulas {
 
   // MARK: Closures
 
-  /// Whether the last call has touched no memory that it does not have.
+  /// The condition that the last call did not access invalid memory.
   package var staysInMemory: Term { terms.not(terms.any(executor.strays.map(\.condition))) }
 
   private func call(
@@ -164,7 +165,7 @@ package final class SystemFormulas {
     return try executor.call(function, values, memory, PathCondition())
   }
 
-  /// The conditions under which the last call has failed, or has touched memory that it does not have.
+  /// The conditions under which the last call failed or accessed invalid memory.
   package var lastErrors: [Failure] { executor.failures + executor.strays }
 
   /// The line of the specification that a debug location belongs to.
@@ -179,7 +180,7 @@ package final class SystemFormulas {
     StateVariables(system.layout, named: name, like: system.initialStates[0], terms)
   }
 
-  /// By number of a variable, its value in a state.
+  /// The value of each variable in a concrete state, indexed by variable number.
   package func values(of words: [UInt64]) -> [UInt64] {
     var values = [UInt64](repeating: 0, count: terms.variables.count)
     state.read(words, into: &values)

@@ -1,8 +1,8 @@
 import DistCheckKernel
 
-/// Everything that a specification says, as formulas, as far as it can be translated.
+/// A whole specification as formulas, as far as it can be translated.
 package struct TranslatedSystem {
-  /// Parts are told apart by their numbers, since their names are the user's.
+  /// Parts are identified by number, since users choose their names and these need not be unique.
   package typealias Part = SpecificationPart
 
   package struct Instance {
@@ -14,14 +14,14 @@ package struct TranslatedSystem {
   package struct Predicate {
     package var part: Part
     package var holds: (UnsafeRawPointer) -> Bool
-    /// False where it fails.
+    /// The condition that the predicate is true. It is false if evaluating the predicate fails.
     package var term: Term
     package var failures: [Failure]
   }
 
-  /// A part without a translation.
+  /// A part of the specification that could not be translated.
   package struct Gap: Error {
-    /// As a report calls it.
+    /// The name of the part, as reports show it.
     package var name: String
     package var reason: String
     package var line: Int?
@@ -29,11 +29,11 @@ package struct TranslatedSystem {
 
   package let formulas: SystemFormulas
   package private(set) var instances: [Instance] = []
-  /// By action, how many instances it has at most.
+  /// The maximum number of instances of each action, by action index.
   private(set) var instanceLimits: [Int: Int] = [:]
   package private(set) var predicates: [Predicate] = []
   package private(set) var gaps: [(part: Part, gap: Gap)] = []
-  /// By part, conditions under which its code takes one way or another.
+  /// For each part, the conditions under which its code takes each of its branches.
   private(set) var branches: [(part: Part, conditions: [Term])] = []
   private var taken: [Executor.Branch: [[Term]]] = [:]
 
@@ -41,10 +41,10 @@ package struct TranslatedSystem {
   package var terms: Terms { formulas.terms }
 
   /// - Parameters:
-  ///   - instancesPerAction: Where an action has more, some of them, evenly spread.
-  ///   - mostInstances: An action has no translation if it brings their number above this.
-  ///   - patience: How many seconds of the processor's time an instance or a property may take.
-  ///   - isStopped: Asked now and then.
+  ///   - instancesPerAction: If an action has more instances than this, only an evenly spaced sample is translated.
+  ///   - mostInstances: An action is not translated if it would take the total number of instances above this limit.
+  ///   - patience: The CPU time in seconds that translating one instance or property may take.
+  ///   - isStopped: Polled regularly to find out whether to stop.
   package init(
     _ system: TransitionSystem, _ program: ProgramCode, instancesPerAction: Int = .max, mostInstances: Int = 100_000,
     patience: Double = .infinity, isStopped: @escaping () -> Bool
@@ -68,7 +68,7 @@ package struct TranslatedSystem {
 
   package func predicate(_ part: Part) -> Predicate? { predicates.first { $0.part == part } }
 
-  /// The state constraint. Without a translation it excludes nothing, which only makes a proof harder.
+  /// The state constraint. If it could not be translated, it excludes nothing, which only makes a proof harder.
   package var constraint: Term { predicate(.constraint)?.term ?? terms.isTrue }
 
   package func name(of part: Part) -> String {
@@ -80,7 +80,7 @@ package struct TranslatedSystem {
     }
   }
 
-  /// Without a line of its own, an error has that of the part's declaration.
+  /// The gap for a translation error. If the error has no line, the line of the part's declaration is used.
   package func gap(_ part: Part, _ error: Untranslatable) -> Gap {
     var line = formulas.line(of: error.location)
     if case .action(let index) = part { line = line ?? system.actions[index].location.line }
@@ -136,18 +136,19 @@ package struct TranslatedSystem {
     }
   }
 
-  /// - Parameter body: Returns conditions that matter besides those of branches.
+  /// - Parameter body: Translates the part, and returns the conditions that validation should cover in addition to its
+  ///   branches.
   private mutating func translate(_ part: Part, _ body: (inout TranslatedSystem) throws(Untranslatable) -> [Term]) {
     taken = [:]
     do throws(Untranslatable) {
       let outcomes = try body(&self)
-      // In order, so that the same terms are made in each run.
+      // Sort the paths, so that every run creates the same terms.
       let paths = taken.values.sorted { $0.joined().lexicographicallyPrecedes($1.joined()) }
       branches.append((part, outcomes + paths.map { terms.any($0.map(terms.all)) }))
     } catch { gaps.append((part, gap(part, error))) }
   }
 
-  /// A branch can be on thousands of paths. The first ones stand for them.
+  /// Records the branches of the last call. A branch can be on thousands of paths, so only the first ones are kept.
   private mutating func noteBranches() {
     for (branch, paths) in formulas.executor.branches where taken[branch, default: []].count < 64 {
       taken[branch, default: []] += paths

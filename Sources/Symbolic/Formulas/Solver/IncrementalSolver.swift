@@ -1,6 +1,7 @@
-/// Many small queries about one large formula, which Z3 turns into clauses only once.
+/// Answers many small queries about one large formula, which Z3 converts to clauses only once.
 ///
-/// Its answers only suggest invariants and counterexamples. ``Solving`` proves the former, and the latter are replayed.
+/// Its answers only suggest invariants and counterexamples. ``Solving`` then proves the invariants, and the
+/// counterexamples are replayed.
 package final class IncrementalSolver {
   private let solver: Z3
   private var text: SMTText
@@ -10,12 +11,12 @@ package final class IncrementalSolver {
   /// Set once Z3 has rejected an option or an assertion. All further answers are unknown then.
   package private(set) var error: SolverError?
 
-  /// - Parameter axioms: True in all queries.
+  /// - Parameter axioms: A condition that is assumed in all queries.
   package init?(_ terms: Terms, axioms: Term, isStopped: @escaping () -> Bool) {
     guard let solver = Z3(isStopped: isStopped) else { return nil }
     self.solver = solver
     text = SMTText(terms)
-    // A context of the C interface refuses the standard option `:produce-unsat-cores`.
+    // A context created through the C API rejects the standard option `:produce-unsat-cores`.
     do {
       guard try solver.setOptions("(set-option :unsat_core true)") else { return nil }
     } catch {
@@ -24,7 +25,7 @@ package final class IncrementalSolver {
     tell("(set-logic QF_BV)\n\(text.claim(axioms))")
   }
 
-  /// Something that is true in all queries from here on.
+  /// Assumes a condition in all later queries.
   package func assume(_ term: Term) { tell(text.claim(term)) }
 
   /// Sends commands that have no answer.
@@ -45,7 +46,8 @@ package final class IncrementalSolver {
     return solver.answer(to: "\(commands)(check-sat-assuming (\(names)))\n", text)
   }
 
-  /// After an answer `impossible`: assumptions that are enough for that.
+  /// The unsatisfiable core after the answer `impossible`: a subset of the assumptions that is enough to cause that
+  /// answer.
   package func core() -> Set<Term> {
     let answer = solver.evaluate("(get-unsat-core)\n")
     if answer.hasPrefix("(error") { return named }

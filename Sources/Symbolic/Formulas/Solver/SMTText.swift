@@ -1,4 +1,4 @@
-/// Terms in the language of SMT solvers, SMT-LIB 2.6 with the theory of bit vectors.
+/// Writes terms in SMT-LIB 2.6, using the theory of bit vectors.
 struct SMTText {
   let terms: Terms
   /// Declared variables, and terms that have a definition.
@@ -6,7 +6,7 @@ struct SMTText {
 
   init(_ terms: Terms) { self.terms = terms }
 
-  /// Definitions of what a term consists of, as far as they have not been given before.
+  /// The definitions of a term and its subterms, except those that were written before.
   mutating func define(_ term: Term) -> String {
     var text = ""
     for next in news(of: term) {
@@ -21,9 +21,10 @@ struct SMTText {
     return text
   }
 
-  /// The claim that a term is true, by itself. Z3 4.8 reads it twenty times as fast as definitions.
+  /// An assertion that a term is true, using `let` instead of definitions. Z3 4.8 parses this form twenty times as
+  /// fast.
   ///
-  /// - Parameter premise: The name of a truth value on which the claim depends.
+  /// - Parameter premise: The name of a Boolean on which the assertion is conditional.
   mutating func claim(_ term: Term, if premise: String = "true") -> String {
     var (declarations, claim, depth) = ("", "(assert (=> \(premise) ", 1)
     for next in news(of: term) {
@@ -39,9 +40,9 @@ struct SMTText {
     return declarations + claim + name(term) + String(repeating: ")", count: depth + 1) + "\n"
   }
 
-  /// Asks whether what is asserted can be true.
+  /// The command that checks whether the assertions are satisfiable.
   ///
-  /// The query goes to a SAT solver: two to four times as fast as what Z3 does by itself between `push` and `pop`.
+  /// The query goes to a SAT solver, which is two to four times as fast as Z3's default between `push` and `pop`.
   static func check(milliseconds: Int) -> String {
     "(check-sat-using (try-for (then simplify propagate-values solve-eqs bit-blast sat) \(milliseconds)))\n"
   }
@@ -57,7 +58,7 @@ struct SMTText {
       }
       node.forEachPart { stack.append($0) }
     }
-    // Whatever a term consists of was made before it.
+    // Subterms are created before the terms that use them, so sorting by number puts them first.
     return seen.sorted().map { Term(number: $0) }
   }
 
@@ -74,14 +75,14 @@ struct SMTText {
 
   static func number(_ value: UInt64, _ width: Int) -> String { "(_ bv\(value) \(width))" }
 
-  /// How a term is called where it is used.
+  /// The text that refers to a term: its name, or its value if it is a constant.
   func name(_ term: Term) -> String {
     guard let value = terms.value(term) else { return "t\(term.number)" }
     let width = terms.width(term)
     return width == 1 ? (value == 1 ? "true" : "false") : Self.number(value, width)
   }
 
-  /// The same as a bit vector, also where it is a truth value.
+  /// The text that refers to a term as a bit vector, even if the term is a Boolean.
   private func bits(_ term: Term) -> String {
     terms.width(term) == 1 ? "(ite \(name(term)) #b1 #b0)" : name(term)
   }
@@ -119,14 +120,14 @@ struct SMTText {
     }
   }
 
-  /// The language has no operation that counts bits.
+  /// Expands an operation that counts bits, since SMT-LIB has no such operations.
   private func count(_ node: Terms.Node) -> String {
     let width = Int(node.width)
     let facts = terms.facts(of: node.a)
     let positions = (0..<width).filter { facts.bits >> UInt64($0) & 1 == 1 }
     func bit(_ position: Int) -> String { "(= ((_ extract \(position) \(position)) \(name(node.a))) #b1)" }
     if node.operation == .population {
-      // Few bits are enough for the number of bits.
+      // A narrow bit vector is enough to hold the count.
       let narrow = min(width, 64 - positions.count.leadingZeroBitCount)
       let ones = positions.map { "(ite \(bit($0)) \(Self.number(1, narrow)) \(Self.number(0, narrow)))" }
       let sum = ones.count < 2 ? ones.first ?? Self.number(0, narrow) : "(bvadd \(ones.joined(separator: " ")))"

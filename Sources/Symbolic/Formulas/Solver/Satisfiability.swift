@@ -1,8 +1,9 @@
-/// Whether single terms can be true. Each query stands by itself: Z3 gets slower with all that it was told before.
+/// Checks whether single terms are satisfiable. Each query starts from scratch, because Z3 slows down as assertions
+/// accumulate.
 package final class Satisfiability {
   let terms: Terms
   private let isStopped: () -> Bool
-  /// Loaded with the first query.
+  /// The solver, which is loaded by the first query.
   private lazy var solver = Z3(isStopped: isStopped)
 
   init(_ terms: Terms, isStopped: @escaping () -> Bool) {
@@ -12,7 +13,7 @@ package final class Satisfiability {
 
   package var isAvailable: Bool { solver != nil }
 
-  /// Unknown also where there is no Z3.
+  /// Checks whether a term is satisfiable. The answer is also `unknown` if Z3 is not available.
   package func check(_ term: Term, milliseconds: Int = 2_000) -> SolverAnswer {
     if term == terms.isFalse { return .impossible }
     guard !isStopped(), let solver else { return .unknown }

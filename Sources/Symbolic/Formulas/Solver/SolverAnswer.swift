@@ -1,6 +1,6 @@
-/// Whether some terms can be true together.
+/// The solver's answer to whether some terms are satisfiable together.
 package enum SolverAnswer {
-  /// By number of a variable, its value.
+  /// A satisfying assignment, indexed by variable number.
   case possible([UInt64])
   case impossible
   case unknown
@@ -10,6 +10,6 @@ package enum SolverAnswer {
   /// Nil if the solver gave no answer.
   package var isPossible: Bool? { if case .unknown = self { nil } else { !isImpossible } }
 
-  /// As SMT-LIB calls it.
+  /// The answer as SMT-LIB spells it.
   var status: String { isPossible.map { $0 ? "sat" : "unsat" } ?? "unknown" }
 }

@@ -1,10 +1,11 @@
 import DistCheckSystem
 import Synchronization
 
-/// The library of Z3, if there is one on this machine.
+/// Finds and loads the Z3 library, if it is installed on this machine.
 ///
-/// `DISTCHECK_Z3` names the file. Without that variable, the first folder of `LD_LIBRARY_PATH` that has the library
-/// provides it, and then the system. The name of the file has a version in it, so the loader cannot be asked by name.
+/// `DISTCHECK_Z3` can name the library file. Otherwise the folders in `LD_LIBRARY_PATH` are searched in order, followed
+/// by the system's folders. The file name contains a version, so the dynamic loader cannot simply be asked for it by
+/// name.
 public enum SolverLibrary {
   /// Loaded once, and never changed or closed.
   nonisolated(unsafe) private static let loaded = load()
@@ -14,15 +15,15 @@ public enum SolverLibrary {
   /// One line that says why the library that `DISTCHECK_Z3` names cannot be used. No other copy is tried then.
   package static var problem: String? { loaded.problem }
 
-  /// What to say if a proof finds no solver.
+  /// The error message for a proof that cannot find a solver.
   package static var absence: String {
     problem ?? "proofs need the library of Z3; install the package libz3-4, or libz3-dev"
   }
 
-  /// Whether Z3 has crashed in this process. It then answers no query of that proof any more.
+  /// Whether Z3 has crashed in this process. After a crash, it answers no more queries in that proof.
   package static var hasCrashed: Bool { SolverThread.hasCrashed.load(ordering: .relaxed) }
 
-  /// `4.8.12`; nil where there is none.
+  /// The version of Z3, such as `4.8.12`. Nil if the library is not available.
   public static var version: String? {
     typealias GetVersion =
       @convention(c) (
@@ -68,7 +69,8 @@ public enum SolverLibrary {
 
   // MARK: Finding
 
-  /// In the order of the loader. The bare names come last, for the folders that only the loader knows of.
+  /// The paths to try, in the dynamic loader's search order. Bare names follow the known folders, to cover folders that
+  /// only the loader knows.
   private static var candidates: [String] {
     let chosen = (variable("LD_LIBRARY_PATH") ?? "").split { $0 == ":" || $0 == ";" }.map(String.init)
     let system = [
@@ -80,7 +82,7 @@ public enum SolverLibrary {
       + ["/opt/homebrew", "/usr/local", "/opt/local"].map { "\($0)/lib/libz3.dylib" }
   }
 
-  /// The paths that are named as Z3's library is, the highest version first.
+  /// The paths whose file names match Z3's library, with the highest version first.
   private static func libraries(among paths: [String]) -> [String] {
     let versions = paths.compactMap { path -> (path: String, version: [Int])? in
       let parts = path.split(separator: "/").last?.split(separator: ".") ?? []
@@ -95,7 +97,7 @@ public enum SolverLibrary {
     names(inFolder: folder).filter { $0.hasPrefix("libz3") }.map { "\(folder)/\($0)" }
   }
 
-  /// The paths in the cache of glibc's loader. Every format of that file holds them as strings that end with a zero.
+  /// The paths in the cache of glibc's loader. Every format of that file stores them as null-terminated strings.
   private static var cachedFiles: [String] {
     let bytes = contents(ofFile: "/etc/ld.so.cache") ?? []
     return bytes.split(separator: 0).filter { $0.first == UInt8(ascii: "/") }.map {

@@ -3,21 +3,21 @@ import DistCheckRuntime
 import DistCheckSystem
 import Synchronization
 
-/// The solver's own thread: Z3 reads and simplifies for seconds without checking whether it was interrupted, and is
-/// left behind then.
+/// Runs the solver on its own thread. Z3 can parse and simplify for seconds without checking for an interrupt, and in
+/// that case the thread is abandoned.
 final class SolverThread {
   private enum State {
     case idle
     case asked(String)
     case answered(String)
-    /// It has crashed, or does not answer any more, or nobody asks any more.
+    /// The solver has crashed, has stopped responding, or is no longer needed.
     case over
   }
 
   /// Whether any solver of this process has crashed.
   static let hasCrashed = Atomic(false)
 
-  /// How long a solver that was interrupted may go on.
+  /// How long the solver may keep running after an interrupt.
   private static let patience = Duration.milliseconds(500)
 
   private let condition = ConditionVariable()
@@ -26,16 +26,16 @@ final class SolverThread {
   private let interrupt: () -> Void
 
   /// - Parameters:
-  ///   - evaluate: Runs in the thread, one call at a time.
-  ///   - interrupt: Runs in the thread that waits.
+  ///   - evaluate: Runs on the solver's thread, one call at a time.
+  ///   - interrupt: Runs on the thread that waits for the answer.
   init(evaluate: @escaping (String) -> String, interrupt: @escaping () -> Void) {
     (self.evaluate, self.interrupt) = (evaluate, interrupt)
     SystemThread { [self] in work() }.detach()
   }
 
-  /// Empty once the solver is lost.
+  /// The solver's output for some commands. It is empty once the solver has crashed or been abandoned.
   ///
-  /// - Parameter isStopped: Asked ten times a second.
+  /// - Parameter isStopped: Polled ten times a second.
   func answer(to commands: String, isStopped: () -> Bool) -> String {
     condition.lock()
     defer { condition.unlock() }

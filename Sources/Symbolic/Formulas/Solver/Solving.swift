@@ -4,7 +4,7 @@ package final class Solving {
   private let solver: Z3
   private var text: SMTText
   private let milliseconds: Int
-  /// The queries in SMT-LIB, for another solver; nil unless they are to be kept.
+  /// The queries in SMT-LIB, for checking with another solver. Nil unless a transcript was requested.
   package private(set) var transcript: String?
   package private(set) var queryCount = 0
   private var hasLostTrack = false
@@ -16,7 +16,8 @@ package final class Solving {
     self.milliseconds = milliseconds
     text = SMTText(terms)
     if keepsTranscript { transcript = "(set-logic QF_BV)\n" }
-    // Only queries have a time limit: a `push` that is cut short leaves what follows it among the assumptions.
+    // Only queries have a time limit. If a `push` timed out, the assertions after it would become permanent
+    // assumptions.
     tell("(set-logic QF_BV)\n")
   }
 
@@ -30,26 +31,27 @@ package final class Solving {
     if solver.evaluate(commands).contains("error") { hasLostTrack = true }
   }
 
-  /// Whether what is asserted can be true.
+  /// Checks whether the current assertions are satisfiable.
   private func ask(milliseconds: Int) -> SolverAnswer {
     hasLostTrack ? .unknown : solver.answer(to: SMTText.check(milliseconds: milliseconds), text)
   }
 
-  /// Something that is true in all queries from here on.
+  /// Assumes a condition in all later queries.
   package func assume(_ term: Term) {
     say("\(text.define(term))(assert \(text.name(term)))\n")
   }
 
-  /// Whether all of these can be true at once.
+  /// Checks whether all the assertions can be true at once.
   ///
   /// - Parameters:
   ///   - comment: The subject of the query, for whoever reads the transcript.
-  ///   - preferred: Values that variables are to have where they can, the first before the others.
+  ///   - preferred: The values that variables should have if possible, in order of priority.
   package func canHold(_ assertions: [Term], _ comment: String, preferred: [(term: Term, value: UInt64)] = [])
     -> SolverAnswer
   {
     if assertions.contains(terms.isFalse) { return .impossible }
     queryCount += 1
+
     var commands = "; \(comment)\n"
     for assertion in assertions { commands += text.define(assertion) }
     // Definitions come before `push`, since `pop` would drop them.
@@ -57,6 +59,7 @@ package final class Solving {
     for test in tests { commands += text.define(test) }
     commands += "(push)\n"
     for assertion in assertions { commands += "(assert \(text.name(assertion)))\n" }
+
     say(commands)
     defer { say("(pop)\n") }
     let answer = ask(milliseconds: milliseconds)
@@ -66,10 +69,10 @@ package final class Solving {
     return .possible(simplest(values, assertions, tests))
   }
 
-  /// An answer in which as many of some tests are true as can be found in a fifth of the time of a query.
+  /// A satisfying assignment that makes as many of `tests` true as can be found in a fifth of the query time limit.
   ///
-  /// They are tried together, then by halves: most of them can be true. (As in Zeller's "Simplifying and Isolating
-  /// Failure-Inducing Input", 2002.)
+  /// The tests are tried all together, and then in halves, since most of them can usually be true. (As in Zeller's
+  /// "Simplifying and Isolating Failure-Inducing Input", 2002.)
   private func simplest(_ values: [UInt64], _ assertions: [Term], _ tests: [Term]) -> [UInt64] {
     let end = ContinuousClock.now + .milliseconds(milliseconds / 5)
     var (values, accepted) = (values, assertions)

@@ -1,9 +1,9 @@
 import DistCheckSystem
 
-/// The solver Z3, if its library is there: it is looked for when it is needed, so that nobody has to have it.
+/// The Z3 solver. Its library is loaded only when it is needed, so distcheck works without Z3 installed.
 ///
-/// Talks in SMT-LIB through `Z3_eval_smtlib2_string`, which Z3 has had since version 4.8.
-/// (de Moura and Bjørner, "Z3: An Efficient SMT Solver", 2008.)
+/// This class communicates in SMT-LIB through `Z3_eval_smtlib2_string`, which Z3 has had since version 4.8. (de Moura
+/// and Bjørner, "Z3: An Efficient SMT Solver", 2008.)
 package final class Z3 {
   private typealias Pointer = UnsafeMutableRawPointer
   private typealias Evaluate = @convention(c) (Pointer?, UnsafePointer<CChar>) -> UnsafePointer<CChar>?
@@ -12,24 +12,26 @@ package final class Z3 {
   let isStopped: () -> Bool
   private let thread: SolverThread
 
-  /// Nil where there is no library, or one that lacks what is needed.
+  /// Fails if the library is missing, or lacks a required function.
   ///
-  /// - Parameter isStopped: Asked all the time; a query is given up when it says so.
+  /// - Parameter isStopped: Polled continually. The current query is abandoned when it returns true.
   package init?(isStopped: @escaping () -> Bool) {
     guard let library = SolverLibrary.handle, let makeConfiguration = dlsym(library, "Z3_mk_config"),
       let makeContext = dlsym(library, "Z3_mk_context"),
       let evaluate = dlsym(library, "Z3_eval_smtlib2_string")
     else { return nil }
+
     let configuration = unsafeBitCast(makeConfiguration, to: (@convention(c) () -> Pointer?).self)()
     let context = unsafeBitCast(makeContext, to: (@convention(c) (Pointer?) -> Pointer?).self)(configuration)
-    // Otherwise an error would end the process.
+    // Remove the default error handler, which would end the process.
     if let setHandler = dlsym(library, "Z3_set_error_handler") {
       unsafeBitCast(setHandler, to: (@convention(c) (Pointer?, Pointer?) -> Void).self)(context, nil)
     }
+
     let evaluateText = unsafeBitCast(evaluate, to: Evaluate.self)
     let interrupt = dlsym(library, "Z3_interrupt").map { unsafeBitCast($0, to: Act.self) }
     self.isStopped = isStopped
-    // The context stays: a library that was interrupted or has failed is better left alone.
+    // The context is never freed, because it is safer not to touch Z3 after an interrupt or a failure.
     thread = SolverThread(
       evaluate: { commands in evaluateText(context, commands).map { String(cString: $0) } ?? "" },
       interrupt: { interrupt?(context) })
@@ -48,13 +50,13 @@ package final class Z3 {
     let output = evaluate(commands)
     guard !output.isEmpty else { return true }
 
-    // Z3 goes on with a list of all options that it knows.
+    // Keep only the first line. Z3 follows it with a list of all the options that it knows.
     let complaint = output.prefix { $0 != "\n" }
     if isStopped() || complaint.contains("canceled") || complaint.contains("resource limit") { return false }
     throw SolverError("rejected an option: \(complaint)")
   }
 
-  /// - Parameter commands: End with one check.
+  /// - Parameter commands: Commands that end with exactly one satisfiability check.
   func answer(to commands: String, _ text: SMTText) -> SolverAnswer {
     switch evaluate(commands) {
     case "unsat\n": .impossible

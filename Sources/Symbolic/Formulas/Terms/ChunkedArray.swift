@@ -1,14 +1,14 @@
 /// An array that only grows, and whose elements never move.
 ///
-/// An array within a class is checked for exclusive access each time that it is read, which takes a third of the time
-/// of a translation.
+/// A Swift array stored in a class is checked for exclusive access on every read, which would take a third of the
+/// translation time.
 @usableFromInline
 struct ChunkedArray<Element> {
   @inlinable static var chunkSize: Int { 1 << 14 }
   private static var chunkCount: Int { 1 << 13 }
   @usableFromInline let chunks: UnsafeMutablePointer<UnsafeMutablePointer<Element>?>
 
-  /// How many values there can be.
+  /// The maximum number of elements.
   static var capacity: Int { chunkSize * chunkCount }
 
   init() {
@@ -23,7 +23,7 @@ struct ChunkedArray<Element> {
 
   @inlinable subscript(index: Int) -> Element { chunks[index / Self.chunkSize]![index % Self.chunkSize] }
 
-  /// Writes the value that comes next, `index` being how many there are.
+  /// Appends an element. `index` must be the current number of elements.
   func append(_ element: Element, at index: Int) {
     let chunk = index / Self.chunkSize
     if chunks[chunk] == nil { chunks[chunk] = .allocate(capacity: Self.chunkSize) }

@@ -1,20 +1,19 @@
-/// Values of some terms in many states at once: a column of values for each term.
+/// Evaluates terms in many states at once, with a column of values for each term.
 ///
-/// Each operation is done for all states before the next one. The processor then does it for several states at a time,
-/// and finding out which operation it is costs little. Truth values and bytes, which most terms are, take one byte
-/// each.
+/// Each operation is applied to all states before the next one starts. This lets the processor use SIMD instructions,
+/// and makes dispatching on the operation cheap. Most terms are Booleans or bytes, which take one byte each.
 package final class ColumnEvaluation {
-  /// How many states there are in one run.
+  /// The number of states that one run evaluates.
   static let height = 256
 
   private struct Step {
     var operation: Terms.Operation
-    /// Of the result, and of the first operand.
+    /// The width of the result. `inner` is the width of the first operand.
     var width: UInt8
     var inner: UInt8
-    /// Of an extract, the first bit.
+    /// For an extract operation, the position of the first bit.
     var firstBit: UInt8
-    /// Where the columns begin.
+    /// The column offsets of the result and of the operands.
     var target: Int32
     var a: Int32
     var b: Int32
@@ -23,18 +22,19 @@ package final class ColumnEvaluation {
 
   private let steps: [Step]
   private let variables: [(number: Int, column: Int32, width: Int)]
-  /// By root, the offset of its column, in units of a column of bytes.
+  /// For each root term, the offset of its column, in units of a column of bytes.
   private let offsets: [Int32: Int32]
   private let memory: UnsafeMutableRawPointer
 
   package init(of roots: [Term], _ terms: Terms) {
     let needed = terms.parts(of: roots)
-    // The last term that a term is a part of: from there on its column is free for others.
+    // For each term, the last term that uses it. After that, its column can be reused.
     var lastUses = [Int32](repeating: -1, count: terms.count)
     for term in needed {
       terms.node(term).forEachPart { lastUses[Int($0.number)] = term.number }
     }
     for root in roots { lastUses[Int(root.number)] = .max }
+
     var free: [Int: [Int32]] = [:]
     var size: Int32 = 0
     func column(_ width: Int, isOwn: Bool) -> Int32 {
@@ -43,6 +43,7 @@ package final class ColumnEvaluation {
       defer { size += Int32(bytes) }
       return size
     }
+
     var columns = [Int32](repeating: -1, count: terms.count)
     var steps: [Step] = []
     var variables: [(Int, Int32, Int)] = []
@@ -50,14 +51,14 @@ package final class ColumnEvaluation {
     for term in needed {
       let node = terms.node(term)
       let width = Int(node.width)
-      // Nothing else may ever be written where a value stays from one run to the next.
+      // Constants and variables keep their values between runs, so their columns must never be shared.
       let target = column(width, isOwn: node.operation == .constant || node.operation == .variable)
       columns[Int(term.number)] = target
       switch node.operation {
       case .constant: constants.append((node.value, target, width))
       case .variable: variables.append((Int(node.value), target, width))
       default:
-        // The first operand stands in for absent ones.
+        // Absent operands use the column of the first operand.
         func operand(_ part: Term) -> Int32 { columns[Int((part.number < 0 ? node.a : part).number)] }
         steps.append(
           Step(
@@ -73,6 +74,7 @@ package final class ColumnEvaluation {
         }
       }
     }
+
     (self.steps, self.variables) = (steps, variables)
     offsets = Dictionary(roots.map { ($0.number, columns[Int($0.number)]) }, uniquingKeysWith: { first, _ in first })
     memory = .allocate(byteCount: max(1, Int(size)) * Self.height, alignment: 64)
@@ -87,7 +89,7 @@ package final class ColumnEvaluation {
   /// How many bytes a value takes.
   private static func bytes(_ width: Int) -> Int { width <= 8 ? 1 : width <= 16 ? 2 : width <= 32 ? 4 : 8 }
 
-  /// - Parameter assignment: By number of a variable, its value in the state of this row.
+  /// - Parameter assignment: The value of each variable in this row's state, indexed by variable number.
   func set(_ assignment: [UInt64], row: Int) {
     for (number, column, width) in variables { store(assignment[number], column, width, row) }
   }
@@ -101,7 +103,7 @@ package final class ColumnEvaluation {
     }
   }
 
-  /// The values of one of the roots that is a truth value or a byte, by row.
+  /// The values of a root term, by row. The term must be a Boolean or a byte.
   package func bytes(of root: Term) -> UnsafePointer<UInt8> { UnsafePointer(column(offsets[root.number]!, UInt8.self)) }
 
   @inline(__always)
@@ -111,7 +113,8 @@ package final class ColumnEvaluation {
 
   // MARK: Running
 
-  /// Runs for any number of states, block by block. The body finds the values for those states in the first rows.
+  /// Evaluates any number of states, one block at a time. `body` gets the block's range of states, whose values start
+  /// at row 0.
   package func run(_ assignments: [[UInt64]], _ body: (Range<Int>) -> Void) {
     for start in stride(from: 0, to: assignments.count, by: Self.height) {
       let block = start..<min(assignments.count, start + Self.height)
@@ -164,7 +167,7 @@ package final class ColumnEvaluation {
     case .choose:
       let (test, c) = (column(step.a, UInt8.self), column(step.c, T.self))
       for row in 0..<Self.height {
-        // All bits where the condition is true, and none elsewhere: no branch.
+        // A mask of all ones if the condition is true, and zero otherwise. This avoids a branch.
         let isFirst = 0 &- T(truncatingIfNeeded: test[row])
         target[row] = b[row] & isFirst | c[row] & ~isFirst
       }
@@ -184,7 +187,7 @@ package final class ColumnEvaluation {
     case .equal: for row in 0..<Self.height { target[row] = a[row] == b[row] ? 1 : 0 }
     case .less: for row in 0..<Self.height { target[row] = a[row] < b[row] ? 1 : 0 }
     default:
-      // With the highest bit the other way round, signed numbers are in the order of unsigned ones.
+      // Flipping the sign bit turns a signed comparison into an unsigned one.
       let sign = T(1) &<< T(truncatingIfNeeded: step.inner - 1)
       for row in 0..<Self.height { target[row] = a[row] ^ sign < b[row] ^ sign ? 1 : 0 }
     }
@@ -220,7 +223,7 @@ package final class ColumnEvaluation {
     }
   }
 
-  /// Puts the second operand above the first.
+  /// Stores the second operand in the bits above the first.
   private func join<From: Word, To: Word>(_ step: Step, _: From.Type, to _: To.Type) {
     let (target, source) = (column(step.target, To.self), column(step.b, From.self))
     let shift = To(truncatingIfNeeded: step.inner)

@@ -1,17 +1,17 @@
-/// Values of some terms, where the variables have values.
+/// Evaluates terms, given values for their variables.
 ///
-/// The parts of the terms are sorted once; then each evaluation is one pass over them.
+/// The subterms are sorted once, after which each evaluation is a single pass over them.
 package struct Evaluation {
   private struct Step {
     var node: Terms.Node
     var target: Int32
-    /// How wide the first operand is.
+    /// The width of the first operand.
     var inner: UInt8
   }
 
   private var steps: [Step] = []
   private var variables: [(target: Int32, number: Int)] = []
-  /// By term, its slot among the values.
+  /// The index in `values` of each term, by term number.
   private var slots: [Int32: Int32] = [:]
   private var values: [UInt64] = []
 
@@ -34,7 +34,7 @@ package struct Evaluation {
     }
   }
 
-  /// - Parameter assignment: By number of a variable, its value.
+  /// - Parameter assignment: The value of each variable, indexed by variable number.
   package mutating func run(_ assignment: [UInt64]) {
     values.withUnsafeMutableBufferPointer { [variables, steps] values in
       for (target, number) in variables { values[Int(target)] = number < assignment.count ? assignment[number] : 0 }
@@ -63,20 +63,20 @@ package struct Evaluation {
 }
 
 extension Terms {
-  /// Some terms and all that they consist of, each after its parts.
+  /// The given terms and all their subterms, each after its operands.
   func parts(of roots: [Term]) -> [Term] {
     var isNeeded = [Bool](repeating: false, count: count)
     for root in roots { isNeeded[Int(root.number)] = true }
-    // Whatever a term consists of was made before it.
+    // Subterms are created before the terms that use them, so one backward pass finds them all.
     for number in isNeeded.indices.reversed() where isNeeded[number] {
       node(Term(number: Int32(number))).forEachPart { isNeeded[Int($0.number)] = true }
     }
     return isNeeded.indices.lazy.filter { isNeeded[$0] }.map { Term(number: Int32($0)) }
   }
 
-  /// The value of any operation but a choice or an extract. Bits above `width` mean nothing.
+  /// The result of any operation except a choice or an extract. The bits above `width` are unspecified.
   ///
-  /// - Parameter inner: How wide the first operand is.
+  /// - Parameter inner: The width of the first operand.
   @inline(__always)
   static func result(of operation: Operation, width: Int, inner: Int, _ a: UInt64, _ b: UInt64) -> UInt64 {
     switch operation {

@@ -1,8 +1,8 @@
 /// Bounds on the values of a term: a strided interval, and the bits that can be set.
 ///
-/// Values are `low`, `low + step`, … up to `high`, all unsigned; `step` is 0 for a single value. (Reps and
-/// Balakrishnan, "Improved Memory-Access Analysis for x86 Executables", 2008.) So an address that depends on an index
-/// has few values, and a loop over a set with n slots ends after n rounds.
+/// The possible values are `low`, `low + step`, … up to `high`, all unsigned. `step` is 0 for a single value. (Reps and
+/// Balakrishnan, "Improved Memory-Access Analysis for x86 Executables", 2008.) These bounds show that an address that
+/// depends on an index has few values, and that a loop over a set with n slots ends after n iterations.
 @usableFromInline
 package struct Facts: Equatable {
   package var low: UInt64
@@ -10,7 +10,7 @@ package struct Facts: Equatable {
   var step: UInt64
   /// The bits that are set in some value.
   package var bits: UInt64
-  /// How many bits are set in a value, at most.
+  /// The maximum number of bits that are set in any one value.
   var ones: Int
 
   static func constant(_ value: UInt64) -> Facts {
@@ -33,7 +33,7 @@ package struct Facts: Equatable {
     value >= low && value <= high && (step == 0 || (value - low) % step == 0) && value & ~bits == 0
   }
 
-  /// The values of either.
+  /// Bounds that cover the values of both.
   func union(_ other: Facts) -> Facts {
     let low = min(low, other.low)
     let distance = max(self.low, other.low) - low
@@ -42,7 +42,7 @@ package struct Facts: Equatable {
       bits: bits | other.bits, ones: max(ones, other.ones))
   }
 
-  /// Narrowed to what the bits allow.
+  /// The bounds, narrowed to the values that `bits` and `ones` allow.
   func narrowed() -> Facts {
     var facts = self
     if bits == 0 { return .constant(0) }

@@ -4,7 +4,7 @@ extension Terms {
   package func add(_ a: Term, _ b: Term) -> Term {
     let width = width(a)
     if let first = value(a), let second = value(b) { return constant(first &+ second, width) }
-    // A constant stands on the right.
+    // Keep a constant operand on the right.
     if value(a) != nil { return add(b, a) }
     if let second = value(b) {
       if second == 0 { return a }
@@ -13,15 +13,17 @@ extension Terms {
       }
       if let pushed = distribute(over: a, { add($0, b) }) { return pushed }
     }
+
     let (first, second) = (facts(of: a), facts(of: b))
     let mask = Facts.mask(width)
-    // A subtraction: all values wrap around, or none does.
+    // Adding a large constant is a subtraction. It has a range if all values wrap around.
     if let second = value(b), second > mask / 2, (first.low &+ second) & mask <= first.high {
       let amount = (0 &- second) & mask
       if first.low >= amount {
         return make(.add, a, b, width: width, facts: .range(first.low - amount, first.high - amount, step: first.step))
       }
     }
+
     let (high, overflows) = first.high.addingReportingOverflow(second.high)
     let step = Facts.divisor(first.step, second.step)
     let found: Facts = overflows || high > mask ? .any(width: width) : .range(first.low + second.low, high, step: step)
@@ -52,11 +54,12 @@ extension Terms {
     return make(.multiply, a, b, width: width, facts: .range(first.low * second.low, high, step: step))
   }
 
-  /// Division and remainder, which nobody evaluates where the divisor is zero.
+  /// A division or a remainder. The compiled code never evaluates these with a divisor of zero.
   func divide(_ operation: Operation, _ a: Term, _ b: Term) -> Term {
     let width = width(a)
     let sign = UInt64(1) << UInt64(width - 1)
     var operation = operation
+
     if facts(of: a).high < sign && facts(of: b).high < sign {
       if operation == .signedDivide { operation = .unsignedDivide }
       if operation == .signedRemainder { operation = .unsignedRemainder }
@@ -65,6 +68,7 @@ extension Terms {
       if let first = value(a) { return folded(operation, first, second, width: width) }
       if let pushed = distribute(over: a, { divide(operation, $0, b) }) { return pushed }
     }
+
     let (first, second) = (facts(of: a), facts(of: b))
     var found = Facts.any(width: width)
     if operation == .unsignedDivide {
@@ -84,7 +88,7 @@ extension Terms {
 
   // MARK: Shifts
 
-  /// Shifts by the width or more have no defined value, and nobody uses it.
+  /// A left shift. Shifting by the width or more has no defined result, and the compiled code never uses such a result.
   func shiftLeft(_ a: Term, _ b: Term) -> Term {
     let width = width(a)
     if let shift = value(b) {
@@ -100,6 +104,7 @@ extension Terms {
       found.ones = min(first.ones, found.bits.nonzeroBitCount)
       return make(.shiftLeft, a, b, width: width, facts: found)
     }
+
     if let pushed = distribute(over: b, { shiftLeft(a, $0) }), value(a) != nil { return pushed }
     var found = Facts.any(width: width)
     found.ones = min(width, facts(of: a).ones)
@@ -185,6 +190,7 @@ extension Terms {
       if firstBit == 0 { return add(extract(node.a, from: 0, width: width), extract(node.b, from: 0, width: width)) }
     default: break
     }
+
     let found = facts(of: a)
     var result = Facts.any(width: width)
     if found.high >> UInt64(firstBit) <= Facts.mask(width) {
@@ -213,7 +219,7 @@ extension Terms {
     return make(.signExtend, a, width: width, facts: .any(width: width))
   }
 
-  /// The second above the first.
+  /// Concatenates two terms, with `high` in the upper bits.
   package func concatenate(_ low: Term, _ high: Term) -> Term {
     let (bits, above) = (width(low), width(high))
     let width = bits + above
@@ -240,7 +246,7 @@ extension Terms {
     if let pushed = distribute(over: a, { count(operation, $0) }) { return pushed }
     let high: Int =
       switch operation {
-      // Nobody asks for the first element of an empty set: then the number of zeros is that of the highest bit.
+      // A non-zero value has at most as many trailing zeros as the position of its highest possible bit.
       case .trailingZeros: found.low > 0 ? 63 - found.bits.leadingZeroBitCount : width
       case .leadingZeros: width
       default: found.ones

@@ -16,29 +16,32 @@ extension Terms {
     let (a, b) = (min(a, b), max(a, b))
     let width = width(a)
     if a == b { return a }
+
     for (constant, other) in [(a, b), (b, a)] {
       guard let mask = value(constant) else { continue }
       if mask == 0 { return constant }
       if facts(of: other).bits & ~mask == 0 { return other }
       if let value = value(other) { return self.constant(value & mask, width) }
       if let pushed = distribute(over: other, { and($0, constant) }) { return pushed }
-      // One bit of something is a truth value.
+      // Testing a single bit is the same as extracting it as a Boolean.
       if mask.nonzeroBitCount == 1, width > 1 {
         let position = mask.trailingZeroBitCount
         let bit = zeroExtend(extract(other, from: position, width: 1), to: width)
         return position == 0 ? bit : shiftLeft(bit, self.constant(UInt64(position), width))
       }
     }
+
     if width == 1 {
       if node(a).operation == .not && node(a).a == b || node(b).operation == .not && node(b).a == a { return isFalse }
       for (x, y) in [(a, b), (b, a)] where node(x).operation == .and && (node(x).a == y || node(x).b == y) { return x }
       for (x, y) in [(a, b), (b, a)] where node(x).operation == .or && (node(x).a == y || node(x).b == y) { return y }
     }
+
     let (first, second) = (facts(of: a), facts(of: b))
     var found = Facts.range(0, min(first.high, second.high))
     found.bits = first.bits & second.bits
     found.ones = min(first.ones, second.ones)
-    // x & (x - 1) has one bit less than x: how loops over sets come to their end.
+    // x & (x - 1) has one bit fewer than x. This is what shows that a loop over a set ends.
     for (x, y) in [(a, b), (b, a)] where node(y).operation == .add {
       let sum = node(y)
       if sum.a == x && value(sum.b) == Facts.mask(width) || sum.b == x && value(sum.a) == Facts.mask(width) {
@@ -53,6 +56,7 @@ extension Terms {
     let (a, b) = (min(a, b), max(a, b))
     let width = width(a)
     if a == b { return a }
+
     for (constant, other) in [(a, b), (b, a)] {
       guard let value = value(constant) else { continue }
       if value == 0 { return other }
@@ -60,11 +64,13 @@ extension Terms {
       if let second = self.value(other) { return self.constant(value | second, width) }
       if let pushed = distribute(over: other, { or($0, constant) }) { return pushed }
     }
+
     if width == 1 {
       if node(a).operation == .not && node(a).a == b || node(b).operation == .not && node(b).a == a { return isTrue }
       for (x, y) in [(a, b), (b, a)] where node(x).operation == .or && (node(x).a == y || node(x).b == y) { return x }
       for (x, y) in [(a, b), (b, a)] where node(x).operation == .and && (node(x).a == y || node(x).b == y) { return y }
     }
+
     let (first, second) = (facts(of: a), facts(of: b))
     let bits = first.bits | second.bits
     var found = Facts.range(max(first.low, second.low), max(bits, max(first.low, second.low)))
@@ -93,7 +99,7 @@ extension Terms {
     return make(.xor, a, b, width: width, facts: found)
   }
 
-  /// The first if the condition is true, otherwise the second.
+  /// A term that equals `a` if the condition is true, and `b` otherwise.
   package func choose(_ condition: Term, _ a: Term, _ b: Term) -> Term {
     if a == b || condition == isTrue { return a }
     if condition == isFalse { return b }
@@ -110,7 +116,8 @@ extension Terms {
     return make(.choose, condition, a, b, width: width(a), facts: facts(of: a).union(facts(of: b)))
   }
 
-  /// The same operation on both sides of a choice, if these are constants: so a term keeps its few possible values.
+  /// Applies an operation to both branches of a choice between constants, so that the result still has few possible
+  /// values. Returns nil for any other term.
   func distribute(over term: Term, _ operation: (Term) -> Term) -> Term? {
     let node = node(term)
     guard node.operation == .choose, isChoiceOfConstants(term, depth: 5) else { return nil }
@@ -186,6 +193,7 @@ extension Terms {
     let (first, second) = (facts(of: a), facts(of: b))
     if first.high < second.low { return isTrue }
     if first.low >= second.high { return isFalse }
+
     let width = width(a)
     if width == 1 { return and(not(a), b) }
     if let value = value(b) {
@@ -200,6 +208,7 @@ extension Terms {
       if let pushed = distribute(over: b, { less(a, $0) }) { return pushed }
       if node(b).operation == .zeroExtend { return less(constant(value, self.width(node(b).a)), node(b).a) }
     }
+
     if node(a).operation == .zeroExtend && node(b).operation == .zeroExtend
       && self.width(node(a).a) == self.width(node(b).a)
     {
@@ -222,7 +231,8 @@ extension Terms {
     return make(.lessSigned, a, b, width: 1, facts: .any(width: 1))
   }
 
-  /// Two values in the order in which containers keep them: by their bytes, up to eight as a little-endian integer.
+  /// Compares two values in the order that containers use. This is the order of their bytes, except that up to eight
+  /// bytes are compared as a little-endian integer.
   func order(_ first: [Term], _ second: [Term]) -> (isLess: Term, isEqual: Term) {
     let pairs = zip(first, second)
     var (isLess, isEqual) = (isFalse, isTrue)

@@ -3,30 +3,31 @@
 package struct Term: Hashable, Comparable {
   @usableFromInline package let number: Int32
 
-  /// Stands for an operand that an operation does not have.
+  /// The placeholder for an operand that an operation does not have.
   static var absent: Term { Term(number: -1) }
 
   @inlinable package static func < (left: Term, right: Term) -> Bool { left.number < right.number }
 }
 
-/// Bit vectors over the bytes of a state, kept once each and simplified as they are made.
+/// A store of bit-vector terms over the bytes of a state. Each term is stored only once, and is simplified when it is
+/// created.
 ///
 /// A term of width 1 is a truth value. (Hash-consing: Ershov 1958; the rules are the usual ones of bit-vector solvers.)
 @usableFromInline
 package final class Terms {
   @usableFromInline package enum Operation: UInt8, Sendable {
     case constant, variable
-    /// Bitwise.
+    /// Bitwise operations.
     case not, and, or, xor
     case add, multiply, unsignedDivide, unsignedRemainder, signedDivide, signedRemainder
     case shiftLeft, shiftRight, shiftRightSigned
-    /// Some bits from a position on; the other way round, with zeros above, or with copies of the highest bit.
+    /// Changes of width: taking a range of bits, or extending with zeros or with copies of the sign bit.
     case extract, zeroExtend, signExtend
-    /// The second above the first.
+    /// Places the second operand in the bits above the first.
     case concatenate
     case equal, less, lessSigned
     case choose
-    /// Numbers of zeros at the lower and the upper end, and of ones.
+    /// The number of trailing zeros, of leading zeros, and of ones.
     case trailingZeros, leadingZeros, population
   }
 
@@ -36,10 +37,10 @@ package final class Terms {
     @usableFromInline package var a: Term = .absent
     @usableFromInline package var b: Term = .absent
     @usableFromInline package var c: Term = .absent
-    /// Of a constant its value, of a variable its number, of an extract the first bit.
+    /// The value of a constant, the number of a variable, or the first bit of an extract.
     @usableFromInline package var value: UInt64 = 0
 
-    /// Goes through the terms that it consists of.
+    /// Calls `body` for each operand.
     @inlinable @inline(__always)
     package func forEachPart(_ body: (Term) -> Void) {
       if a.number >= 0 { body(a) }
@@ -62,7 +63,7 @@ package final class Terms {
   private(set) var count = 0
   @usableFromInline let nodes = ChunkedArray<Node>()
   @usableFromInline let nodeFacts = ChunkedArray<Facts>()
-  /// An open hash table of the nodes' numbers; -1 where there is none.
+  /// An open-addressing hash table of node numbers, with -1 in empty slots.
   private var table: [Int32] = Array(repeating: -1, count: 1 << 12)
   /// Names of variables, for solvers.
   package private(set) var variables: [(name: String, term: Term)] = []
@@ -114,7 +115,7 @@ package final class Terms {
 
   package func boolean(_ value: Bool) -> Term { value ? isTrue : isFalse }
 
-  /// Something unknown with values in a range.
+  /// Creates a new variable whose values are in the given range.
   package func variable(_ name: String, width: Int, _ range: ClosedRange<UInt64>) -> Term {
     let node = Node(operation: .variable, width: UInt8(width), value: UInt64(variables.count))
     let term = keep(node, .range(range.lowerBound, range.upperBound))
@@ -146,7 +147,7 @@ package final class Terms {
     }
   }
 
-  /// Keeps what could not be simplified; where only one value is possible, that value.
+  /// Stores a term that could not be simplified. If only one value is possible, returns that constant instead.
   func make(
     _ operation: Operation, _ a: Term, _ b: Term = .absent, _ c: Term = .absent, value: UInt64 = 0, width: Int,
     facts: Facts

@@ -1,25 +1,25 @@
 import DistCheckKernel
 
-/// Compares the formulas of a specification with its compiled code: whether instances of actions are enabled, the
-/// states that they lead to, and what predicates say.
+/// Compares the formulas of a specification with its compiled code. They must agree on which action instances are
+/// enabled, on their successors, and on the values of predicates.
 public struct Agreement {
   public var reachedStates = 0
   public var randomStates = 0
   public var comparisons = 0
-  /// States that the solver chose, so that every branch is taken. They are not counted among the comparisons.
+  /// The number of states that the solver chose so that every branch is taken. They are not counted in `comparisons`.
   package var chosenStates = 0
-  /// The parts that have a branch for which it gave no answer.
+  /// The parts that have a branch for which the solver gave no answer.
   package var incompleteParts: [String] = []
-  /// The first ones.
+  /// The first differences that were found.
   public var differences: [String] = []
-  /// Parts without a translation.
+  /// The parts of the specification that could not be translated.
   public var gaps: [(part: String, reason: String, line: Int?)] = []
 
   /// - Parameters:
-  ///   - reachedStates: The first states of a search, up to so many.
-  ///   - randomStates: So many that need not be reachable.
-  ///   - instancesPerAction: Where an action has more, some of them, evenly spread.
-  ///   - isStopped: Asked now and then.
+  ///   - reachedStates: The maximum number of reachable states to compare, taken from the start of a search.
+  ///   - randomStates: The number of random states to compare. They need not be reachable.
+  ///   - instancesPerAction: If an action has more instances than this, only an evenly spaced sample is compared.
+  ///   - isStopped: Polled regularly to find out whether to stop.
   public static func compare(
     _ system: TransitionSystem, _ program: ProgramCode, reachedStates: Int, randomStates: Int,
     instancesPerAction: Int = 32, isStopped: @escaping () -> Bool = { false }

@@ -1,15 +1,15 @@
 import DistCheckKernel
 
-/// Formulas and compiled code side by side, for many states at a time.
+/// Compares formulas with the compiled code, in many states at a time.
 ///
 /// The formulas of all instances and predicates are evaluated for a block of states. The code of an action then runs
-/// once in each state, for all of its instances. Only where something differs is each instance looked at by itself.
+/// once in each state, for all of its instances. Instances are examined individually only if something differs.
 struct Comparison {
   /// Consecutive instances of an action.
   private struct Group {
     var action: ActionTable
     var instances: Range<Int>
-    /// By instance, the columns of its formulas.
+    /// For each instance, the columns with the values of its formulas.
     var isEnabled: [UnsafePointer<UInt8>] = []
     var successors: [[UnsafePointer<UInt8>]] = []
   }
@@ -39,6 +39,7 @@ struct Comparison {
     self.evaluation = evaluation
     isOrdered = evaluation.bytes(of: state.isOrdered)
     self.predicates = predicates.map { ($0, evaluation.bytes(of: $0.term)) }
+
     values = Array(repeating: 0, count: translation.formulas.terms.variables.count)
     var last = -1
     for instance in translation.instances {
@@ -52,10 +53,11 @@ struct Comparison {
       groups[group].isEnabled.append(evaluation.bytes(of: instance.step.isEnabled))
       groups[group].successors.append(instance.step.successor.map { evaluation.bytes(of: $0) })
     }
+
     code = NativeCode(system, room: groups.map(\.instances.count).max() ?? 1)
   }
 
-  /// - Returns: In how many of the states it has compared.
+  /// - Returns: The number of states that were compared.
   mutating func run(_ states: [[UInt64]], isStopped: () -> Bool) -> Int {
     for start in stride(from: 0, to: states.count, by: ColumnEvaluation.height) {
       if isStopped() { return start }
@@ -70,6 +72,7 @@ struct Comparison {
       evaluation.set(values, row: row)
     }
     evaluation.run()
+
     for (row, state) in states.enumerated() {
       if isOrdered[row] == 0 { note("a list is not in the order of its elements", state) }
       for (action, limit) in translation.instanceLimits {
@@ -92,7 +95,8 @@ struct Comparison {
 
   // MARK: Actions
 
-  /// Whether the code of all instances, run at once, does what the formulas say. False also where one of them fails.
+  /// Whether running all instances of a group at once gives the results that the formulas predict. Also false if an
+  /// instance fails.
   private func agrees(on group: Group, in state: [UInt64], _ row: Int) -> Bool {
     guard (try? code.run(group.action, group.instances, from: state)) != nil else { return false }
     var taken = 0
@@ -109,7 +113,7 @@ struct Comparison {
   private func leads(_ columns: [UnsafePointer<UInt8>], _ row: Int, toSuccessor index: Int) -> Bool {
     let address = code.memory.successor + index * code.memory.size
     let isSame = columns.indices.allSatisfy { columns[$0][row] == address.load(fromByteOffset: $0, as: UInt8.self) }
-    // Padding, and what an enum's case leaves unused, can be anything.
+    // Padding and unused payload bytes can have any value.
     return isSame || system.canonical(code.memory.words(index)) == successor(columns, row)
   }
 

@@ -4,7 +4,7 @@ import DistCheckKernel
 struct ListOrdering {
   let apply: (UnsafeMutableRawPointer) -> Void
 
-  /// Nil for a type without such lists.
+  /// Returns nil for a type that contains no lists to sort.
   static func of(_ layout: Layout) -> ListOrdering? {
     switch layout.kind {
     case .integer, .ordinal, .subset: return nil
@@ -58,7 +58,8 @@ struct ListOrdering {
     func isBefore(_ left: Int, _ right: Int) -> Bool {
       blanks.compare(slots + left * stride, slots + right * stride) < 0
     }
-    // Where a run keeps the order, elements are numbered: they lie by their numbers.
+
+    // If a network preserves the order of its messages, they are stored sorted by link number.
     let keepsOrder = list.links?.keepsOrder(address) ?? false
     var order = Array(0..<count)
     if keepsOrder, let links = list.links {
@@ -67,9 +68,11 @@ struct ListOrdering {
     } else {
       if (1..<max(1, count)).allSatisfy({ isBefore($0 - 1, $0) }) { return }
       order.sort(by: isBefore)
-      // Bags lose duplicates too: a second copy is no instance of an action, and coverage would blame the guard.
+      // Duplicates are removed from bags too: a second copy is not an instance of an action, so coverage would blame
+      // the guard.
       order = order.indices.filter { $0 == 0 || isBefore(order[$0 - 1], order[$0]) }.map { order[$0] }
     }
+
     withUnsafeTemporaryAllocation(byteCount: max(1, count * stride), alignment: 16) { copy in
       copy.baseAddress!.copyMemory(from: slots, byteCount: count * stride)
       slots.initializeMemory(as: UInt8.self, repeating: 0, count: count * stride)

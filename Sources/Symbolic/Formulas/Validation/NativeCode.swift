@@ -3,12 +3,13 @@ import DistCheckKernel
 /// Runs the compiled code of a specification, in one state at a time.
 package final class NativeCode {
   let system: TransitionSystem
-  /// Where the successors are that ``run(_:_:from:)`` has found.
+  /// Holds the successors that ``run(_:_:from:)`` has found.
   let memory: StepMemory
-  /// The result of a call. It is behind a pointer, since an evaluation error leaves the code by a jump.
+  /// The result of a call. It is stored behind a pointer, since an evaluation error exits the code with a non-local
+  /// jump.
   private let result: UnsafeMutablePointer<Int> = .allocate(capacity: 1)
 
-  /// - Parameter room: For how many instances of an action there is room.
+  /// - Parameter room: The number of successors that one run can store.
   package init(_ system: TransitionSystem, room: Int = 64) {
     self.system = system
     memory = StepMemory(system, room: room)
@@ -26,9 +27,9 @@ package final class NativeCode {
     if result.pointee == .min { throw Failure() }
   }
 
-  /// Tries some instances of an action, up to as many as there is room for.
+  /// Runs a range of an action's instances, until the successor buffer is full.
   ///
-  /// - Returns: -1 when it has tried them all, or where to go on when there was no more room.
+  /// - Returns: -1 if all instances were tried, or else the instance at which to continue.
   @discardableResult
   func run(_ action: ActionTable, _ instances: Range<Int>, from state: [UInt64]) throws(Failure) -> Int {
     memory.begin(from: state)
@@ -38,7 +39,7 @@ package final class NativeCode {
     return result.pointee
   }
 
-  /// Nil where it is not enabled.
+  /// The successor of a state for one instance, or nil if the instance is not enabled.
   package func successor(of state: [UInt64], _ action: ActionTable, _ instance: Int) throws(Failure)
     -> [UInt64]?
   {
@@ -54,7 +55,7 @@ package final class NativeCode {
     return result.pointee == 1
   }
 
-  /// The first states that a search comes to.
+  /// The first states that a breadth-first search reaches.
   package func reachedStates(atMost limit: Int, isStopped: () -> Bool) -> [[UInt64]] {
     withoutActuallyEscaping(isStopped) { isStopped in
       let reached = ReachedStates(system, isStopped: isStopped)
@@ -65,7 +66,7 @@ package final class NativeCode {
 
   package typealias Choice = Path.Choice
 
-  /// The steps from a state: none outside of the state constraint, and none for instances that fail.
+  /// The steps from a state. A state outside the state constraint has none, and instances that fail are skipped.
   package func successors(of state: [UInt64]) -> [(choice: Choice, state: [UInt64])] {
     guard (try? holds(system.isWithinConstraint, in: state)) == true else { return [] }
     var found: [(choice: Choice, state: [UInt64])] = []
@@ -80,7 +81,7 @@ package final class NativeCode {
           first = next
           continue
         }
-        // One of them fails, but it is not known which.
+        // Some instance fails, but we do not know which, so try them one by one.
         found += (first..<count).compactMap { ordinal in
           (try? successor(of: state, action, ordinal)).map { (Choice(action: index, ordinal: ordinal), $0) }
         }
@@ -96,7 +97,7 @@ package final class NativeCode {
     return result.pointee
   }
 
-  /// A step that violates an invariant or a property of steps, or makes its evaluation fail.
+  /// A step that violates an invariant or a step property, or makes its evaluation fail.
   package func step(from state: [UInt64], breaking property: PropertyTable) -> Choice? {
     successors(of: state).first { _, after in
       switch property.predicate {

@@ -3,14 +3,14 @@ import DistCheckRuntime
 
 /// States that need not be reachable: random ones, and mixtures of states that were reached.
 ///
-/// They are the same in each run, so that a difference that was found is found again.
+/// The same states are generated in every run, so that any difference is reproducible.
 package struct RandomStates {
   private let formulas: SystemFormulas
   private let evaluation: ColumnEvaluation
   private let bytes: [UnsafePointer<UInt8>]
   private let ordering: ListOrdering?
   private var random = RandomSource(seed: 0, walk: 0)
-  /// Made together with others, and not handed out yet.
+  /// The states of the current batch that have not been returned yet.
   private var made: [[UInt64]] = []
 
   package init(_ formulas: SystemFormulas) {
@@ -21,7 +21,7 @@ package struct RandomStates {
     ordering = ListOrdering.of(formulas.system.layout)
   }
 
-  /// - Parameter reached: States to begin with, the same each time.
+  /// - Parameter reached: The reachable states to start from. Pass the same states in every call.
   package mutating func next(from reached: [[UInt64]]) -> [UInt64] {
     if made.isEmpty { make(from: reached) }
     return made.removeLast()
@@ -31,22 +31,24 @@ package struct RandomStates {
     var values = [UInt64](repeating: 0, count: formulas.terms.variables.count)
     var others = values
     let ranges = formulas.terms.variables.map { formulas.terms.facts(of: $0.term) }
+
     for row in 0..<ColumnEvaluation.height {
       formulas.state.read(reached[random.below(reached.count)], into: &values)
       formulas.state.read(reached[random.below(reached.count)], into: &others)
-      // From hardly changed to altogether random.
+      // The share of variables to randomise, from almost none to all.
       let change = [0.02, 0.1, 0.5, 1][random.below(4)]
       for number in values.indices {
         if random.below(2) == 0 { values[number] = others[number] }
         if random.fraction() < change {
           let (low, high) = (ranges[number].low, ranges[number].high)
           values[number] = high - low == .max ? random.next() : low + random.next() % (high - low + 1)
-          // Numbers of many bits are rarely small by chance.
+          // A wide random number is rarely small, so favour small values explicitly.
           if high > 64, random.below(2) == 0 { values[number] = max(low, values[number] % 8) }
         }
       }
       evaluation.set(values, row: row)
     }
+
     evaluation.run()
     made = (0..<ColumnEvaluation.height).map { row in
       var result = [UInt64](repeating: 0, count: formulas.system.layout.words)

@@ -3,7 +3,8 @@ import DistCheckRuntime
 
 /// States that the compiled code reaches, each with a path to it.
 ///
-/// Unlike a search, it goes on where an instance fails. Such an instance is no step, as in a proof.
+/// Unlike a search, this exploration continues when an instance fails. As in a proof, such an instance does not count
+/// as a step.
 package final class ReachedStates {
   private let code: NativeCode
   private let isStopped: () -> Bool
@@ -18,12 +19,12 @@ package final class ReachedStates {
   /// A copy of all states. The initial states come first.
   package var states: [[UInt64]] { (0..<graph.states.count).map(graph.states.state) }
 
-  /// Whether these are all reachable states.
+  /// Whether all reachable states have been found.
   var isComplete: Bool { graph.expanded == graph.states.count }
 
-  /// Breadth first, before any walk.
+  /// Explores states breadth-first. Call this before any random walk.
   ///
-  /// - Returns: Whether all states that are so many steps from an initial one are here.
+  /// - Returns: Whether all states within `steps` steps of an initial state have been found.
   @discardableResult
   package func explore(steps: Int = .max, atMost limit: Int) -> Bool {
     while !isComplete, graph.depth(of: graph.expanded) < steps {
@@ -33,7 +34,7 @@ package final class ReachedStates {
     return true
   }
 
-  /// Random walks from the states so far. They are the same in each run.
+  /// Adds states by taking random walks from the states found so far. The walks are the same in every run.
   package func walk(steps: Int) {
     var random = RandomSource(seed: 0, walk: 0)
     var current = graph.states.count - 1

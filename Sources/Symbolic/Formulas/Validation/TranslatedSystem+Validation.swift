@@ -4,7 +4,7 @@ import DistCheckKernel
 extension TranslatedSystem {
   package enum Flaw: Error {
     case gap(Gap)
-    /// The formulas are not what the compiled code does.
+    /// The formulas disagree with the compiled code.
     case disagreement(String)
     case stopped
   }
@@ -20,13 +20,13 @@ extension TranslatedSystem {
     let agreement = Agreement(self, sample, randomStates: 100, isStopped: isStopped)
     if isStopped() { throw .stopped }
     if let difference = agreement.differences.first {
-      // Nothing is known of an access outside of an object, so that is the better explanation.
+      // The formulas do not model an out-of-bounds access, so if one is possible, it is the better explanation.
       throw strayAccess(where: terms.isTrue).map { .gap($0) } ?? .disagreement(difference)
     }
     return agreement.incompleteParts
   }
 
-  /// An action that can touch memory that it does not have, in a state that satisfies a premise.
+  /// Finds an action that can access invalid memory in a state that satisfies a premise.
   ///
   /// - Parameter isStrict: Whether an action also counts if the solver gives no answer.
   package func strayAccess(where premise: Term, isStrict: Bool = false) -> Gap? {
@@ -47,8 +47,8 @@ extension TranslatedSystem {
     return nil
   }
 
-  /// Formulas speak only of states in which each network treats its messages as in the first initial state. A step to
-  /// any other state would be no step to them, and whatever it breaks would be missed.
+  /// Checks that no network changes its transport. The formulas describe only states in which each network has the same
+  /// transport as in the first initial state. They would ignore a step to any other state, and so miss its violations.
   private func changeOfTransport() -> Gap? {
     for state in system.initialStates {
       let bytes = (0..<system.layout.size).map { terms.constant(state[$0 / 8] >> UInt64($0 % 8 * 8) & 0xFF, 8) }

@@ -1,10 +1,10 @@
 /// States that enable each action and take each branch of the code, chosen by the solver.
 ///
-/// Reached and random states miss a guard that is true in one state of thousands, and so all the code behind it.
-/// (As in concolic testing: Godefroid, Klarlund and Sen, "DART: Directed Automated Random Testing", 2005.)
+/// Reached and random states miss a guard that is true in only one state in thousands, and so also all the code that it
+/// protects. (As in concolic testing: Godefroid, Klarlund and Sen, "DART: Directed Automated Random Testing", 2005.)
 struct Witnesses {
   private(set) var states: [[UInt64]] = []
-  /// Parts with a branch that no state takes, although the solver could not show that none does.
+  /// The parts with a branch that none of the states takes, but that the solver could not prove unreachable.
   private(set) var incomplete: [TranslatedSystem.Part] = []
 
   /// - Parameter known: States that are compared anyway.
@@ -12,7 +12,8 @@ struct Witnesses {
     let (formulas, terms) = (translation.formulas, translation.terms)
     var open = Set(translation.branches.flatMap(\.conditions))
     Self.remove(from: &open, takenIn: known.map(formulas.values), terms)
-    // Once several queries have run out of time, the others will, too.
+
+    // After several queries have timed out, the rest probably will too.
     var patience = 3
     for (part, conditions) in translation.branches {
       search: while conditions.contains(where: open.contains) {
