@@ -1,19 +1,19 @@
 import DistCheckFormulas
 
-/// Proofs that hold for any number of steps: an invariant that is true in the beginning and that no action makes false
-/// is true for ever.
+/// Proves invariants for any number of steps. An invariant that is true initially, and that no action makes false, is
+/// true forever.
 ///
-/// Invariants support each other. Those that some action makes false, although all others are true, are given up until
-/// the rest is inductive. (Floyd 1967; the greatest inductive subset: Flanagan and Leino, "Houdini, an Annotation
-/// Assistant for ESC/Java", 2001.)
+/// Invariants support each other. If an action can make an invariant false from a state in which they all hold, that
+/// invariant is dropped. This repeats until the rest are inductive. (Floyd 1967; the greatest inductive subset:
+/// Flanagan and Leino, "Houdini, an Annotation Assistant for ESC/Java", 2001.)
 struct Induction {
-  /// An invariant, or a property of steps.
+  /// An invariant or a step property.
   struct Claim {
-    /// Tells it from the others.
+    /// A number that identifies the claim.
     var number: Int
-    /// Whether it holds in the state before a step.
+    /// The condition that the claim holds in the state before a step.
     var value: Term
-    /// Whether it still holds after the step.
+    /// The condition that the claim holds after the step.
     var next: Term
   }
 
@@ -22,23 +22,24 @@ struct Induction {
     var action: Int
     var ordinal: Int
     var isEnabled: Term
-    /// True if its successor is the state that `next` speaks of.
+    /// The condition that the step's successor is the state that `Claim.next` refers to.
     var leadsToNext: Term
   }
 
-  /// Why an invariant was given up: a step from a state in which all others are true, or a query that took too long.
+  /// Why an invariant was dropped: either a step breaks it from a state in which all invariants hold, or a query timed
+  /// out.
   struct Failure {
     var claim: Int
     var transition: Transition
-    /// By number of a variable, its value; nil where the solver gave no answer.
+    /// The solver's value for each variable, indexed by variable number. Nil if the solver gave no answer.
     var state: [UInt64]?
   }
 
   struct Result {
     var kept: [Claim]
     var failures: [Failure] = []
-    /// Where it was stopped: how many steps had been shown not to make any of what was kept until then false. Nil where
-    /// it came to its end, and what is kept is inductive.
+    /// If the induction was stopped, the number of steps that had been shown to preserve all of `kept`. Nil if it
+    /// finished, in which case `kept` is inductive.
     var shownSteps: Int?
   }
 
@@ -47,24 +48,26 @@ struct Induction {
   let isStopped: () -> Bool
   private var terms: Terms { solving.terms }
 
-  /// How many steps are asked about at once: with more, a query takes longer than several with fewer.
+  /// The maximum number of steps in one query. A larger query takes longer than several smaller ones.
   private static let most = 8
 
   /// - Parameters:
   ///   - given: Assumptions on the state before a step.
-  ///   - preferred: Values that this state is to have where it can.
+  ///   - preferred: The values that the state before the step should have, if possible.
   func run(_ invariants: [Claim], given: [Term], preferred: [(term: Term, value: UInt64)]) -> Result {
     var kept = invariants
     var failures: [Failure] = []
-    // Since something was given up the last time.
+    // The number of steps that have been checked since an invariant was last dropped.
     var shownSteps = 0
     let roots = transitions.flatMap { [$0.isEnabled, $0.leadsToNext] } + invariants.map(\.next)
     var evaluation = Evaluation(of: roots, terms)
     var most = Self.most
-    // Whatever is given up was a premise of what was shown before, so that is asked again.
+
+    // A dropped invariant was a premise of the earlier queries, so they have to be repeated.
     var isStable = false
     while !isStable && !kept.isEmpty {
       isStable = true
+
       var groups = stride(from: 0, to: transitions.count, by: Self.most).map {
         transitions[$0..<min($0 + Self.most, transitions.count)]
       }
@@ -74,11 +77,13 @@ struct Induction {
           groups += [group.prefix(group.count / 2), group.suffix(group.count - group.count / 2)]
           continue
         }
+
         let answer = ask(group, kept, given, preferred)
-        // A query that was cut short says nothing.
+        // An interrupted query proves nothing.
         if case .unknown = answer, isStopped() {
           return Result(kept: kept, failures: failures, shownSteps: shownSteps)
         }
+
         switch answer {
         case .impossible: shownSteps = min(transitions.count, shownSteps + group.count)
         case .possible(let values):
@@ -95,11 +100,11 @@ struct Induction {
           (isStable, shownSteps) = (false, 0)
           groups.append(group)
         case .unknown where group.count > 1:
-          // The others are hardly easier.
+          // The other groups are unlikely to be easier, so use smaller groups from now on.
           most = group.count / 2
           groups.append(group)
         case .unknown:
-          // Which of the invariants is it?
+          // Ask about each invariant separately, to find out which ones cannot be proved.
           let lost = kept.filter { invariant in
             !ask(group, kept, given, [], breaking: [invariant]).isImpossible
           }
@@ -113,12 +118,12 @@ struct Induction {
     return Result(kept: kept, failures: failures)
   }
 
-  /// True if one of some steps leads to the next state.
+  /// The condition that one of the given steps leads to the next state.
   func isTaken(_ steps: some Sequence<Transition>) -> Term {
     terms.any(steps.lazy.map { terms.and($0.isEnabled, $0.leadsToNext) })
   }
 
-  /// Whether one of some steps can make one of some invariants false.
+  /// Asks whether any step in `group` can falsify any claim in `breaking`, which defaults to all the kept claims.
   private func ask(
     _ group: ArraySlice<Transition>, _ kept: [Claim], _ given: [Term], _ preferred: [(term: Term, value: UInt64)],
     breaking: [Claim]? = nil

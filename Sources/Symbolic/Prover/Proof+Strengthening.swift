@@ -10,9 +10,11 @@ extension Proof {
       for index in undecided {
         if let path = reached.violation(of: system.properties[index]) { refute(index, by: path) }
       }
+
       let start = ContinuousClock.now
       inferLemmas(for: goals, until: start + options.patience * 2 / 3)
       askForReachability(until: start + options.patience)
+
       if !goals.isEmpty, !isStopped() {
         result.notes.append(
           ContinuousClock.now < start + options.patience
@@ -35,7 +37,7 @@ extension Proof {
     outcomes.filter { !$0.value.isProved && findings[$0.key]?.isViolated != true }.keys.sorted()
   }
 
-  /// Of these, the ones that are claimed for their own sake, and about which the solver does answer.
+  /// The undecided properties that are not lemmas, and for which the solver has found a counterexample to induction.
   private var goals: [Induction.Claim] {
     claims.filter { claim in
       guard case .fails? = outcomes[claim.number] else { return false }
@@ -49,7 +51,7 @@ extension Proof {
     }
   }
 
-  /// All steps from the states in which the invariants are true.
+  /// A solver for all steps from states in which the invariants hold.
   private func relation(until deadline: ContinuousClock.Instant, where conditions: [Term] = []) -> TransitionRelation? {
     let step = induction.isTaken(induction.transitions)
     let axioms = terms.all(invariants + conditions + [formulas.state.isOrdered, translation.constraint, step])
@@ -64,7 +66,8 @@ extension Proof {
       terms: terms, state: formulas.state, next: next, solver: solver, isStopped: isStopped, progress: options.progress)
   }
 
-  /// Whatever has suggested them, invariants count only if the initial states and the queries of a proof confirm them.
+  /// Confirms suggested invariants. Wherever they came from, they count only if they hold initially and the proof's own
+  /// queries show them to be inductive.
   private func confirm(_ suggested: [(value: Term, next: Term)], for wanted: [Induction.Claim]) -> Bool {
     let all = terms.all(suggested.map(\.value))
     guard Samples.states(violating: all, among: system.initialStates.map(formulas.values), terms).isEmpty else {
@@ -86,13 +89,16 @@ extension Proof {
   func inferLemmas(for goals: [Induction.Claim], until deadline: ContinuousClock.Instant) {
     var wanted = goals
     guard !wanted.isEmpty else { return }
+
     let source = SourceText(source: options.source, sizes: options.sizes, specification: options.specification)
     let samples = Samples(reached.states.map { Array(formulas.values(of: $0)[formulas.state.variables]) }, terms)
     let phrases = Phrases(system.layout, source, terms, options.generality)
-    // Z3 is slow on full networks, and few messages are enough for most counterexamples.
+
+    // Z3 is slow on full networks, and most counterexamples need only a few messages.
     var limits = [2, 4].map { phrases.haveMessages(atMost: $0, in: formulas.state.bytes) }.filter {
       $0 != terms.isTrue
     }[...]
+
     var known = options.knownLemmas
     while !wanted.isEmpty, let relation = relation(until: deadline, where: Array(limits.prefix(1))) {
       let outcome = Inference(relation, phrases, samples, goals: wanted).run(from: known)
@@ -107,7 +113,7 @@ extension Proof {
         if limits.popFirst() != nil { continue }
         if confirm(lemmas.map { ($0.value, $0.next) }, for: wanted) { result.found = known }
         return
-      // The others may do without it.
+      // Drop this goal. The other goals may be provable without it.
       case .stuck(let goal): wanted.removeAll { $0.number == goal }
       case .stopped: return
       }
@@ -139,7 +145,8 @@ extension Proof {
     }
   }
 
-  /// The run through some states, and on with a step that breaks a property; nil if the compiled code has no such run.
+  /// The run through the given states, followed by a step that breaks a property. Nil if the compiled code has no such
+  /// run.
   private func replay(through states: [[UInt64]], breaking property: Int) -> Path? {
     guard let initial = system.initialStates.firstIndex(of: states[0]) else { return nil }
     let code = NativeCode(system)

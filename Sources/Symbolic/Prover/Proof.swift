@@ -16,11 +16,11 @@ final class Proof {
   private let ghostSteps: GhostSteps
   /// True in every state in which a ghost field can make a step fail.
   private let ghostMayOverflow: Term
-  /// What the erasure knew before the first search; nil without ghost fields.
+  /// What the erasure of ghost fields knew before the first search. Nil if there are no ghost fields.
   private let initialKnowledge: [UInt64]?
-  /// The properties of all states or steps that have formulas. The number of a claim is that of its property.
+  /// The invariants and step properties that could be translated. A claim's number is the index of its property.
   private(set) var claims: [Induction.Claim] = []
-  /// By property.
+  /// The outcome for each property, by property index.
   var outcomes: [Int: Prover.Outcome] = [:]
   var findings: [Int: Prover.Finding] = [:]
   /// Formulas that are known to be true in all reachable states.
@@ -92,6 +92,7 @@ final class Proof {
       inferLemmas(for: claims.compactMap { try? claim($0) }, until: .now + options.patience * 2 / 3)
       return result
     }
+
     try proveByInduction()
     if !isStopped() { strengthenOrRefute() }
     try checkMemory()
@@ -99,6 +100,7 @@ final class Proof {
     if translation.constraint != terms.isTrue, outcomes.values.contains(where: \.isProved) {
       result.notes.append("runs end where they leave the state constraint, as in a search")
     }
+
     for (index, outcome) in outcomes.sorted(by: { $0.key < $1.key }) {
       let property = system.properties[index]
       result.properties.append((property.name, property.isStrengthening, outcome))
@@ -115,7 +117,7 @@ final class Proof {
 
   private func proveByInduction() throws(Prover.Stop) {
     let past = try past()
-    // Induction does not cover the first states of each run. One step more is explored for properties of steps.
+    // Induction does not cover the first states of each run. One extra step is explored for step properties.
     let isCovered = reached.explore(steps: options.bound == 1 ? 0 : options.bound, atMost: 1_000_000)
     if isStopped() { throw .stopped }
     guard isCovered else {
@@ -123,13 +125,14 @@ final class Proof {
       throw .untranslatable(part: "the base of the induction", reason: reason, line: nil)
     }
     try refuseGhostOverflowInBase()
+
     var assumed: [Induction.Claim] = []
     for (index, property) in system.properties.enumerated() where property.isInductionClaim {
       if let path = reached.violation(of: property) {
         refute(index, by: path)
         continue
       }
-      // A short search is quicker than the solver, and has no formula in common with it.
+      // A short search is quicker than the solver, and does not depend on the formulas.
       if search(for: index, maxStates: 30_000, seconds: 2) { continue }
       do throws(TranslatedSystem.Gap) {
         var claim = try claim(index)
@@ -141,7 +144,8 @@ final class Proof {
       }
     }
     if isStopped() { throw .stopped }
-    // Properties of steps support nothing, so they are asked about when the invariants are known.
+
+    // Step properties cannot serve as premises, so they are proved after the invariants.
     options.progress("proving")
     var given = [past?.steps ?? terms.isTrue]
     for isOfSteps in [false, true] {
@@ -152,6 +156,7 @@ final class Proof {
       for claim in proof.kept { outcomes[claim.number] = proof.shownSteps.map { .open(shownSteps: $0) } ?? .proved }
       if proof.shownSteps == nil { given += proof.kept.map(\.value) }
     }
+
     invariants = claims.filter { outcomes[$0.number]!.isProved }.map(\.value)
   }
 
@@ -169,7 +174,7 @@ final class Proof {
     }
   }
 
-  /// Where the invariants are assumed over several states in a row: those before.
+  /// The preceding states in which k-induction also assumes the invariants. Nil for ordinary induction.
   private func past() throws(Prover.Stop) -> Unrolling? {
     guard options.bound > 1 else { return nil }
     do { return try Unrolling(translation, length: options.bound - 1) } catch {
@@ -184,6 +189,7 @@ final class Proof {
       let value = translation.predicate(.property(index))!.term
       return Induction.Claim(number: index, value: value, next: try self.holds(index, in: [next], and: terms.isTrue))
     }
+
     do throws(Untranslatable) {
       guard let refinement = property.refinement else {
         return Induction.Claim(number: index, value: terms.isTrue, next: try isKept(holds, property.writtenPredicate))
@@ -198,8 +204,8 @@ final class Proof {
     } catch { throw translation.gap(.property(index), error) }
   }
 
-  /// Whether a property of steps allows the step to `next`. With counters, it speaks of a successor that is not
-  /// renumbered yet.
+  /// The condition that a step property allows the step to `next`. With counters, the property refers to the successor
+  /// before it is renumbered.
   private func isKept(
     _ holds: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Bool, _ written: PropertyTable.Predicate?
   ) throws(Untranslatable) -> Term {
@@ -228,7 +234,7 @@ final class Proof {
     return all
   }
 
-  /// The first initial state: a state that is asked for looks like it where it can.
+  /// The values of the first initial state. Counterexamples are made to resemble this state as far as possible.
   private func initialValues() -> [(term: Term, value: UInt64)] {
     let values = formulas.values(of: system.initialStates[0])
     return formulas.state.variables.map { (terms.variables[$0].term, values[$0]) }
@@ -240,20 +246,23 @@ final class Proof {
     return .fails(state: formulas.words(of: values), action: transition.action, ordinal: transition.ordinal)
   }
 
-  /// Looks for a violation with the compiled code, and no formulas. Returns whether it has found one.
+  /// Searches for a violation using the compiled code instead of formulas. Returns whether it found one.
   @discardableResult
   func search(for index: Int, maxStates: Int, seconds: Int) -> Bool {
     options.progress("searching for a run that violates \"\(system.properties[index].name)\"")
     // A ghost that an earlier search had to store could overflow, and end this search before it finds the violation.
     if let initialKnowledge { system.knowledge = initialKnowledge }
+
     var single = system
     single.properties = [system.properties[index]]
     single.mayStop = { _ in true }
     let checked = runSearch(single, Bounds(maxStates: maxStates, timeout: .seconds(seconds)), nil)
+
     if let found = checked.properties.first, found.verdict == .violated, let trace = found.trace {
       refute(index, by: trace.path, replayed: trace)
       return true
     }
+
     if let fault = checked.fault, !fault.fault.isEndless {
       let error = "\(fault.place): \(fault.fault.message)"
       let exception = initialKnowledge == nil ? "" : " unless a ghost field causes it"
@@ -264,11 +273,11 @@ final class Proof {
     return false
   }
 
-  /// Notes a run at whose end a property is false, or fails.
+  /// Records a run at the end of which a property is false, or fails to evaluate.
   ///
-  /// - Parameter replayed: Its trace, if a search has made one already.
+  /// - Parameter replayed: The trace of the run, if a search has already built one.
   func refute(_ index: Int, by found: Path, replayed: Trace? = nil) {
-    // The runs of walks and of IC3 have needless steps.
+    // Runs that come from random walks or from IC3 contain unnecessary steps.
     let path = replayed == nil ? found.shortened(violating: index, of: system) ?? found : found
     func replay(in system: TransitionSystem) -> [[UInt64]]? { unlessFailing { try? path.states(in: system) } }
 
@@ -282,6 +291,7 @@ final class Proof {
         line: system.properties[index].location.line)
       return
     }
+
     findings[index] = Prover.Finding(isViolated: true, counterexample: trace, overflowsGhost: wholeStates == nil)
     outcomes[index] =
       path.choices.last.map {
@@ -291,7 +301,8 @@ final class Proof {
 
   // MARK: What a proof rests on
 
-  /// The formulas are exact only if no action leaves its memory. This check may assume the proved invariants.
+  /// Checks that no action accesses invalid memory, since the formulas are exact only in that case. This check may
+  /// assume the proved invariants.
   private func checkMemory() throws(Prover.Stop) {
     guard outcomes.values.contains(where: \.isProved) else { return }
     let premise = terms.all(invariants + [translation.constraint])
@@ -302,11 +313,11 @@ final class Proof {
     }
   }
 
-  /// Which actions can never happen, and what can fail.
+  /// Finds the actions that are never enabled, and the evaluation errors that remain possible.
   private func checkActions() {
     for (index, action) in system.actions.enumerated() where !isStopped() {
       let instances = translation.instances.filter { $0.action == index }
-      // An instance that fails has been enabled, too.
+      // An instance that fails also counts as enabled.
       let isEnabled = terms.any(instances.flatMap { [$0.step.isEnabled] + $0.step.failures.map(\.condition) })
       if solving.canHold(invariants + [isEnabled], "can an action happen?").isImpossible {
         result.idleActions.append(action.name)
@@ -337,7 +348,7 @@ final class Proof {
 }
 
 extension PropertyTable {
-  /// Whether it speaks of all states or of all steps.
+  /// Whether the property is an invariant or a step property.
   var isInductionClaim: Bool { if case .always = predicate { true } else { isOfSteps } }
 
   var isOfSteps: Bool { if case .step = predicate { true } else { false } }

@@ -4,25 +4,26 @@ import DistCheckKernel
 /// Proves invariants of a specification for any number of steps.
 public struct Prover {
   public struct Options {
-    /// The time limit of one query to the solver.
+    /// The time limit for one SMT query.
     public var milliseconds = 10_000
-    /// Over how many states in a row the invariants are assumed, see ``Unrolling``.
+    /// The number of consecutive states in which the invariants are assumed (the k of k-induction). See ``Unrolling``.
     public var bound = 1
     /// Whether to look for invariants that are missing.
     public var looksForInvariants = true
-    /// Whether to keep the queries, for another solver.
+    /// Whether to keep a transcript of the SMT queries, so that another solver can check them.
     public var keepsQuestions = false
     /// How long to look for invariants.
     package var patience = Duration.seconds(60)
-    /// Invariants that were found for a model of another size, as ``Result/found`` has them.
+    /// Invariants that were found for a model of another size, in the form of ``Result/found``.
     package var knownLemmas: [String] = []
     package var generality: Generality?
-    /// The text of the specification and its integer generic parameters, for the names of its types.
+    /// The specification's source text. Together with its integer generic parameters in `sizes`, it provides the names
+    /// of types.
     package var source = ""
     package var sizes: [String: Int] = [:]
-    /// The name of its type in that text.
+    /// The name of the specification's type in `source`.
     package var specification = ""
-    /// Gets a description of each phase.
+    /// Called with a description of each phase as it starts.
     package var progress: (String) -> Void = { _ in }
 
     public init() {}
@@ -31,14 +32,15 @@ public struct Prover {
   /// The result for one property.
   public enum Outcome {
     case proved
-    /// An action leads from a state in which everything that was to be proved is true to one in which this is false.
+    /// The property is not inductive: an action leads from a state in which all the claims hold to a state in which
+    /// this property is false.
     case fails(state: [UInt64], action: Int, ordinal: Int)
     case isFalseInitially
     /// The solver gave no answer in time, for this action.
     case unanswered(action: String)
     case untranslatable(reason: String, line: Int?)
-    /// The time was over first. So many steps had been shown not to make it false where everything else is true that
-    /// was not given up.
+    /// The time ran out first. `shownSteps` is the number of steps that had been shown to preserve the property,
+    /// assuming all the claims that had not been dropped.
     case open(shownSteps: Int)
 
     var isProved: Bool { if case .proved = self { true } else { false } }
@@ -46,7 +48,7 @@ public struct Prover {
 
   /// The result of searching for a violation of a property that is not proved.
   package struct Finding {
-    /// Nil where it is not known.
+    /// Whether a run violates the property, or nil if that is unknown.
     package var isViolated: Bool?
     package var counterexample: Trace?
     /// Whether a ghost field overflows in the counterexample, whose states therefore lack the ghosts.
@@ -55,22 +57,22 @@ public struct Prover {
 
   public struct Result {
     public var properties: [(name: String, isStrengthening: Bool, outcome: Outcome)] = []
-    /// One for each of the properties.
+    /// A finding for each element of `properties`.
     package var findings: [Finding] = []
     /// Further assumptions and bounds of the verdicts, as sentences for the report.
     package var notes: [String] = []
-    /// Invariants that the proof needs and that the specification does not have, as it would write them.
+    /// Invariants that the proof needs and the specification lacks, as Swift source.
     public var found: [String] = []
     /// The evaluation errors that the proved invariants do not exclude.
     public var failures: [(action: String, message: String, line: Int?)] = []
-    /// Actions that are enabled in no state in which all that was proved is true.
+    /// The actions that are disabled in every state that satisfies the proved invariants.
     public var idleActions: [String] = []
-    /// How many steps there are: instances of actions.
+    /// The number of action instances.
     public var steps = 0
     public var questions = 0
-    /// The queries in SMT-LIB, if they were to be kept.
+    /// The SMT queries in SMT-LIB, if `keepsQuestions` was set.
     public var transcript: String?
-    /// Whether it was stopped before it came to its end.
+    /// Whether the proof was stopped before it finished.
     public var isStopped = false
   }
 
@@ -79,15 +81,15 @@ public struct Prover {
     case nothingToProve
     /// An action has no translation, so no property can be proved.
     case untranslatable(part: String, reason: String, line: Int?)
-    /// The formulas are not what the compiled code does.
+    /// The formulas disagree with the compiled code.
     case disagreement(String)
-    /// Before the first query.
+    /// The proof was stopped before its first query.
     case stopped
   }
 
   /// - Parameters:
   ///   - search: Looks for runs that violate a property.
-  ///   - isStopped: Asked all the time.
+  ///   - isStopped: Polled continually to find out whether to stop.
   package static func prove(
     _ system: TransitionSystem, _ program: ProgramCode, _ options: Options, search: @escaping SearchFunction,
     isStopped: @escaping () -> Bool
@@ -95,7 +97,7 @@ public struct Prover {
     try Proof(system, program, options, search, isStopped).run()
   }
 
-  /// Whether an action is enabled in some state, be it reachable or not; nil where that is not known.
+  /// Whether an action is enabled in any state, reachable or not. Nil if that is unknown.
   public static func canHappen(
     _ action: ActionTable, of system: TransitionSystem, _ program: ProgramCode, isStopped: @escaping () -> Bool
   ) -> Bool? {

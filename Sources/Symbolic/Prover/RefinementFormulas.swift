@@ -1,10 +1,10 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// A step of a specification that is none of a more abstract one, as a formula.
+/// The formula for a step of a specification that a more abstract specification does not allow.
 ///
-/// The abstract states before and after the step have variables of their own, which say what the mapping makes of the
-/// concrete ones. That keeps the formulas of the abstract actions small.
+/// The abstract states before and after the step have their own variables, which are constrained to be the images of
+/// the concrete states under the mapping. This keeps the formulas of the abstract actions small.
 struct RefinementFormulas {
   /// True if the abstract specification does not allow the step, or if the mapping fails.
   let isBroken: Term
@@ -22,8 +22,10 @@ struct RefinementFormulas {
     self.refinement = refinement
     before = abstract.state
     after = abstract.newState(named: "abstract next")
+
     let first = try formulas.image(of: source, by: refinement.map, layout)
     let second = try formulas.image(of: target, by: refinement.map, layout)
+
     var isAllowed = after.isMeant(by: before.bytes)
     for action in refinement.abstract.actions {
       for ordinal in 0..<(try abstract.instanceLimit(of: action)) {
@@ -32,8 +34,9 @@ struct RefinementFormulas {
           isAllowed, terms.all([step.isEnabled, abstract.staysInMemory, after.isMeant(by: step.successor)]))
       }
     }
+
     areImages = terms.and(before.isMeant(by: first.bytes), after.isMeant(by: second.bytes))
-    // An image that the variables cannot stand for is none of which anything is known.
+    // If the variables cannot represent an image, nothing is known about it, so the step counts as broken.
     let areKnown = terms.and(before.canBeMeant(by: first.bytes, terms), after.canBeMeant(by: second.bytes, terms))
     let areDefined = terms.and(first.isDefined, second.isDefined)
     isBroken = terms.or(terms.not(terms.and(areDefined, areKnown)), terms.and(areImages, terms.not(isAllowed)))
@@ -41,7 +44,7 @@ struct RefinementFormulas {
 
   /// Finds a step on which formulas and compiled code disagree, since wrong formulas could prove anything.
   ///
-  /// - Parameter next: The state after a step, as `isBroken` speaks of it.
+  /// - Parameter next: The variables that `isBroken` uses for the state after the step.
   func difference(
     in states: [[UInt64]], _ translation: TranslatedSystem, _ next: StateVariables, isStopped: () -> Bool
   ) -> String? {
@@ -56,11 +59,13 @@ struct RefinementFormulas {
           let (source, target, isAllowed) = images(state, successor)
         else { continue }
         last = instance.action
+
         var values = formulas.values(of: state)
         next.read(successor, into: &values)
         before.read(source, into: &values)
         after.read(target, into: &values)
         evaluation.run(values)
+
         if evaluation[areImages] == 0 || (evaluation[isBroken] == 0) != isAllowed {
           let name = system.actions[last].name
           return "\(refinement.name) \(isAllowed ? "allows" : "does not allow") a step of \(name)"
@@ -70,7 +75,7 @@ struct RefinementFormulas {
     return nil
   }
 
-  /// The images of both states and the verdict on the step, by the compiled code; nil if that fails.
+  /// The images of both states and the verdict on the step, computed by the compiled code. Nil if that code fails.
   private func images(_ state: [UInt64], _ successor: [UInt64]) -> ([UInt64], [UInt64], isAllowed: Bool)? {
     unlessFailing { () -> ([UInt64], [UInt64], isAllowed: Bool)? in
       (refinement.image(of: state), refinement.image(of: successor), refinement.allows(state, successor))

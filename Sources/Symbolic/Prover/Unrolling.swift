@@ -1,13 +1,14 @@
 import DistCheckFormulas
 
-/// Several steps in a row: what has been true for k states is more than what is true of one.
+/// Several consecutive steps. Assuming that an invariant has held in the last k states is stronger than assuming it in
+/// one.
 ///
-/// (k-induction: Sheeran, Singh, Stålmarck, "Checking Safety Properties Using Induction and a SAT-Solver", 2000.) That
-/// the first states of each run are as they should be is for a search to find out.
+/// A separate search has to check the first states of each run. (k-induction: Sheeran, Singh, Stålmarck, "Checking
+/// Safety Properties Using Induction and a SAT-Solver", 2000.)
 struct Unrolling {
-  /// The states before the one that all formulas speak of, the last one first.
+  /// The states before the main symbolic state, with the most recent first.
   private(set) var states: [StateVariables] = []
-  /// True if steps lead from each of them to the next.
+  /// The condition that a step leads from each of these states to the next.
   private(set) var steps: Term
 
   init(_ translation: TranslatedSystem, length: Int) throws(TranslatedSystem.Gap) {

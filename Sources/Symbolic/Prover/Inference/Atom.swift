@@ -2,28 +2,28 @@ import DistCheckFormulas
 
 /// A condition on a state, with holes for variables: `s.votes[_].contains(_)`.
 struct Atom {
-  /// Lemmas are first made of plain atoms alone.
+  /// The kind of an atom. Inference tries the simpler kinds first.
   enum Kind {
     case plain
     /// A majority satisfies a condition. The negation often only says "at most one of three".
     case majority
     /// A majority satisfies one of two conditions.
     case pair
-    /// Counts, sums and most constants: they are true of a small model by chance more often than by design.
+    /// Counts, sums and most constants. In a small model, these are more often true by chance than by design.
     case arithmetic
   }
 
   /// The sort of each hole.
   var holes: [Int]
-  /// How hard it is to read, and how unlikely to be meant.
+  /// A measure of how hard the atom is to read, and how unlikely it is to be intended.
   var cost = 1
   var kind = Kind.plain
-  /// In Swift, by the names in the holes. No `||` stands outside of brackets.
+  /// The atom as Swift source, given the names of the variables in its holes. Any `||` is inside brackets.
   var text: ([String]) -> String
   var negation: ([String]) -> String
-  /// By the values in the holes and the bytes of a state.
+  /// The atom as a formula, given the values in its holes and the bytes of a state.
   var term: ([Int], [Term]) -> Term
-  /// Whether it says nothing of the state.
+  /// Whether the atom is independent of the state.
   var isStatic = false
   /// A hole that needs no quantifier of its own, because there are atoms such as `isEmpty` for that.
   var elementHole: Int?
@@ -42,17 +42,17 @@ struct Atom {
   }
 }
 
-/// All ways to choose one value below each of some numbers. The last changes fastest.
+/// All ways to choose one index below each of the given counts. The last index changes fastest.
 func combinations(_ counts: [Int]) -> [[Int]] {
   counts.reduce([[]]) { all, count in all.flatMap { first in (0..<count).map { first + [$0] } } }
 }
 
 extension Terms {
-  /// Whether more than half of some truth values are true.
+  /// The condition that more than half of the given terms are true.
   func isMajority(_ truths: [Term]) -> Term { areTrue(atLeast: truths.count / 2 + 1, of: truths) }
 
   func areTrue(atLeast wanted: Int, of truths: [Term]) -> Term {
-    // By number: whether at least so many of the truths so far are true.
+    // Element k is the condition that at least k of the terms so far are true.
     var atLeast = [isTrue] + Array(repeating: isFalse, count: wanted)
     for truth in truths {
       for count in atLeast.indices.dropFirst().reversed() {
@@ -62,7 +62,7 @@ extension Terms {
     return atLeast[atLeast.count - 1]
   }
 
-  /// Up to eight bytes, the lowest first.
+  /// Joins up to eight bytes into a little-endian number.
   func number(of bytes: [Term]) -> Term {
     bytes.isEmpty ? constant(0, 8) : bytes.dropFirst().reduce(bytes[0]) { concatenate($0, $1) }
   }

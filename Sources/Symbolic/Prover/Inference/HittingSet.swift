@@ -1,6 +1,6 @@
-/// Distinct rows of bits, one after the other.
+/// A set of distinct bit rows, stored contiguously.
 struct Rows {
-  /// Words of a row.
+  /// The number of words in a row.
   let width: Int
   private(set) var words: [UInt64] = []
   private var known: Set<[UInt64]> = []
@@ -14,10 +14,10 @@ struct Rows {
   }
 }
 
-/// Finds few positions such that each of many rows differs from a target in one of them.
+/// Finds a small set of bit positions such that every row differs from a target row in at least one of them.
 ///
-/// It solves the problem for a few rows, and adds the row nearest to the target of those that the solution misses.
-/// (An implicit hitting set: Moreno-Centeno and Karp, 2013.)
+/// It solves the problem for a few rows. It then adds the row that is nearest to the target among those that the
+/// solution misses, and repeats. (An implicit hitting set: Moreno-Centeno and Karp, 2013.)
 final class HittingSet {
   let target: [UInt64]
   private let rows: Rows
@@ -26,7 +26,7 @@ final class HittingSet {
   private let cheap: [UInt64]
   /// The positions that may be chosen.
   private let all: [UInt64]
-  /// Of the rows that were added, where they differ from the target.
+  /// For each row that has been added, the bits in which it differs from the target.
   private var differences: [UInt64] = []
   private var steps = 0
 
@@ -40,7 +40,7 @@ final class HittingSet {
     self.all = all
   }
 
-  /// Nil if there are no such positions that cost so much at most, or if it is stopped.
+  /// Finds positions whose total cost is at most `cost`. Returns nil if there are none, or if the search is stopped.
   func solve(cost: Int, without excluded: [Int] = [], isStopped: () -> Bool) -> [Int]? {
     let all = excluded.reduce(into: all) { $0[$1 >> 6] &= ~(1 << UInt64($1 & 63)) }
     while let chosen = search(Array(stride(from: 0, to: differences.count, by: rows.width)), all, cost, isStopped) {
@@ -64,23 +64,25 @@ final class HittingSet {
 
   /// Branches on the row with the fewest positions left.
   ///
-  /// - Parameter open: Where the differences begin that no position has hit yet.
+  /// - Parameter open: The start offsets in `differences` of the rows that no position has hit yet.
   private func search(_ open: [Int], _ allowed: [UInt64], _ budget: Int, _ isStopped: () -> Bool) -> [Int]? {
     if open.isEmpty { return [] }
     steps += 1
     if budget == 0 || steps.isMultiple(of: 1024) && isStopped() {
-      // So that the other branches ask, too.
+      // Undo the increment, so that the other branches also check whether to stop.
       if budget > 0 { steps -= 1 }
       return nil
     }
+
     let (differences, width) = (differences, rows.width)
-    // With little left, one position has to hit all rows.
+    // First try to hit all the remaining rows with a single position.
     for word in 0..<width {
       var common = allowed[word] & (budget == 1 ? cheap[word] : .max)
       for start in open where common != 0 { common &= differences[start + word] }
       if common != 0 { return [word << 6 + common.trailingZeroBitCount] }
     }
     if budget == 1 { return nil }
+
     var allowed = budget == 2 ? zip(allowed, cheap).map { $0 & $1 } : allowed
     var best = (start: 0, count: Int.max)
     for start in open {
@@ -88,13 +90,14 @@ final class HittingSet {
       for word in 0..<width { count += (differences[start + word] & allowed[word]).nonzeroBitCount }
       if count < best.count { best = (start, count) }
     }
+
     for word in 0..<width {
       var candidates = differences[best.start + word] & allowed[word]
       while candidates != 0 {
         let bit = candidates & (0 &- candidates)
         let position = word << 6 + bit.trailingZeroBitCount
         candidates ^= bit
-        // Later branches do without it.
+        // Later branches do not use this position, since this branch covers those solutions.
         allowed[word] ^= bit
         let rest = open.filter { differences[$0 + word] & bit == 0 }
         if let found = search(rest, allowed, budget - costs[position], isStopped) { return found + [position] }

@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// Finds quantified lemmas that make some goals inductive.
+/// Finds quantified lemmas that make a set of goals inductive.
 ///
 /// The solver gives a counterexample to induction: a step that breaks a goal or a lemma. The simplest lemma that
 /// excludes the state before the step, and no reachable sample, is added. If no lemma of the language excludes that
@@ -10,12 +10,12 @@ import DistCheckFormulas
 final class Inference {
   enum Outcome {
     case found([Lemma])
-    /// No lemmas of any language make the goal with this number inductive.
+    /// No lemmas in any of the languages make the goal with this number inductive.
     case stuck(goal: Int)
     case stopped
   }
 
-  /// In the order in which they are tried.
+  /// The languages of lemmas, in the order in which they are tried.
   private static let languages = [
     Separation.Language(variables: 3, cost: 3, kinds: [.plain, .majority]),
     Separation.Language(variables: 4, cost: 4, kinds: [.plain, .majority]),
@@ -29,7 +29,8 @@ final class Inference {
   private let goals: [Induction.Claim]
   private let vocabulary: Vocabulary
   private var lemmas: [Lemma] = []
-  /// By a goal's or a lemma's formula after the step: the lemmas that make it true, by their formulas before the step.
+  /// For each goal or lemma, the lemmas that its proof uses. The keys are formulas for the state after the step, and
+  /// the values are formulas for the state before it.
   private var supports: [Term: Set<Term>] = [:]
 
   init(_ relation: TransitionRelation, _ phrases: Phrases, _ samples: Samples, goals: [Induction.Claim]) {
@@ -37,7 +38,7 @@ final class Inference {
     vocabulary = Vocabulary(phrases)
   }
 
-  /// - Parameter known: Texts of lemmas to begin with.
+  /// - Parameter known: The source text of lemmas to start from.
   func run(from known: [String]) -> Outcome {
     lemmas = known.compactMap { Lemma($0, vocabulary, relation) }
       .filter { samples.counterexamples(to: $0.value).isEmpty }
@@ -50,17 +51,19 @@ final class Inference {
   }
 
   private func run(in language: Separation.Language) -> Outcome {
-    // Not needed where known lemmas are enough.
+    // Built lazily, because it is not needed if the known lemmas are enough.
     lazy var separation: Separation? = {
       let separation = Separation(vocabulary, relation, language)
       separation?.allow(samples.chosen)
       return separation
     }()
+
     while let target = needed().open {
       relation.progress("looking for invariants: \(lemmas.count) lemmas, \(relation.solver.queryCount) queries")
       let answer = relation.isStopped() ? .unknown : ask(breaking: target, assuming: lemmas)
       if answer.isImpossible { continue }
       guard case .possible(let model) = answer else { return .stopped }
+
       let (before, after) = relation.states(of: model)
       if let separation, let lemma = lemma(excluding: before, separation) {
         lemmas.append(lemma)
@@ -76,7 +79,7 @@ final class Inference {
     return .found(fewest())
   }
 
-  /// If the answer is that no step breaks it, its support is noted.
+  /// Asks whether a step can break `target`. If none can, records the lemmas that the proof used.
   private func ask(breaking target: Term, assuming lemmas: [Lemma]) -> SolverAnswer {
     let answer = relation.solver.check(goals.map(\.value) + lemmas.map(\.value) + [relation.terms.not(target)])
     if answer.isImpossible { supports[target] = relation.solver.core().intersection(lemmas.map(\.value)) }
@@ -100,7 +103,7 @@ final class Inference {
     supports = supports.filter { $0.value.isDisjoint(with: dropped) }
   }
 
-  /// The lemmas that the goals rest on, and the first goal or such lemma that is not shown yet.
+  /// The lemmas that the goals depend on, and the first goal or needed lemma that has not been proved yet.
   private func needed() -> (lemmas: [Lemma], open: Term?) {
     var (found, targets, index) = ([Lemma](), goals.map(\.next), 0)
     while index < targets.count {
@@ -114,7 +117,7 @@ final class Inference {
     return (found, nil)
   }
 
-  /// Leaves out the lemmas that the others can do without, the most complicated first.
+  /// Removes redundant lemmas, trying the most complicated first.
   private func fewest() -> [Lemma] {
     lemmas = needed().lemmas
     for lemma in lemmas.sorted(by: { $0.cost > $1.cost }) where !relation.isStopped() {

@@ -1,20 +1,20 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// The messages of one case. In a network they form a relation over their fields: `.vote(_, _)`.
+/// The messages of one enum case. In a network, they form a relation over their fields: `.vote(_, _)`.
 struct MessageKind {
-  /// Takes the bytes of a part from those of a message.
+  /// Extracts the bytes of a field from the bytes of a message.
   private typealias Reader = ([Term]) -> [Term]
 
-  /// The sort of each field that lemmas can speak of. Other fields may have any value.
+  /// The sort of each field that lemmas can refer to. Other fields may have any value.
   private var holes: [Int] = []
   private var fields: [Reader] = []
-  /// The tests of cases, by the bytes of a message.
+  /// The tests for enum cases, each of which takes the bytes of a message.
   private var tags: [([Term]) -> Term] = []
   /// The conditions of an `if` about the message `$0`, with `§1§` for hole 1.
   private var conditions: [String] = []
 
-  /// A lemma has four variables at most, and an atom can bind one more.
+  /// A lemma has at most four variables, and an atom can bind one more.
   private static let mostHoles: Int = 5
   private static let mostKinds: Int = 32
 
@@ -32,6 +32,7 @@ struct MessageKind {
         return finer.count <= mostKinds ? finer : kinds
       }
     }
+
     func refine(_ kind: MessageKind, _ layout: Layout, _ text: String, _ read: @escaping Reader) -> [MessageKind] {
       guard layout.size > 0 else { return [kind] }
       if let cases = Phrases.cases(of: layout) {
@@ -66,6 +67,7 @@ struct MessageKind {
       default: return [kind]
       }
     }
+
     return refine(MessageKind(), message, "$0") { $0 }.filter { !$0.conditions.isEmpty }
   }
 
@@ -95,7 +97,7 @@ struct MessageKind {
     }
   }
 
-  /// The atoms which say that a list has such a message, and that it has two.
+  /// The two atoms for this kind of message: that a list contains at least one, and that it contains at least two.
   func atoms(in phrase: Phrase, _ terms: Terms) -> [Atom] {
     guard case .list(let list) = phrase.layout.kind else { return [] }
     let first = phrase.holes.count
@@ -111,9 +113,11 @@ struct MessageKind {
         return terms.all([terms.less(terms.constant(UInt64(slot), 16), count)] + tags.map { $0(message) } + equations)
       }
     }
+
     func call(_ method: String, _ names: [String]) -> String {
       "\(phrase.text(names)).\(method)(where: \(closure(names[first...])))"
     }
+
     let once = Atom(
       holes: phrase.holes + holes, text: { call("contains", $0) }, negation: { "!" + call("contains", $0) },
       term: { terms.any(matches($0, $1)) })

@@ -1,7 +1,7 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// The atoms without quantifiers: what can be asked of one phrase, and how two can be compared.
+/// The atoms without quantifiers: tests on a single phrase, and comparisons between two phrases.
 extension Phrases {
   func basicAtoms() -> [Atom] {
     var atoms = all.flatMap(tests) + all.flatMap(thresholds) + relations.flatMap { $1.atoms(in: $0, terms) }
@@ -14,6 +14,7 @@ extension Phrases {
         atoms += first.isStatic ? comparisons(second, first) : comparisons(first, second)
       }
     }
+
     for set in all where !set.isOptional {
       for element in all where !element.isOptional && !element.isStatic && set.holes.count + element.holes.count <= 3 {
         atoms += membership(of: element, in: set).map { [$0] } ?? []
@@ -37,7 +38,7 @@ extension Phrases {
     }
   }
 
-  /// A member that is true or false.
+  /// An atom for a Boolean member of a phrase, such as `isEmpty`.
   private func test(
     _ phrase: Phrase, element: Int? = nil, _ member: @escaping ([String]) -> String,
     _ holds: @escaping ([Int], [Term]) -> Term
@@ -78,11 +79,12 @@ extension Phrases {
       return [test(phrase, { _ in "" }) { [terms] in terms.equal($1[0], terms.constant(1, 8)) }]
     }
     if let cases = Self.cases(of: phrase.layout) {
-      // Of an optional, `.none` would be nil.
+      // For an optional value, a bare `.none` would mean nil.
       let qualifier = { (name: String) in phrase.isOptional && name == ".none" ? ".some(.none)" : name }
       return cases.enumerated().map { equality(phrase, qualifier($1), UInt64($0)) }
     }
-    // Other constants than the first value fit one size of the model only, unless the protocol is about them.
+    // Constants other than the first value usually fit only one size of the model, unless the protocol is about those
+    // values.
     return values.prefix(values.count <= 4 && phrase.layout.identity == nil && !isOpen(phrase.layout) ? 4 : 1)
       .enumerated().map {
         ordinal, value in
@@ -91,7 +93,8 @@ extension Phrases {
       }
   }
 
-  /// Comparisons with the numbers that the specification itself has. A few values are told apart by equality.
+  /// Comparisons with the numbers that occur in the specification's source. Types with only a few values use equality
+  /// tests instead.
   private func thresholds(of phrase: Phrase) -> [Atom] {
     guard phrase.isNumber, !phrase.isCounter, !phrase.isOptional, !phrase.isStatic, !isOpen(phrase.layout) else {
       return []
@@ -101,6 +104,7 @@ extension Phrases {
       guard values.count > 4 else { return [] }
       range = lowest...lowest + values.count - 1
     }
+
     return source.numbers.filter(range.contains).flatMap { number in
       [("<", ">=", number), ("<=", ">", number + 1)].map { symbol, opposite, limit in
         Atom(
@@ -181,7 +185,7 @@ extension Phrases {
 
   // MARK: Two phrases
 
-  /// - Parameter texts: The atom and its negation, by the texts of the phrases.
+  /// - Parameter texts: Builds the source text of the atom and of its negation from the texts of the two phrases.
   private func relation(
     _ first: Phrase, _ second: Phrase, cost: Int, _ texts: @escaping (String, String) -> (String, String),
     isTrueOfNil: Bool = false, _ holds: @escaping (Term, Term) -> Term
@@ -204,11 +208,13 @@ extension Phrases {
     if first.isCounter || second.isCounter, first.layout.feature != second.layout.feature { return [] }
     if first.isNumber && second.isNumber { return numberComparisons(first, second, isSameType: isSameType) }
     guard isSameType, Self.cases(of: first.layout).map({ $0.count > 2 }) ?? true else { return [] }
+
     let isCase = Self.cases(of: first.layout) != nil
     var atoms = [
       relation(
         first, second, cost: isCase ? 2 : 1, { ("\($0) == \($1)", "\($0) != \($1)") }, isTrueOfNil: true, terms.equal)
     ]
+
     guard let count = first.layout.identity?.count, !first.isOptional, !second.isOptional, generality?.hasRing != false
     else { return atoms }
     for (a, b) in [(first, second), (second, first)] {
@@ -247,12 +253,13 @@ extension Phrases {
 
   private func numberComparisons(_ first: Phrase, _ second: Phrase, isSameType: Bool) -> [Atom] {
     let counts = [first, second].filter { $0.layout.typeName == "count" }.count
-    // A number of elements is compared with a counter. Against a variable or each other they are the model's size in
-    // disguise.
+    // It is useful to compare a number of elements with a counter. But comparing it with a variable, or with another
+    // number of elements, tends to encode the model's size.
     if counts > 0, first.isStatic || second.isStatic || counts == 2 && first.holes.count + second.holes.count > 2 {
       return []
     }
     if !isSameType, first.isOptional || second.isOptional || first.isStatic && second.isStatic { return [] }
+
     let cost = isSameType && counts == 0 ? 1 : 2
     let asInt = { (phrase: Phrase, text: String) in phrase.layout.typeName == "count" ? text : "Int(\(text))" }
     func compare(_ a: Phrase, _ b: Phrase, _ symbols: (String, String), _ holds: @escaping (Term, Term) -> Term) -> Atom
@@ -264,6 +271,7 @@ extension Phrases {
           return ("\(one) \(symbols.0) \(other)", "\(one) \(symbols.1) \(other)")
         }, isTrueOfNil: true, holds)
     }
+
     var atoms = [compare(first, second, ("==", "!="), terms.equal)]
     if first.isOptional && second.isOptional { return atoms }
     if first.isOptional || second.isOptional {
@@ -277,6 +285,7 @@ extension Phrases {
       }
       return atoms
     }
+
     for (a, b) in [(first, second), (second, first)] {
       atoms.append(compare(a, b, ("<", ">="), terms.lessSigned))
       if a.isCounter { continue }
@@ -288,7 +297,7 @@ extension Phrases {
     return atoms
   }
 
-  /// Whether the second of three identities comes before the third, on the way around a ring from the first.
+  /// An atom about three identities on a ring: starting from the first, the second comes before the third.
   private func ringOrder(_ sort: Int) -> Atom? {
     guard let count = sorts[sort].layout.identity?.count, generality?.hasRing != false else { return nil }
     if generality != nil {
@@ -298,6 +307,7 @@ extension Phrases {
         term: { [terms] holes, _ in terms.boolean((0..<3).count { holes[$0] < holes[($0 + 1) % 3] } == 2) },
         isStatic: true)
     }
+
     let size = "\(sorts[sort].name).count"
     let text = { (symbol: String) in
       { (names: [String]) in
@@ -320,7 +330,7 @@ extension Phrase {
 
   fileprivate var isCounter: Bool { layout.feature?.isCounter ?? false }
 
-  /// Whether all its values are values of `Int`.
+  /// Whether every value of the phrase fits in an `Int`.
   fileprivate var isNumber: Bool {
     switch layout.kind {
     case .integer(let isSigned): isSigned || layout.size < 8
@@ -329,7 +339,7 @@ extension Phrase {
     }
   }
 
-  /// A number as an `Int`; of other values their ordinal.
+  /// The value as a 64-bit integer if it is a number, or else its ordinal.
   fileprivate func number(_ bytes: [Term], _ terms: Terms) -> Term {
     let raw = terms.number(of: bytes)
     if case .integer(true) = layout.kind { return terms.signExtend(raw, to: 64) }

@@ -3,9 +3,9 @@ import DistCheckKernel
 
 /// A finite type over which lemmas quantify.
 struct Sort {
-  /// As the specification writes it.
+  /// The name of the type, as the specification writes it.
   var name: String
-  /// The name of its variables, without their numbers.
+  /// The name for variables of this sort, before a number is appended.
   var stem: String
   var layout: Layout
   /// The bytes of each value.
@@ -17,12 +17,13 @@ struct Phrase {
   var layout: Layout
   var holes: [Int] = []
   var text: ([String]) -> String
-  /// By the values in the holes and the bytes of a state. It is absent if it is in an optional that is nil.
+  /// The phrase's value, given the values in its holes and the bytes of a state. The value is absent if it is inside an
+  /// optional that is nil.
   var value: ([Int], [Term]) -> (isPresent: Term, bytes: [Term])
   var isOptional = false
   /// The text before a member: a question mark if the phrase itself is the optional.
   var chaining = ""
-  /// Whether it is a variable or a part of one.
+  /// Whether the phrase is a variable or a part of one, and so does not depend on the state.
   var isStatic = false
 
   func part(_ suffix: String, _ layout: Layout, at offset: Int) -> Phrase {
@@ -37,12 +38,12 @@ struct Phrase {
   }
 }
 
-/// The sorts of a state, and phrases for all its parts that are no records or maps.
+/// The sorts of a state, and a phrase for each of its parts that is not a record or a map.
 struct Phrases {
   let terms: Terms
   private(set) var sorts: [Sort] = []
   private(set) var all: [Phrase] = []
-  /// The lists without order, such as networks, with each kind of their elements.
+  /// The unordered lists, such as networks, each paired with every kind of element that it can hold.
   private(set) var relations: [(list: Phrase, kind: MessageKind)] = []
   let source: SourceText
   let generality: Generality?
@@ -55,7 +56,7 @@ struct Phrases {
   /// The number of the sort of a type, if it is one.
   func sort(of layout: Layout) -> Int? { sorts.firstIndex { $0.layout.typeName == layout.typeName } }
 
-  /// A formula which says that no network of a state has more than some messages.
+  /// The condition that no network in a state holds more than `limit` messages.
   func haveMessages(atMost limit: Int, in state: [Term]) -> Term {
     terms.all(
       relations.flatMap { phrase, _ -> [Term] in
@@ -67,16 +68,17 @@ struct Phrases {
       })
   }
 
-  /// Whether lemmas must not rely on the number of values that a type has here.
+  /// Whether lemmas must not rely on the number of values that a type has in this model.
   func isOpen(_ layout: Layout) -> Bool { generality != nil && !source.text.contains(layout.typeName) }
 
-  /// Whether majorities of a type can mean something. A majority of two values only says that both are there.
+  /// Whether majorities are meaningful for a type. A majority of two values only says that both are present.
   func hasQuorums(_ layout: Layout) -> Bool {
     guard let count = layout.identity?.count, source.speaksOfQuorums else { return false }
     return count > 2 || sorts.allSatisfy { $0.layout.identity?.count ?? 0 <= 2 }
   }
 
-  /// `.red`, `true`: the values of a type that are named one by one, and not quantified over. Nil for other types.
+  /// The values of a type whose values are named individually instead of quantified over, such as `.red` or `true`. Nil
+  /// for other types.
   static func cases(of layout: Layout) -> [String]? {
     guard case .ordinal(let values) = layout.kind else { return nil }
     let texts = values.compactMap { value -> String? in
@@ -93,6 +95,7 @@ struct Phrases {
     let layout = phrase.layout
     // Nothing can be said of a type with one value.
     guard layout.size > 0 else { return }
+
     switch layout.kind {
     case .record(let fields) where layout.typeName.hasPrefix("Links<") && fields.map(\.name) == ["cut"]:
       if let domain = fields[0].layout.domain, let sort = addSort(domain) { add(connections(of: phrase, sort)) }
@@ -186,7 +189,7 @@ struct Phrases {
   }
 
   private mutating func addSort(_ domain: Layout.Domain) -> Int? {
-    // `all` is a `Subset`.
+    // A lemma quantifies with `all`, which is a `Subset` and so holds at most 64 values.
     guard domain.count <= 64 else { return nil }
     addSort(
       domain.layout,
@@ -209,6 +212,7 @@ struct Phrases {
     let isKeyword = ["self", "static", "struct", "subscript", "super", "switch"].contains(word)
     let stems = [String(word.prefix(1))] + (word.hasPrefix("s") && !isKeyword ? [word] : []) + word.map(String.init)
     let stem = stems.first { !$0.isEmpty && !taken.contains($0) } ?? "v\(sorts.count)_"
+
     let bytes = values.map { $0.map { terms.constant(UInt64($0), 8) } }
     sorts.append(Sort(name: name, stem: stem, layout: layout, values: bytes))
     var variable = Phrase(

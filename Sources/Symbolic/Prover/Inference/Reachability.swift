@@ -3,12 +3,13 @@ import DistCheckFormulas
 /// Decides whether a run violates a property, without exploring the states on the way.
 ///
 /// Frame k is a set of clauses that are true after up to k steps. A state that leads to a violation is either excluded
-/// from each frame, or traced back to an initial state. When two frames are equal, they are an inductive invariant.
+/// from each frame, or traced back to an initial state. When two frames are equal, they form an inductive invariant.
 /// (IC3, or property-directed reachability: Bradley 2011; Eén, Mishchenko and Brayton 2011.)
 final class Reachability {
   enum Outcome {
     case invariant(value: Term, next: Term, clauses: Int)
-    /// From an initial state to one with a step that breaks the goal, as values of variables.
+    /// A run from an initial state to a state with a step that breaks the goal. Each state is given as the values of
+    /// its variables.
     case run([[UInt64]])
     case stopped
   }
@@ -19,7 +20,7 @@ final class Reachability {
     var holds: ([UInt64]) -> Bool
   }
 
-  /// The states in which all of some literals are true.
+  /// A conjunction of literals, which describes a set of states.
   private typealias Cube = [Literal]
 
   /// A state that has to be excluded from a frame, because a violation can be reached from it.
@@ -38,7 +39,7 @@ final class Reachability {
   private let relation: TransitionRelation
   private let initial: [[UInt64]]
   private let goal: Induction.Claim
-  /// A cube stands in the last frame that excludes it. Assuming a frame's switch turns its clauses on.
+  /// Each cube is stored in the last frame that excludes it. Assuming a frame's `isOn` term activates its clauses.
   private var frames: [(isOn: Term, cubes: [Cube])] = []
   private var terms: Terms { relation.terms }
 
@@ -70,7 +71,7 @@ final class Reachability {
 
   // MARK: Queries
 
-  /// A state of a frame with a step that satisfies some terms.
+  /// Finds a state in a frame that has a step satisfying the assumptions.
   private func predecessor(in frame: Int, _ assumptions: [Term]) throws(Stopped) -> [UInt64]? {
     if relation.isStopped() { throw Stopped() }
     let switches = frame == 0 ? [frames[0].isOn] : frames[frame...].map(\.isOn)
@@ -81,7 +82,7 @@ final class Reachability {
     }
   }
 
-  /// A state outside of a cube with a step into it.
+  /// Finds a state outside a cube that has a step into it.
   private func predecessor(of cube: Cube, in frame: Int) throws(Stopped) -> [UInt64]? {
     try predecessor(in: frame, [goal.value, terms.not(terms.all(cube.map(\.value)))] + cube.map(\.next))
   }
@@ -92,7 +93,7 @@ final class Reachability {
 
   // MARK: Frames
 
-  /// Nil if that is possible; otherwise the run that shows why not.
+  /// Tries to exclude a state from its frame. Returns nil on success, or else a run that reaches the state.
   private func exclude(_ first: Obligation) throws(Stopped) -> [[UInt64]]? {
     var queue = [first]
     while let index = queue.indices.reversed().min(by: { queue[$0].frame < queue[$1].frame }) {
@@ -101,6 +102,7 @@ final class Reachability {
       if obligation.frame == 0 || hasInitialState(cube) {
         return sequence(first: obligation, next: \.successor).map(\.state)
       }
+
       let isExcluded = frames[obligation.frame...].contains { frame in
         frame.cubes.contains { $0.allSatisfy { $0.holds(obligation.state) } }
       }
@@ -111,14 +113,16 @@ final class Reachability {
         }
         add(try generalized(cube, in: obligation.frame - 1), to: obligation.frame)
       }
-      // Trying it again in the next frame finds runs that are much longer than there are frames.
+
+      // Retrying the state in the next frame can find runs that are much longer than the number of frames.
       obligation.frame += 1
       if obligation.frame == frames.count { queue.remove(at: index) }
     }
     return nil
   }
 
-  /// A larger cube that no step from a frame enters. The last query must have shown that of the cube itself.
+  /// Widens a cube as far as possible while no step from the frame enters it. The last query must have shown this for
+  /// the original cube.
   private func generalized(_ cube: Cube, in frame: Int) throws(Stopped) -> Cube {
     var cube = core(of: cube)
     for literal in cube where cube.contains(where: { $0.value == literal.value }) {
@@ -128,7 +132,7 @@ final class Reachability {
     return cube
   }
 
-  /// The literals that the last query has needed, and enough others to leave out the initial states.
+  /// The literals in the last query's unsatisfiable core, plus enough others to exclude the initial states.
   private func core(of cube: Cube) -> Cube {
     let needed = relation.solver.core()
     var core = cube.filter { needed.contains($0.next) }
@@ -161,13 +165,15 @@ final class Reachability {
     return terms.equal(variable, terms.constant(value, terms.width(variable)))
   }
 
-  /// A set is described bit by bit and a number by two bounds, so that leaving out a literal gives a natural cube.
+  /// The cube of a single state. A set is described bit by bit, and a number by two bounds, so that dropping a literal
+  /// gives a natural generalisation.
   private func cube(of state: [UInt64]) -> Cube {
     zip(relation.state.variables, relation.next.variables).flatMap { number, nextNumber -> Cube in
       let (variable, next, value) = (terms.variables[number].term, terms.variables[nextNumber].term, state[number])
       func literal(_ test: (Term) -> Term, holds: @escaping (UInt64) -> Bool) -> Literal {
         Literal(value: test(variable), next: test(next)) { holds($0[number]) }
       }
+
       let (width, high) = (terms.width(variable), terms.facts(of: variable).high)
       if width == 64, high < .max {
         return (0..<high.nonzeroBitCount).map { bit in
@@ -177,6 +183,7 @@ final class Reachability {
           }
         }
       }
+
       let constant = terms.constant(value, width)
       return [
         literal({ terms.not(terms.less($0, constant)) }) { $0 >= value },

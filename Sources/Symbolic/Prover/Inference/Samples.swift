@@ -1,10 +1,12 @@
 import DistCheckFormulas
 
-/// Reachable states, as values of variables. A lemma that one of them violates is no invariant.
+/// A sample of reachable states, each given as the values of its variables. A lemma that is false in any of them is not
+/// an invariant.
 final class Samples {
   private let all: [[UInt64]]
   private let terms: Terms
-  /// The few that lemmas are fitted to. The others only test lemmas, and join these when they refute one.
+  /// The few states that lemmas are fitted to. The other states only test lemmas, and are added here when they refute
+  /// one.
   private(set) var chosen: [[UInt64]]
 
   init(_ states: [[UInt64]], _ terms: Terms) {
@@ -12,7 +14,7 @@ final class Samples {
     chosen = stride(from: 0, to: states.count, by: max(1, states.count / 200)).map { states[$0] }
   }
 
-  /// Some states that violate a term, which are among the chosen ones from now on.
+  /// A few states in which a term is false. They are also added to `chosen`.
   func counterexamples(to term: Term) -> [[UInt64]] {
     let found = Self.states(violating: term, among: all, terms)
     let few = stride(from: 0, to: found.count, by: max(1, found.count / 8)).map { found[$0] }

@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// Finds the simplest lemma that is true in all of some states and false in another one.
+/// Finds the simplest lemma that is true in a given set of states, and false in one other state.
 ///
 /// A *template* is a list of variables. A state and a value for each variable give a *row*: the truth of every atom. A
 /// clause is false in one row and true in all others if it has, for each other row, an atom in which the two differ. So
@@ -14,18 +14,19 @@ final class Separation {
     var kinds: [Atom.Kind]
   }
 
-  /// The atoms whose holes can be filled with some variables.
+  /// A list of variables, with the atoms whose holes these variables can fill.
   private final class Template {
     let variables: [Int]
     var atoms: [(atom: Int, variables: [Int])] = []
     var costs: [Int] = []
     var majorities: [Int] = []
-    /// By assignment and atom, the number of the ground atom.
+    /// The number of each ground atom, indexed by assignment and then by atom.
     var ground: [[Int32]] = []
-    /// The assignments that are enough for a state that is to be excluded: the others only exchange variables.
+    /// The assignments that have to be tried for a state that is to be excluded. The other assignments only permute
+    /// variables.
     var representatives: [Int] = []
     var rows = Rows(width: 0)
-    /// How many of the states its rows come from.
+    /// The number of allowed states whose rows have been added to `rows`.
     var stateCount = 0
 
     init(_ variables: [Int]) { self.variables = variables }
@@ -45,15 +46,16 @@ final class Separation {
   private var templates: [Template] = []
   private let evaluation: ColumnEvaluation
   private let columns: [UnsafePointer<UInt8>]
-  /// By state that lemmas have to allow, the truth of each ground atom.
+  /// For each state that lemmas must allow, the truth value of each ground atom.
   private var allowed: [[UInt8]] = []
 
-  /// Nil if it is stopped, or there are too many atoms.
+  /// Fails if it is stopped, or if there are too many atoms.
   init?(_ vocabulary: Vocabulary, _ relation: TransitionRelation, _ language: Language) {
     (self.vocabulary, self.relation, self.language) = (vocabulary, relation, language)
     let counts = vocabulary.sorts.map(\.values.count)
     let atoms = vocabulary.atoms.filter { language.kinds.contains($0.kind) }
     guard atoms.reduce(0, { $0 + $1.holes.reduce(1) { $0 * counts[$1] } }) < 2_000_000 else { return nil }
+
     var numbers: [Term: Int32] = [:]
     var roots: [Term] = []
     var tables: [[Int32]] = []
@@ -69,6 +71,7 @@ final class Separation {
           return Int32(roots.count - 1)
         })
     }
+
     let evaluation = ColumnEvaluation(of: roots, vocabulary.terms)
     (self.evaluation, columns) = (evaluation, roots.map(evaluation.bytes))
     for variables in variableLists(atMost: language.variables) {
@@ -77,7 +80,7 @@ final class Separation {
     }
   }
 
-  /// The shortest first.
+  /// All lists of up to `limit` variables, with the shortest first.
   private func variableLists(atMost limit: Int) -> [[Int]] {
     var (all, last) = ([[Int]()], [[Int]()])
     for _ in 0..<limit {
@@ -97,11 +100,12 @@ final class Separation {
     let counts = variables.map { vocabulary.sorts[$0].values.count }
     var seen: Set<[Term]> = [assignments.map { _ in terms.isTrue }, assignments.map { _ in terms.isFalse }]
     template.ground = assignments.map { _ in [] }
+
     for index in vocabulary.atoms.indices.sorted(by: { vocabulary.atoms[$0].cost < vocabulary.atoms[$1].cost })
     where !tables[index].isEmpty {
       for holes in vocabulary.fillings(of: vocabulary.atoms[index], with: variables) {
         let numbers = assignments.map { values in tables[index][holes.reduce(0) { $0 * counts[$1] + values[$1] }] }
-        // Of atoms that say the same, or the opposite, the first is enough.
+        // Among atoms that are equivalent or are each other's negations, keep only the first.
         let meaning = numbers.map { roots[Int($0)] }
         guard seen.insert(meaning).inserted else { continue }
         seen.insert(meaning.map(terms.not))
@@ -111,6 +115,7 @@ final class Separation {
         for (assignment, number) in numbers.enumerated() { template.ground[assignment].append(number) }
       }
     }
+
     template.rows = Rows(width: template.atoms.count / 64 + 1)
     template.representatives = assignments.indices.filter { number in
       let values = assignments[number]
@@ -127,13 +132,14 @@ final class Separation {
     return all
   }
 
-  /// From now on all lemmas are true in these states.
+  /// Requires all later lemmas to be true in these states.
   func allow(_ states: [[UInt64]]) { allowed += truths(in: states) }
 
-  /// Nil if there is no such lemma within the limits, or if it is stopped.
+  /// The simplest lemma that is false in `state`. Nil if there is none within the language's limits, or if the search
+  /// is stopped.
   func lemma(excluding state: [UInt64]) -> Lemma? {
     let truths = truths(in: [state])[0]
-    // By template, for each row of the state that no allowed state has.
+    // For each template, a hitting set problem for each row of the state that no allowed state has.
     var problems: [[HittingSet]?] = templates.map { _ in nil }
     // A variable counts as half an atom.
     for size in 2...2 * language.cost + (templates.last?.variables.count ?? 0) {

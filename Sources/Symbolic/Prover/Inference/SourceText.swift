@@ -1,14 +1,15 @@
-/// The names and numbers in a specification's text. It says `Node`, where the program only knows `ID<Nodes, 3>`.
+/// The names and numbers in a specification's source. The source says `Node`, whereas the compiled program only knows
+/// `ID<Nodes, 3>`.
 struct SourceText {
   let text: String
-  /// The longest types first, since they can contain others.
+  /// The type aliases, with the longest types first, since they can contain shorter ones.
   private let aliases: [(type: String, name: String)]
-  /// Whether it counts the elements of a set anywhere, other than to say that there is one at most.
+  /// Whether the source appears to count the elements of a set, other than to say that there is at most one.
   let speaksOfQuorums: Bool
 
-  /// Its numbers above 1, the first few.
+  /// The first few numbers above 1 that occur in the source.
   let numbers: [Int]
-  /// Properties that a lemma could not name.
+  /// The names of private properties, which a lemma cannot use.
   let privateNames: Set<Substring>
 
   /// - Parameters:
@@ -17,11 +18,13 @@ struct SourceText {
   init(source: String, sizes: [String: Int], specification: String = "") {
     text = source
     speaksOfQuorums = ["isMajority", "isQuorum", ".count >", ".count *", "/ 2"].contains { source.contains($0) }
+
     let words = Self.words(of: source)
     var seen: Set<Int> = [0, 1]
     let all: [Int] = words.compactMap { Int($0.replacing("_", with: "")) }
     numbers = Array(all.filter { seen.insert($0).inserted }.prefix(12))
     privateNames = Set(zip(words, words.dropFirst(2)).filter { $0.0 == "private" }.map(\.1))
+
     var aliases: [(type: String, name: String)] = []
     for (words, scope) in Self.statements(of: source, in: specification) {
       guard words.count == 4, words[0] == "typealias", words[2] == "=", let end = words[3].firstIndex(of: ">"),
@@ -31,7 +34,8 @@ struct SourceText {
       let values = arguments.map { sizes[String($0)].map { "\($0)" } ?? String($0) }
       aliases.append(("\(words[3][..<start])<\(values.joined(separator: ", "))>", scope + words[1]))
     }
-    // Of two aliases of a type, the first that needs no qualification is used.
+
+    // If a type has several aliases, use the first one that needs no qualification.
     aliases.sort { !$0.name.contains(".") && $1.name.contains(".") }
     // Without an alias, an identity is named as the source spells it, so that a lemma fits every size.
     for part in source.split(separator: "ID<").dropFirst() {
@@ -45,20 +49,22 @@ struct SourceText {
     self.aliases = aliases.sorted { $0.type.count > $1.type.count }
   }
 
-  /// The statements that a property of the specification can see, in up to four words, each with the prefix by which it
-  /// names what they declare: `Cluster.`
+  /// The statements that are visible to a property of the specification, each split into at most four words. Each comes
+  /// with the prefix that qualifies the names it declares, such as `Cluster.`.
   private static func statements(of source: String, in specification: String) -> [(words: [Substring], scope: String)] {
-    // Nil within a function or a generic type.
+    // The prefix of each enclosing scope. It is nil inside a function or a generic type.
     var scopes: [String?] = [""]
     var (found, statement) = ([(words: [Substring], scope: String)](), "")
     let code = source.replacing(
       /(?s)""".*?"""|"(?:[^"\\\n]|\\.)*"|\/\*.*?\*\/|\/\/[^\r\n]*/.matchingSemantics(.unicodeScalar), with: "")
+
     var lastHead = ""
     for character in code + "\n" {
       guard character.isNewline || ";{}".contains(character) else {
         statement.append(character.isWhitespace ? " " : character)
         continue
       }
+
       if let scope = scopes.last! { found.append((statement.split(separator: " ", maxSplits: 3), scope)) }
       if statement.contains(where: \.isLetter) { lastHead = statement }
       if character == "}" && scopes.count > 1 { scopes.removeLast() }
@@ -72,7 +78,7 @@ struct SourceText {
     return found
   }
 
-  /// Without the comments at the ends of lines.
+  /// The words of the source, ignoring `//` comments.
   private static func words(of source: String) -> [Substring] {
     source.split(whereSeparator: \.isNewline).flatMap { (line: Substring) -> [Substring] in
       let code = line.firstRange(of: "//").map { line[..<$0.lowerBound] } ?? line
@@ -80,7 +86,8 @@ struct SourceText {
     }
   }
 
-  /// A type that the source never spells has the sizes of this model in its name.
+  /// The name of a type as the source spells it. If the source never spells the type, the name contains this model's
+  /// sizes.
   func name(of type: String) -> String {
     // Swift would read `<-` as an operator.
     aliases.reduce(type) { $0.replacing($1.type, with: $1.name) }.replacing("<-", with: "< -")

@@ -2,14 +2,14 @@ import DistCheckFormulas
 
 /// The atoms that lemmas are made of.
 ///
-/// A lemma has only universal quantifiers in front. What else protocols need stands within atoms: that some node, or a
-/// majority of nodes, satisfies a condition.
+/// A lemma has only universal quantifiers at the front. The other quantifiers that protocols need are inside atoms,
+/// which can say that some node, or a majority of nodes, satisfies a condition.
 struct Vocabulary {
   let terms: Terms
   let rejected: Set<String>
   let sorts: [Sort]
   private(set) var atoms: [Atom] = []
-  /// By sort.
+  /// For each sort, whether majorities are meaningful.
   private let hasQuorums: [Bool]
 
   init(_ phrases: Phrases) {
@@ -17,23 +17,26 @@ struct Vocabulary {
     rejected = phrases.generality?.rejected ?? []
     let basic = phrases.basicAtoms()
     hasQuorums = phrases.sorts.map { phrases.hasQuorums($0.layout) }
+
     let simple = basic.filter { $0.cost == 1 && $0.kind == .plain && !$0.isStatic }
     var some = simple.flatMap { atom in
       atom.holes.indices.filter { $0 != atom.elementHole }.map { exists($0, atom, as: "x") }
     }
-    // `isEmpty` has a quantifier in it, too.
+    // `isEmpty` contains an implicit quantifier too.
     let notEmpty = simple.filter { $0.text($0.holes.map { _ in "" }).hasSuffix(".isEmpty") }.map { $0.negated(terms) }
     some += notEmpty.flatMap { atom in atom.holes.indices.map { exists($0, atom, as: "x") } }
     let twice = some.flatMap { atom in atom.holes.indices.map { exists($0, atom, as: "y") } }
     let majorities = simple.flatMap { atom in
       voterHoles(of: atom).filter { $0 != atom.elementHole }.map { majority($0, atom) }
     }
+
     atoms = basic + some + twice + majorities
     addPairs(of: simple.filter { $0.holes.count <= 3 })
     if !rejected.isEmpty { addJoins(of: simple.filter { $0.holes.count == 2 && $0.elementHole != nil }) }
   }
 
-  /// Something links two relations. At one size, lemmas can do without these by naming all that could be the link.
+  /// Adds atoms that say that some element links two relations. At a single size, lemmas can manage without these by
+  /// listing every possible link.
   private mutating func addJoins(of relations: [Atom]) {
     for (index, first) in relations.enumerated() {
       for second in relations[(index + 1)...] {
@@ -58,7 +61,8 @@ struct Vocabulary {
     }
   }
 
-  /// One or both of two atoms, which share a hole. It is fit for a quantifier only: it has an `||` and no negation.
+  /// The disjunction or conjunction of two atoms that share a hole. The result can only be used inside a quantifier,
+  /// because its text is not bracketed and it has no negation.
   private func pair(_ first: Atom, _ hole: Int, _ second: Atom, _ other: Int, needsBoth: Bool = false) -> Atom {
     var rest = second.holes
     rest.remove(at: other)
@@ -87,7 +91,7 @@ struct Vocabulary {
     bind(hole, atom, as: "x", { "Subset<\($0)>(where: \($1)).isMajority" }, terms.isMajority).of(.majority)
   }
 
-  /// - Parameter text: By the name of the sort, and the closure.
+  /// - Parameter text: Builds the source text from the name of the sort and the text of the closure.
   private func bind(
     _ hole: Int, _ atom: Atom, as name: String, _ text: @escaping (String, String) -> String,
     _ combine: @escaping ([Term]) -> Term
@@ -103,16 +107,16 @@ struct Vocabulary {
 
   // MARK: Variables
 
-  /// All ways to fill the holes of an atom with some variables, which are given by their sorts.
+  /// All ways to fill the holes of an atom with the given variables, which are identified by their sorts.
   func fillings(of atom: Atom, with variables: [Int]) -> [[Int]] {
     let choices = atom.holes.map { sort in variables.indices.filter { variables[$0] == sort } }
     return combinations(choices.map(\.count)).map { zip(choices, $0).map { $0[$1] } }
   }
 
-  /// All values that some variables can have.
+  /// All assignments of values to the given variables.
   func assignments(of variables: [Int]) -> [[Int]] { combinations(variables.map { sorts[$0].values.count }) }
 
-  /// `n`, or `n1` and `n2`.
+  /// Names for the given variables: `n` if its sort occurs once, or else `n1`, `n2` and so on.
   func names(of variables: [Int]) -> [String] {
     variables.enumerated().map { index, sort in
       let number = variables[...index].count { $0 == sort }
