@@ -1,6 +1,7 @@
-/// One way to put a query. With quantifiers, a new start helps more often than more time.
+/// One way to pose a query to Z3. With quantifiers, restarting with other settings helps more often than waiting
+/// longer.
 struct Attempt {
-  /// Only `all` has the quantified conditions which say that no code traps.
+  /// The premises that a query includes. Only `all` includes the quantified conditions that say that no code traps.
   enum Premises {
     /// The claim itself, and the guard without its quantifiers. That is enough for most steps.
     case own
@@ -10,7 +11,7 @@ struct Attempt {
   var effort: Int
   var style: Encoding.Style = Encoding.Style()
   var premises: Premises = .all
-  /// Whether Z3 also takes instances from its models. Without that, it gives up much sooner.
+  /// Whether Z3 uses model-based quantifier instantiation (MBQI). Without it, Z3 gives up much sooner.
   var usesModels: Bool = true
   /// Whether a counterexample is sought at large sizes if the attempt fails.
   var searches: Bool = false
@@ -18,8 +19,9 @@ struct Attempt {
 
   var hasAllAxioms: Bool { style.extras.isSuperset(of: [.quorums, .smallCounts]) }
 
-  /// Relevancy varies with the seed: a few proofs need instances for "irrelevant" terms, which slow all others. The
-  /// older solver for arithmetic is faster where numbers are mostly compared.
+  /// The Z3 options for this attempt. Relevancy varies with the seed, because a few proofs need instances for
+  /// "irrelevant" terms, which slow down all other proofs. The older arithmetic solver is faster when numbers are
+  /// mostly just compared.
   func options(seed: Int) -> String {
     [
       "random_seed \(seed)", "relevancy \(seed % 4 == 3 && !style.hasThresholds ? 0 : 2)", "mbqi \(usesModels)",
@@ -43,7 +45,7 @@ struct Attempt {
       premises: premises, needsPatience: true)
   }
 
-  /// The attempts for a step that no small size allows.
+  /// The attempts for a step that has no counterexample at any small size.
   static let slow: [Attempt] = [
     restart(.own, weight: 4), restart(.lemmasAndProperties, weight: 1), restart(.lemmas, weight: 4),
     restart(.lemmasAndProperties, weight: 2),

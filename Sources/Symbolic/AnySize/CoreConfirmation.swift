@@ -9,7 +9,7 @@ final class CoreConfirmation {
   private let solvers: Solvers
   var questions: Int { solvers.questions }
 
-  /// Nil without Z3.
+  /// Fails if Z3 is not available.
   init?(isStopped: @escaping () -> Bool) {
     guard let solvers = Solvers(isStopped: isStopped) else { return nil }
     self.solvers = solvers

@@ -1,15 +1,16 @@
-/// Finds the claims that are inductive together at all sizes. The induction drops each claim that a step can break
-/// (Houdini), and examines only the claims on which a property rests.
+/// Finds the claims that are inductive together at all sizes. The induction drops each claim that a step can break (as
+/// in Houdini), and examines only the claims that a property depends on.
 package final class GenericInduction {
   package typealias Claim = GenericSystem.Claim
 
   package struct Gap {
     package var claim: Claim
-    /// Nil for the initial states.
+    /// The action whose step breaks the claim, or nil for the initial states.
     package var action: String?
     /// The smallest sizes at which a step breaks the claim; nil if the solver has neither found nor excluded the step.
     package var sizes: Sizes?
-    /// Whether the axioms allow such a step, although none was found at a small size. More time does not help then.
+    /// Whether the axioms allow such a step, although none was found at a small size. In that case, more time will not
+    /// help.
     package var isBeyondAxioms: Bool = false
   }
 
@@ -18,12 +19,13 @@ package final class GenericInduction {
     /// The gaps in the order of their discovery. A later gap may be due to an earlier gap.
     package var gaps: [Gap] = []
     package var axioms: [String] = []
-    /// The queries on which the proof rests, and those without an answer.
+    /// The queries that the proof depends on, and those that got no answer.
     package var transcript: String = ""
     fileprivate var arguments: [Argument] = []
   }
 
-  /// Z3 has no quick answer about a property or a written lemma. `run` throws this error once, and then waits longer.
+  /// Signals that Z3 has no quick answer for a property or a written lemma. `run` throws this error only once, and
+  /// waits longer after that.
   package struct Hesitation: Error {}
 
   fileprivate struct Argument {
@@ -46,7 +48,7 @@ package final class GenericInduction {
     var premises: [Term]
     /// The premises that are properties.
     var properties: Set<Term> = []
-    /// The conjuncts of the guard, and those which only say that some code does not trap.
+    /// The conjuncts of the guard. `safeties` has the conjuncts that only say that some code does not trap.
     var guards: Set<Term> = []
     var safeties: Set<Term> = []
 
@@ -79,7 +81,7 @@ package final class GenericInduction {
   package private(set) var pending: Gap?
   package var questions: Int { solvers.questions + confirmation.questions }
 
-  /// Nil without Z3.
+  /// Fails if Z3 is not available.
   package init?(_ system: GenericSystem, isStopped: @escaping () -> Bool) throws {
     guard let solvers = Solvers(isStopped: isStopped), let confirmation = CoreConfirmation(isStopped: isStopped) else {
       return nil
@@ -106,6 +108,7 @@ package final class GenericInduction {
       var (needed, used, position): ([Int], [Argument], Int) = (
         claims.indices.filter { claims[$0].kind == .property || allWritten && claims[$0].kind == .written }, [], 0
       )
+
       while position < needed.count {
         let claim = claims[needed[position]]
         progress(claim)
@@ -125,6 +128,7 @@ package final class GenericInduction {
             }
             continue attempts
           }
+
           used.append(argument)
           needed += claims.indices.filter {
             !needed.contains($0) && claims[$0].before.map(argument.premises.contains) == true
@@ -132,6 +136,7 @@ package final class GenericInduction {
         }
         position += 1
       }
+
       return Result(
         proved: needed.sorted().map { claims[$0] }, gaps: gaps,
         axioms: Axiom.allCases.filter(used.flatMap(\.axioms).contains).map(\.rawValue),
@@ -142,7 +147,7 @@ package final class GenericInduction {
     }
   }
 
-  /// Evaluates the queries on which a proof rests in small structures.
+  /// Evaluates the queries that a proof depends on in small finite structures.
   package func validate(_ result: Result) throws {
     for argument in result.arguments where !isStopped() { try validation.validate(argument.query) }
   }
@@ -150,7 +155,7 @@ package final class GenericInduction {
   /// Whether the assumptions rule out sizes that the types allow.
   package func excludesSizes() throws -> Bool { try isPossible([system.demandsOfTypes, !system.assumed], 500) }
 
-  /// The properties that the specification may not have at every size.
+  /// The properties that the specification may not declare at every size.
   package func partlyDeclaredProperties() throws -> [String] {
     try system.claims.filter { try $0.kind == .property && isPossible([system.premise, !$0.isDeclared], 500) }.map(
       \.name)
@@ -166,6 +171,7 @@ package final class GenericInduction {
     {
       return false
     }
+
     let isLacking = try system.ladder.contains {
       try Structure($0).cost(of: exists) < 50_000
         && solvers.ask(Encoding(at: $0).script([exists]), effort: 200).core != nil
@@ -173,7 +179,7 @@ package final class GenericInduction {
     return isLacking ? false : nil
   }
 
-  /// The open sizes that cannot grow without end, as `nodes ≤ 5` or `nodes = 3`.
+  /// The symbolic sizes that have an upper bound, such as `nodes ≤ 5` or `nodes = 3`.
   package func limitsOfSizes() throws -> [String] {
     let premise = system.premise & system.hasInitialState
     return try system.openSizes.compactMap { name in
@@ -190,28 +196,30 @@ package final class GenericInduction {
     }
   }
 
-  /// Whether an inferred lemma is shown to hold initially. A lemma that needs a counting argument can be unprovable
-  /// but true at each size, so that no counterexample ever removes the lemma.
+  /// Whether an inferred lemma can be proved to hold initially. A lemma that needs a counting argument can be true at
+  /// each size but unprovable, so no counterexample would ever remove it.
   package func holdsInitially(_ lemma: Claim) throws -> Bool {
     var gap = Gap(claim: lemma)
     let initial = obligations(of: lemma, given: []).filter { $0.gap.action == nil }
     return try tryQuickly(initial).allSatisfy { try exclude($0, &gap, isPatient: { false }) != nil }
   }
 
-  /// The actions that are never enabled, and the actions that may trap. An action that the code takes must not be
-  /// idle, or the proof would be vacuous.
+  /// The actions that are never enabled, and the actions that may trap. It is an error if the compiled code takes an
+  /// action that appears never to be enabled, since the proof would then be vacuous.
   package func examineActions(given proved: [Claim], _ validations: [Validation]) throws -> (
     idle: [String], failing: [String]
   ) {
     let premises = proved.compactMap(\.before) + [system.premise]
     guard try isPossible(premises, 100), try !validations.contains(where: { try proved.contains(where: $0.refutes) })
     else { throw Disagreement(subject: "what was proved") }
+
     var (idle, failing): ([String], [String]) = ([], [])
     func given(_ transition: Transition) -> [Term] {
       transition.name == nil ? [system.premise] : premises + [system.constraint]
     }
     let mayFail = try arePossible(system.transitions.map { given($0) + [$0.mayFail] }, 300)
     let mayRun = try arePossible(system.transitions.map { given($0) + [$0.isTaken] }, 50)
+
     for (transition, mayFail) in zip(system.transitions, mayFail) {
       if mayFail {
         failing.append((transition.name ?? "the initial states") + (transition.line.map { " (line \($0))" } ?? ""))
@@ -228,7 +236,7 @@ package final class GenericInduction {
 
   // MARK: Queries
 
-  /// False only where Z3 has refuted the formulas.
+  /// Whether the formulas may be satisfiable together. This is false only if they have been refuted.
   private func isPossible(_ formulas: [Term], _ effort: Int) throws -> Bool { try arePossible([formulas], effort)[0] }
 
   private func arePossible(_ lists: [[Term]], _ effort: Int) throws -> [Bool] {
@@ -267,9 +275,9 @@ package final class GenericInduction {
     }.filter { $0.step != .no }
   }
 
-  /// The states in which the lemmas are true and a property is false. Without any, the property needs no induction.
+  /// The obligation that the written lemmas imply a property. If they do, the property needs no induction.
   ///
-  /// Lemmas always need an induction, so no two claims can follow from each other.
+  /// Lemmas are always proved by induction, so the reasoning cannot be circular.
   private func implication(of claim: Claim, given claims: [Claim]) -> Obligation? {
     let lemmas = claims.filter { $0.kind == .written }.compactMap(\.before)
     guard claim.kind == .property, let formula = claim.before, !lemmas.isEmpty, !lemmas.contains(formula) else {
@@ -282,7 +290,7 @@ package final class GenericInduction {
     if let known = arguments[obligation.step], known.premises.isSubset(of: obligation.premises) { known } else { nil }
   }
 
-  /// Asks about some obligations at once, and keeps the arguments that are found.
+  /// Asks about several obligations at once, and stores the arguments that are found.
   @discardableResult
   private func make(_ attempt: Attempt, seed: Int, for obligations: [Obligation]) throws -> [Solvers.Answer] {
     guard !isStopped() else { return [] }
@@ -300,7 +308,7 @@ package final class GenericInduction {
     return answers
   }
 
-  /// - Returns: The alternative if that has an argument, or else the obligations.
+  /// - Returns: The alternative if it was proved and some of the obligations were not. Otherwise, the obligations.
   private func tryQuickly(_ obligations: [Obligation], or alternative: Obligation? = nil) throws -> [Obligation] {
     let alternatives = alternative.map { [$0] } ?? []
     var isImplied: Bool { alternative.flatMap(argument) != nil }
@@ -314,11 +322,13 @@ package final class GenericInduction {
     return obligations
   }
 
-  /// Returns an argument that there is no such step, or else nil with the findings in `gap`.
+  /// Returns an argument that no step breaks the claim. If there is none, returns nil and stores the findings in `gap`.
   private func exclude(_ obligation: Obligation, _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
     if let known = argument(for: obligation) { return known }
+
     let whole = Term.all(obligation.premises + [obligation.step])
     gap.sizes = try smallest(whole, among: system.ladder.prefix(4))
+
     var allowing = 0
     for (seed, attempt) in zip(Attempt.quick.count..., Attempt.slow)
     where gap.sizes == nil && !isStopped() && (!attempt.needsPatience || isPatient()) {
@@ -346,7 +356,8 @@ package final class GenericInduction {
     return found.allSatisfy { $1 <= 64 } ? [system.start.merging(found) { $1 }].filter(system.allows) : []
   }
 
-  /// Finds a candidate that satisfies the formula, and lowers its sizes. Counts and rings are exact at given sizes.
+  /// Finds candidate sizes at which the formula is satisfiable, and then minimises them. At fixed sizes, counts and
+  /// rings are encoded exactly.
   private func smallest(_ formula: Term, among candidates: ArraySlice<Sizes>) throws -> Sizes? {
     func isPossible(_ sizes: Sizes) throws -> Bool {
       let structure = Structure(sizes)

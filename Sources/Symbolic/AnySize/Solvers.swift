@@ -3,10 +3,10 @@ import DistCheckRuntime
 import DistCheckSystem
 import Synchronization
 
-/// A copy of Z3 for each core.
+/// A pool of Z3 instances, one for each core.
 final class Solvers {
   enum Answer: Equatable {
-    /// With the names of the assertions that contradict each other.
+    /// The query is unsatisfiable. `core` names the assertions that contradict each other.
     case impossible(core: [Substring])
     case possible, unknown
 
@@ -17,12 +17,13 @@ final class Solvers {
   private let pool: WorkerPool = WorkerPool(count: min(16, DistCheckSystem.Machine.processors))
   private let isStopped: () -> Bool
   private(set) var questions: Int = 0
-  /// Z3 sets an option for the whole process, and then copies the limits to the context that has set it.
+  /// Serialises the setting of options. Z3 sets an option for the whole process, and then copies the limits to the
+  /// context that set it.
   private static let lock: Mutex<Void> = Mutex(())
   private static let unlimited: String = "(set-option :timeout 4294967295)(set-option :rlimit 0)"
   static let defaults: String = Attempt(effort: 0).options(seed: 0)
 
-  /// Nil without Z3.
+  /// Fails if Z3 is not available.
   init?(isStopped: @escaping () -> Bool) {
     guard let first = Z3(isStopped: isStopped) else { return nil }
     solvers = [first]
@@ -30,12 +31,12 @@ final class Solvers {
   }
 
   /// - Parameter effort: The budget of each script, roughly in milliseconds. Z3 counts its own steps, so that a busy
-  ///   machine finds the same proof as an idle machine. The clock only ends the work that Z3 does not count.
+  ///   machine finds the same proof as an idle one. The wall-clock timeout only stops work that Z3 does not count.
   func ask(_ scripts: [String], effort: Int, options: String = defaults) throws -> [Answer] {
     guard scripts.count > 1 else { return try scripts.map { try ask($0, effort: effort, options: options) } }
     while solvers.count < min(pool.count, scripts.count), let more = Z3(isStopped: isStopped) { solvers.append(more) }
     questions += scripts.count
-    // Each solver has a fixed share, since its earlier queries influence its search.
+    // Each solver gets a fixed share of the scripts, since its earlier queries influence its search.
     let shares = pool.map { worker in
       scripts.indices.filter { $0 % solvers.count == worker }.map { index in
         Result { try answer(scripts[index], by: solvers[worker], effort: effort, options: options) }
@@ -49,7 +50,7 @@ final class Solvers {
     return try answer(script, by: solvers[0], effort: effort, options: options)
   }
 
-  /// The value of a constant, after a single script was found possible.
+  /// The value of a constant in the solver's model, after a single script was found to be satisfiable.
   func value(of name: String) throws -> Int? { try words("(eval \(name))", of: solvers[0]).first.flatMap { Int($0) } }
 
   /// - Returns: False if the solver was interrupted.
@@ -70,10 +71,12 @@ final class Solvers {
     guard errors.isEmpty else {
       if isStopped() { return .unknown } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
     }
+
     let limits = "(set-option :timeout \(4 * effort))(set-option :rlimit \(1500 * effort))"
     guard try set(limits, of: solver) else { return .unknown }
     let answer = solver.evaluate("(check-sat)")
     guard answer == "unsat\n" else { return answer == "sat\n" ? .possible : .unknown }
+
     // A stopped solver gives no core. A missing core must not count as an empty core.
     let core = try words("(get-unsat-core)", of: solver)
     return core.isEmpty || core.contains("error") ? .unknown : .impossible(core: core)

@@ -10,7 +10,8 @@ enum Axiom: String, CaseIterable {
   case ring = "betweenness is a cyclic order, and nobody lies between a node and the next"
 }
 
-// Counts, sums, extremes, sets and rings become unknown functions, of which only these axioms are known.
+// Counts, sums, extremes, sets and rings become uninterpreted functions, about which the solver knows only these
+// axioms.
 extension Encoding {
   /// Axioms that few proofs need, and that slow other proofs down.
   enum Extra: CaseIterable { case quorums, smallCounts }
@@ -26,6 +27,7 @@ extension Encoding {
         }
       }
     }
+
     for case (.identity(_, let size), let name) in sorts.sorted(by: { $0.value < $1.value }) where !extras.isEmpty {
       for names in [["a", "b"], ["a", "b", "c"]] {
         let axiom =
@@ -33,6 +35,7 @@ extension Encoding {
         axioms[.few, default: []].append(axiom)
       }
     }
+
     for count in counts where extras.contains(.smallCounts) {
       let (element, body) = count.pattern.opened
       bound(.few, count, [element], body.indicator) { $0 }
@@ -43,7 +46,8 @@ extension Encoding {
     }
   }
 
-  /// Splits off an element that the formula names, which relates a count or sum after a step to the total before.
+  /// Splits off an element that the formula names. This relates a count or sum after a step to its value before the
+  /// step.
   func split(_ total: Term, _ binder: Term.Binder) -> Term? {
     let (element, body) = total.opened
     func counted(_ body: Term) -> Term { .bind(binder, element, body) }
@@ -76,12 +80,14 @@ extension Encoding {
   func lift(_ term: Term, _ binder: Term.Binder) -> String {
     let (pattern, parameters, arguments) = abstracted(term)
     if let known = lifted[pattern] { return call(known.name, arguments.map(text)) }
+
     let (element, body) = pattern.opened
     let new = Lifted(name: "\(binder)\(lifted.count)", variables: parameters, pattern: pattern)
     lifted[pattern] = new
     declare(new.name, parameters, meaning: pattern)
     let names = parameters.map(text)
     let value = call(new.name, names)
+
     func state(_ kind: Axiom, _ claim: String) {
       axioms[kind, default: []].append(forAll(names, new.parameters, claim, triggers: [value]))
     }
@@ -89,6 +95,7 @@ extension Encoding {
       let body = text(element.sort.contains(element) & formula)
       return call(define(parameters + [element], .boolean, body, as: new.name + suffix), names + ["e"])
     }
+
     switch binder {
     case .count:
       counts.append(new)
@@ -111,6 +118,7 @@ extension Encoding {
       bound(.sums, new, variables, amount) { $0 }
     case .exists: preconditionFailure("a quantifier stays a quantifier")
     }
+
     return call(new.name, arguments.map(text))
   }
 
@@ -147,7 +155,7 @@ extension Encoding {
     axioms[kind, default: []].append(axiom)
   }
 
-  /// A greater sum has a greater term.
+  /// States that if one sum is greater than another, then one of its terms is greater too.
   private func compare(_ one: Lifted, _ other: Lifted) {
     let (first, second) = (summand(of: one.pattern), summand(of: other.pattern))
     guard first.variables.map(\.sort) == second.variables.map(\.sort) else { return }
@@ -191,7 +199,7 @@ extension Encoding {
     axioms[sets.count < 3 ? .pairs : .triples, default: []].append(axiom)
   }
 
-  /// The name of a function of a ring. Its axioms are those of Padon et al., "Ivy", 2016.
+  /// Declares a ring function and returns its name. The axioms are those of Padon et al., "Ivy", 2016.
   func ring(_ operation: Term.Operator, _ sort: Sort) -> String {
     let name = "\(operation)" + text(sort)
     guard meanings[name] == nil else { return name }
@@ -199,6 +207,7 @@ extension Encoding {
       let axiom = forAll(names, names.map { _ in sort }, claim)
       axioms[.ring, default: []].append(axiom)
     }
+
     if operation == .between {
       declare(name, operation, [sort, sort, sort], .boolean)
       state("a", "b", "c", claim: "(=> (\(name) a b c) (and (\(name) b c a) (not (\(name) a c b))))")

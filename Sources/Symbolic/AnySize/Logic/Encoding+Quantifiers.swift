@@ -1,6 +1,8 @@
-// A solver instantiates a quantifier for the terms that match its triggers. So its form decides whether a proof is found.
+// A solver instantiates a quantifier with the terms that match its triggers, so the form of a quantifier decides
+// whether a proof is found.
 extension Encoding {
-  /// Joins nested quantifiers, since Z3 finds no trigger for a variable that only an inner quantifier looks up.
+  /// The text of an existential quantifier. Nested quantifiers are merged, since Z3 finds no trigger for a variable
+  /// that only an inner quantifier uses as a key.
   func existential(_ term: Term, within outer: [Term] = [], and tests: [Term] = []) -> String {
     let (variable, body) = term.opened
     if case .set(let element) = variable.sort { quantifiedSets.insert(element) }
@@ -27,29 +29,32 @@ extension Encoding {
   /// Replaces `f(n + 1)` by `f(m)`, where `m` is a new variable that is ordered right after `n`.
   ///
   /// Otherwise each instance of the formula would give the solver a new term to instantiate it with. A conditional key
-  /// gets a variable too if the formula has no other trigger.
+  /// also gets a variable if the formula has no other trigger.
   private func namingKeys(in body: Term, of variables: [Term]) -> (keys: [Term], formula: Term) {
     func isComputed(_ term: Term) -> Bool {
       term.symbol == nil
         && term.first { [.add, .subtract].contains($0.operation) && $0.parts.contains(where: variables.contains) }
           != nil
     }
+
     func isRead(_ term: Term) -> Bool { term.symbol != nil && !term.free.isDisjoint(with: variables) }
     let hasTrigger = body.first { isRead($0) && $0.isPlain } != nil
     func isNamed(_ key: Term) -> Bool {
       (isComputed(key) || !hasTrigger && !key.isPlain) && key.free.isSubset(of: body.free) && key.interval != nil
     }
+
     guard style.namesKeys,
       let key = body.first(where: { isRead($0) && $0.parts.contains(where: isNamed) })?.parts.first(where: isNamed),
       let (lower, upper) = key.interval
     else { return ([], body) }
     let name = Term.variable(.range(lower, upper))
     let rest = namingKeys(in: body.replacing(key, by: name), of: variables)
-    // Z3 would substitute an equation back.
+    // Use two inequalities, because Z3 would eliminate an equation by substituting it back.
     return ([name] + rest.keys, name.isAtMost(key) & !name.isAtMost(key - .number(1)) & rest.formula)
   }
 
-  /// Triggers that take some variables from a read of the state, and try all marked terms for a few others.
+  /// Triggers that bind some variables through a read of the state, and try all marked terms for a few remaining
+  /// variables.
   private func triggers(for variables: [Term], in body: Term) -> [String] {
     var reads: [Term] = []
     _ = body.first { term in
@@ -58,7 +63,8 @@ extension Encoding {
       }
       return false
     }
-    // An instance with a count gives new elements of intersections, which must not trigger the next instance.
+    // An instance that contains a count creates new elements of intersections, which must not trigger further
+    // instances.
     if body.hasCounts, variables.count <= 3 {
       reads.removeAll { !$0.free.isSuperset(of: variables) || variables.count == 1 }
     }
@@ -71,12 +77,12 @@ extension Encoding {
 }
 
 extension Term {
-  /// Whether the term can stand in a trigger.
+  /// Whether the term can appear in a trigger.
   fileprivate var isPlain: Bool { parts.isEmpty || symbol != nil && parts.allSatisfy(\.isPlain) }
 
   fileprivate func mark(as sort: Sort) -> Term { .make(.mark(sort), [self], .boolean) }
 
-  /// The marks of some free variables, and of the keys with these variables at which the formula reads the state.
+  /// The marks for the given free variables, and for the keys containing them at which the formula reads the state.
   private func marks(of variables: Set<Term>) -> Term {
     var marks: [Term] = []
     _ = first { term in
@@ -89,7 +95,8 @@ extension Term {
     return .all(marks)
   }
 
-  /// The formula with marks on its constants, and on the witnesses that no universal variable multiplies.
+  /// The formula with marks on its constants, and on the existential witnesses that are not under a universal
+  /// quantifier.
   var marked: Term {
     var known: [Bool: [Term: Term]] = [:]
     func visit(_ term: Term, isPositive: Bool) -> Term {
@@ -108,6 +115,7 @@ extension Term {
       known[isPositive, default: [:]][term] = result
       return result
     }
+
     return visit(self, isPositive: true) & marks(of: free)
   }
 }

@@ -1,6 +1,7 @@
-// Most counts are only compared with a threshold. Such a comparison can be a relation: "this set is large". Whether
-// large sets intersect then depends on their thresholds alone, so the solver needs next to no arithmetic.
-// (Berkovits et al., "Verification of Threshold-Based Distributed Algorithms by Decomposition to Decidable Logics", 2019.)
+// Most counts are only compared with a threshold. Such a comparison can be encoded as a relation: "this set is large".
+// Whether large sets intersect then depends only on their thresholds, so the solver needs almost no arithmetic.
+// (Berkovits et al., "Verification of Threshold-Based Distributed Algorithms by Decomposition to Decidable Logics",
+// 2019.)
 extension Encoding {
   /// The relation which says that a set has at least `least` elements.
   struct Threshold {
@@ -13,11 +14,12 @@ extension Encoding {
     let threshold: Threshold
     let isReached: Bool
 
-    /// How many elements it can lack.
+    /// The maximum number of elements that are not in the quorum.
     var missing: Term { isReached ? threshold.set.element.size! - threshold.least : threshold.least - .number(1) }
   }
 
-  /// A comparison between a count, or a multiple of one, and a number without variables, as a conjunction.
+  /// Rewrites a comparison as a conjunction of threshold tests. It must compare a count, or a multiple of one, with a
+  /// number that has no variables.
   private func tests(in comparison: Term) -> [(count: Term, least: Term, isReached: Bool)]? {
     guard [.equal, .atMost].contains(comparison.operation), let side = comparison.parts.firstIndex(where: \.hasCounts),
       case let limit = comparison.parts[1 - side],
@@ -37,7 +39,8 @@ extension Encoding {
     tests(in: comparison).map { call("and true", $0.map { $2 ? reaches($0, $1) : "(not \(reaches($0, $1)))" }) }
   }
 
-  /// For each relation, by its meaning: whether formulas can demand that it is true, false, or both.
+  /// The polarities in which each threshold relation occurs in the formulas: positive, negative or both. A relation is
+  /// keyed by its meaning.
   private func polarities(in formulas: [Term]) -> [[Term]: Set<Bool>] {
     var found: [[Term]: Set<Bool>] = [:]
     var seen: [Term: Set<Bool>] = [:]
@@ -80,11 +83,11 @@ extension Encoding {
     }
     for (index, one) in quorums.enumerated() {
       intersect([one])
-      // That two sets both miss one threshold seldom matters.
+      // It rarely matters that two sets both miss the same threshold.
       for other in quorums[index...]
       where one.isReached || other.isReached || one.threshold.least != other.threshold.least {
         intersect([one, other])
-        // The third set is a fixed one, such as the correct nodes.
+        // The third set must be a fixed one, such as the set of correct nodes.
         for third in quorums where one.isReached && other.isReached && third.threshold.set.variables.isEmpty {
           intersect([one, other, third])
         }

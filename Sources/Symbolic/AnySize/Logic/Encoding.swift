@@ -1,4 +1,4 @@
-/// One query in SMT-LIB: for all sizes with quantifiers and axioms, or for given sizes without either.
+/// Encodes one query in SMT-LIB, either for all sizes using quantifiers and axioms, or for given sizes without them.
 final class Encoding {
   /// A binder that has become a function of its free parts.
   struct Lifted {
@@ -11,7 +11,7 @@ final class Encoding {
     var parameters: [Sort] { variables.map(\.sort) }
   }
 
-  /// The choices among encodings of the same meaning. None is best for all queries.
+  /// Choices between equivalent encodings. No single style is best for all queries.
   struct Style {
     /// Whether to state exactly how a step changes a count, but not which sets then intersect.
     var splitsCounts: Bool = true
@@ -23,7 +23,7 @@ final class Encoding {
     var hasThresholds: Bool = false
     /// Whether quantifiers are also instantiated for the constants of the query.
     var enumerates: Bool = false
-    /// With a greater weight, Z3 delays the instances for terms that other instances have made.
+    /// The quantifier weight. A greater weight makes Z3 delay instances for terms that other instances have created.
     var weight: Int = 1
     var extras: Set<Extra> = []
   }
@@ -32,11 +32,11 @@ final class Encoding {
   let style: Style
   private var lines: [String] = []
   private var named: [(name: String, formula: String)] = []
-  /// The term that each unknown function stands for, by name. The solver is not told these meanings.
+  /// The term that each uninterpreted function represents, by name. The solver is not told these meanings.
   private(set) var meanings: [String: (variables: [Term], term: Term)] = [:]
   /// The sorts of each bound variable, by name. The solver is only told `Int` for a range.
   private(set) var variableSorts: [String: Set<Sort>] = [:]
-  /// For each formula of the script, the binders that no earlier formula has.
+  /// For each formula of the script, the binders that do not occur in an earlier formula.
   private(set) var binders: [[Term]] = []
   var sorts: [Sort: String] = [:]
   private var texts: [Term: String] = [:]
@@ -54,7 +54,8 @@ final class Encoding {
     self.style = style
   }
 
-  /// The commands that assert some formulas. In an unsatisfiable core, formula 3 is `f3`, and the axioms of a kind have its name.
+  /// The commands that assert the formulas. In an unsat core, formula 3 is named `f3`, and each group of axioms is
+  /// named after its kind.
   func script(_ formulas: [Term]) -> String {
     for variable in Set(formulas.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
       declare(text(variable), [], meaning: variable)
@@ -143,7 +144,8 @@ final class Encoding {
     let signature = "\(list(variables.map(text), variables.map(\.sort))) \(text(sort))"
     let name = given ?? "d\(lines.count)"
     guard let finite else {
-      // Z3 4.8 splits a macro into the cases of all its `ite`, which can take minutes. It does not look into a quantifier.
+      // Z3 4.8 splits a macro into the cases of all its `ite` terms, which can take minutes. Wrapping the body in a
+      // quantifier prevents this.
       lines.append("(define-fun \(name) \(signature) \(sort == .boolean ? "(exists ((unused Bool)) \(body))" : body))")
       return name
     }

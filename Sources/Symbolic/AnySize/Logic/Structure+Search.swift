@@ -1,7 +1,8 @@
-// A network has a few of the millions of messages of its type. So a search for values that satisfy a formula takes them
-// from the tuples of the relations, as a join does.
+// A network holds only a few of the millions of possible messages. So the search for values that satisfy a formula
+// takes candidates from the tuples of the relations, like a database join.
 extension Structure {
-  /// Runs some code for all values of some variables for which a term is not 0, and perhaps for others.
+  /// Calls `body` for every assignment of the `open` variables that makes a term non-zero, and possibly for other
+  /// assignments too.
   func forEachChoice(of open: ArraySlice<Term>, where term: Term, _ body: () throws -> Void) rethrows {
     guard let variable = open.first else { return try body() }
     for value in candidates(for: variable, in: term, open: Set(open)) where spend(1) {
@@ -10,7 +11,7 @@ extension Structure {
     }
   }
 
-  /// The values of a variable, in order, but for some with which a term is 0 whatever the open variables are.
+  /// The values of a variable in order, omitting some that make the term 0 for all values of the open variables.
   func candidates(for variable: Term, in term: Term, open: Set<Term>) -> [Int] {
     let all = values(of: variable.sort)
     guard draw == nil, let some = support(of: variable, term, true, open) else {
@@ -19,15 +20,17 @@ extension Structure {
     return some.filter(all.contains).sorted()
   }
 
-  /// A superset of the values of a variable for which a term can have a truth value; nil for all values.
+  /// A superset of the values of a variable for which a term can have the wanted truth value. Nil means all values.
   private func support(of variable: Term, _ given: Term, _ wanted: Bool, _ open: Set<Term>) -> Set<Int>? {
     func isKnown(_ term: Term) -> Bool { term.height == 0 && term.free.isDisjoint(with: open) }
     func chosen(_ term: Term) -> Term {
       term.operation == .choose && isKnown(term.parts[0]) ? chosen(term.parts[holds(term.parts[0]) ? 1 : 2]) : term
     }
+
     guard spend(1) else { return nil }
     let term = chosen(given)
     if isKnown(term) { return holds(term) == wanted ? nil : [] }
+
     func part(_ index: Int, _ wanted: Bool) -> Set<Int>? { support(of: variable, term.parts[index], wanted, open) }
     func both(_ one: Set<Int>?, _ other: @autoclosure () -> Set<Int>?) -> Set<Int>? {
       guard let one else { return other() }
@@ -36,6 +39,7 @@ extension Structure {
     func either(_ one: Set<Int>?, _ other: @autoclosure () -> Set<Int>?) -> Set<Int>? {
       one.flatMap { other()?.union($0) }
     }
+
     switch (term.operation, wanted) {
     case (.not, _): return part(0, !wanted)
     case (.variable, _) where term == variable && term.sort == .boolean: return [wanted ? 1 : 0]

@@ -1,18 +1,20 @@
 /// The values of the size parameters of a specification.
 package typealias Sizes = [String: Int]
 
-/// A finite structure, in which terms have values. An identity is its index, and a set has a bit for each element.
+/// A finite structure, in which terms can be evaluated. An identity is represented by its index, and a set by a bit for
+/// each element.
 final class Structure {
   let sizes: Sizes
   var variables: [Term: Int] = [:]
   var functions: [Symbol: [[Int]: Int]] = [:]
   /// Draws a function's missing value when the value is first needed. Without `draw`, missing values are 0.
   var draw: ((Sort) -> Int)?
-  /// How many more values of bound variables may be tried. With negative fuel, the values of terms mean nothing.
+  /// How many more values of bound variables may be tried. Once the fuel is negative, the results of evaluation are
+  /// meaningless.
   var fuel: Int = .max
   /// All keys of each table, by the table's variables.
   var knownKeys: [[Term]: [[Int]]] = [:]
-  /// For the messages of each network, a term that is 0 for all that the network does not have.
+  /// For each network, a term that is 0 for every message that the network does not contain.
   var knownRows: [[Term]: (variables: [Term], isThere: Term, copies: Term, either: Term)] = [:]
 
   init(_ sizes: Sizes) { self.sizes = sizes }
@@ -25,7 +27,7 @@ final class Structure {
 
   func tuples(of sorts: [Sort]) -> [[Int]] { product(sorts.map { values(of: $0).map { [$0] } }) }
 
-  /// Takes fuel, and says whether there was enough.
+  /// Consumes fuel, and returns whether there was enough.
   func spend(_ amount: Int) -> Bool {
     fuel = max(-1, fuel - amount)
     return fuel >= 0
@@ -81,7 +83,7 @@ final class Structure {
     }
   }
 
-  /// About how many atoms a term has once its binders are written out.
+  /// The approximate number of atoms in a term once its binders are expanded.
   func cost(of term: Term) -> Double {
     var known: [Term: Double] = [:]
     func visit(_ term: Term) -> Double {
@@ -96,7 +98,7 @@ final class Structure {
   }
 }
 
-/// All ways to take one list of each group, joined.
+/// The Cartesian product: every way to choose one list from each group, with the chosen lists concatenated.
 func product(_ groups: [[[Int]]]) -> [[Int]] {
   groups.reduce([[]]) { heads, group in heads.flatMap { head in group.map { head + $0 } } }
 }

@@ -1,4 +1,4 @@
-// Constructors that simplify.
+// Constructors that simplify terms as they build them.
 extension Term {
   static prefix func ! (term: Term) -> Term {
     term.literal.map { truth($0 == 0) } ?? (term.operation == .not ? term.parts[0] : make(.not, [term], .boolean))
@@ -19,7 +19,8 @@ extension Term {
     if self == .no { return other }
     if one == .yes || one == .no { return one == .yes ? self | other : !self & other }
     if other == .yes || other == .no { return other == .yes ? !self | one : self & one }
-    // Early returns give this form. Within the test, a solver would have to consider the first conjunct both ways.
+    // Early returns produce this form. Move the shared conjunct out of the test, where a solver would have to consider
+    // it in both polarities.
     if operation == .and, other.operation == .and, parts[0] == other.parts[0] {
       return parts[0] & parts[1].choose(one, else: other.parts[1])
     }
@@ -44,7 +45,7 @@ extension Term {
     return visit(self)
   }
 
-  /// The size of the term as a tree. The bounds of nested products would grow exponentially.
+  /// The size of the term as a tree. It is used to limit bounds, which would grow exponentially for nested products.
   private var atoms: Int { parts.reduce(1) { $0 + $1.atoms } }
 
   private func interval(by interval: (Term) -> (lower: Term, upper: Term)?) -> (lower: Term, upper: Term)? {
@@ -139,8 +140,8 @@ extension Term {
     return nil
   }
 
-  /// The formula with "there are two" and "there are three" as quantifiers. They are faster than counts, but the
-  /// pigeonhole principle does not apply to them.
+  /// The formula with "there are at least two" and "there are at least three" written as quantifiers. These are faster
+  /// than counts, but the pigeonhole principle does not apply to them.
   var namingElements: Term {
     func plain(_ term: Term) -> Term? {
       term.operation == .atMost ? term.parts[0].isAtMost(term.parts[1], namingUpTo: 3) : nil
@@ -172,10 +173,12 @@ extension Term {
     return make(operation, [left, right], .integer)
   }
 
-  /// The variable whose values are written out. Cases come first, so that each keeps only the variables of its payload.
+  /// The variable to expand into its individual values, if any. Enum cases come first, so that each case keeps only the
+  /// variables of its payload.
   private static func splitting(_ variables: [Term], in body: Term) -> Term? {
     let few = variables.filter { $0.sort.literals != nil && body.free.contains($0) }
-    // The numbers in a message would multiply, and so would the pairs of counts.
+    // Use a lower limit for several variables or for counts, because the combinations of a message's numbers, or the
+    // pairs of counts, would multiply.
     let most = variables.count == 1 && !body.hasCounts ? 8 : 3
     return few.first { if case .range = $0.sort { false } else { true } }
       ?? (few.reduce(1) { min(99, $0 * $1.sort.literals!.count) } <= most ? few.first : nil)
@@ -190,6 +193,7 @@ extension Term {
 
   static func bind(_ binder: Binder, _ variable: Term, _ body: Term) -> Term {
     if binder == .sum { return sum(variable, where: yes, of: body) }
+
     if binder == .exists {
       guard body.free.contains(variable) else { return body }
       if let value = body.onlyValue(of: variable) {
@@ -202,24 +206,27 @@ extension Term {
         return bind(.exists, inner, bind(.exists, variable, rest & all(body.conjuncts.filter { $0 != nested })))
       }
     }
+
     if binder == .count, let all = variable.sort.literals {
       return all.map { body.substituting([variable], by: [$0]).indicator }.reduce(number(0), +)
     }
     if binder == .count, !body.free.contains(variable), let size = variable.sort.size {
       return body.choose(size, else: number(0))
     }
+
     if binder == .set, body.operation == .member, body.parts[0] == variable, body.parts[1].sort == .set(variable.sort),
       !body.parts[1].free.contains(variable)
     {
       return body.parts[1]
     }
+
     return closing(binder, variable, body)
   }
 
-  /// The sum of a term over those values of some variables that pass a test.
+  /// The sum of a term over all values of the variables that pass a test.
   static func sum(_ variables: [Term], where test: Term, of term: Term) -> Term {
     let whole = test.choose(term, else: number(0))
-    // Z3 knows little of sums, so a short one is written out in any case.
+    // Z3 knows little about sums, so a short sum is always expanded.
     let isShort = variables.reduce(1) { min(99, $0 * ($1.sort.literals?.count ?? 1)) } <= 64
     guard let split = splitting(variables, in: whole) ?? variables.first(where: { isShort && $0.sort.literals != nil })
     else {
@@ -260,7 +267,7 @@ extension Term {
 
   var conjuncts: [Term] { operation == .and ? parts.flatMap(\.conjuncts) : [self] }
 
-  /// The value that a conjunct of the formula demands of a variable.
+  /// The value that a conjunct of the formula forces a variable to have, if there is one.
   private func onlyValue(of variable: Term) -> Term? { conjuncts.lazy.compactMap { $0.solved(for: variable) }.first }
 
   /// Whether the formula is existential, with an equation for a variable among its conjuncts.

@@ -4,7 +4,7 @@ import Synchronization
 indirect enum Sort: Hashable, Sendable {
   case boolean, integer
   case range(Term, Term)
-  /// The number of a case.
+  /// The number of an enum case.
   case tag(count: Int)
   /// Values that can only be compared for equality.
   case identity(String, size: Term)
@@ -36,7 +36,7 @@ indirect enum Sort: Hashable, Sendable {
   func contains(_ term: Term) -> Term { bounds.map { $0.lower.isAtMost(term) & term.isAtMost($0.upper) } ?? .yes }
 }
 
-/// An unknown function, such as a field of the state.
+/// An uninterpreted function, such as a field of the state.
 struct Symbol: Hashable, Sendable {
   let name: String
   let arguments: [Sort]
@@ -50,7 +50,7 @@ struct Symbol: Hashable, Sendable {
   func hash(into hasher: inout Hasher) { hasher.combine(name) }
 }
 
-/// A term or formula of first-order logic. Equal terms are one object.
+/// A term or formula of first-order logic. Terms are interned, so equal terms are the same object.
 final class Term: Hashable, Sendable {
   enum Operator: Hashable, Sendable {
     case literal(Int), variable(String), size(String), function(Symbol)
@@ -58,14 +58,14 @@ final class Term: Hashable, Sendable {
     /// Rounds down. The divisor is a positive literal.
     case divide
     case first, next, previous, between, member
-    /// True of everything. It offers a term to the solver, for the quantifiers over a sort.
+    /// A predicate that is always true. It offers a term to the solver for instantiating quantifiers over a sort.
     case mark(Sort)
     /// A binder, whose parts are a variable and a formula.
     case bind(Binder)
   }
 
-  /// An operation on the values that satisfy a formula. Without such values, the least and the greatest are
-  /// unspecified. A sum has a number in place of the formula.
+  /// An operation on the values that satisfy a formula. If there are no such values, `least` and `greatest` are
+  /// unspecified. For `sum`, the body is a number instead of a formula.
   enum Binder: Sendable { case exists, count, least, greatest, set, sum }
 
   private struct Key: Hashable {
@@ -132,8 +132,8 @@ final class Term: Hashable, Sendable {
     return nil
   }
 
-  /// Replaces parts from the outside in. Binders are opened and closed again, since the name of a bound variable follows from the
-  /// height of its formula.
+  /// Rewrites subterms from the outside in. Binders are opened and closed again, since the name of a bound variable
+  /// depends on the height of its body.
   func rewritten(simplifies: Bool = true, _ change: (Term) -> Term?) -> Term {
     var known: [Term: Term] = [:]
     func visit(_ term: Term) -> Term {
@@ -166,7 +166,8 @@ final class Term: Hashable, Sendable {
     rewritten { $0.operation == .equal && Set($0.parts) == [one, other] ? .no : nil }
   }
 
-  /// Replaces one variable by another, which no binder in the term binds. Renaming changes no height.
+  /// Replaces one variable with another, which must not be bound anywhere in the term. Renaming does not change any
+  /// height.
   func renaming(_ old: Term, to new: Term) -> Term {
     var known: [Term: Term] = [old: new]
     func visit(_ term: Term) -> Term {
@@ -177,7 +178,8 @@ final class Term: Hashable, Sendable {
     return visit(self)
   }
 
-  /// The formula of a binder with a fresh variable, so that a bound variable is never free elsewhere or captured.
+  /// The body of a binder, with a fresh variable in place of the bound one. This ensures that a bound variable is never
+  /// captured, and never occurs free elsewhere.
   var opened: (variable: Term, body: Term) {
     let variable = Term.variable(parts[0].sort)
     return (variable, parts[1].renaming(parts[0], to: variable))

@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// The declaration that a symbol stands for.
+/// The function declaration that a SIL symbol refers to.
 struct Callee {
   static let ownModule: String = "CheckedSpecification"
 
@@ -26,6 +26,7 @@ struct Callee {
       sign = signs.drop { $0 != "." }
       rest = head.dropLast(sign.count) + tail
     }
+
     let words = rest.pieces(" ")
     let call = words.first?.group("(")
     name =
@@ -33,6 +34,7 @@ struct Callee {
         separator: ".") + sign
     labels = call?.inside.pieces().map { $0.before(" ").hasSuffix(":") ? String($0.before(":")) : "_" } ?? []
     result = words.last?.before("<") ?? ""
+
     // `Table` and `Map` differ only in their layout.
     if name.hasPrefix("DistCheckLanguage.Table.") { name.replace(".Table.", with: ".Map.") }
     if !sign.isEmpty { labels = [] } else if call != nil { name += "(\(labels.map { "\($0):" }.joined()))" }

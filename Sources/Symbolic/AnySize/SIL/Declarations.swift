@@ -1,4 +1,4 @@
-/// The declarations with which SIL begins: the types of a specification, with their stored properties and cases.
+/// The declarations at the start of a SIL file: the specification's types, with their stored properties and cases.
 struct Declarations {
   struct Declaration {
     var kind: Substring
@@ -14,7 +14,8 @@ struct Declarations {
     "Packet", "ValueSet", "Transport", "CrashPoint", "ConsistencyModel", "SessionGuarantee",
     "Equatable", "CaseIterable", "RawRepresentable", "Finite", "Specification", "Variables",
   ]
-  /// Library types whose names a specification may give to its own types, if it does without the library's.
+  /// Library types whose names a specification may reuse for its own types, provided that it does not also use the
+  /// library's.
   static let hideable: Set<String> = ["Log", "Ghost", "Range", "ClosedRange"]
   private static let keywords: [Substring] = [
     "struct", "enum", "class", "actor", "protocol", "extension", "typealias", "case", "var", "let", "func",
@@ -41,7 +42,8 @@ struct Declarations {
     guard scopes.isEmpty else { throw Refusal.unknown(scopes[0]) }
   }
 
-  /// Default values are printed as the user wrote them, so a declaration goes on until its parentheses are closed.
+  /// Removes the lines of one declaration. SIL prints default values as the user wrote them, so a declaration continues
+  /// until its parentheses are closed.
   private static func removeDeclaration(from lines: inout ArraySlice<Substring>) throws {
     var (depth, isQuoted, isEscaped): (Int, Bool, Bool) = (0, false, false)
     let first = lines.first!
@@ -64,6 +66,7 @@ struct Declarations {
     where index % 2 == 1 && !name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "_" }) {
       throw Refusal("the name `\(name)` is not covered; use letters and digits", quoting: "`\(name)`")
     }
+
     let words = line.pieces(" ")
     guard let index = words.dropLast().firstIndex(where: Self.keywords.contains) else { return nil }
     let (kind, head, rest) = (words[index], words[index + 1], line[words[index + 1].startIndex...])

@@ -1,14 +1,14 @@
 package typealias Place = (file: String, line: Int)
 
-/// Why a specification has no formulas for all sizes.
+/// The reason why a specification cannot be translated into formulas for all sizes.
 package struct Refusal: Error {
   package var reason: String
   package var place: Place?
-  /// Some text of the line, for a declaration to which SIL gives no place.
+  /// A piece of source text by which to find the line, for a declaration that has no source location in SIL.
   package var quote: String?
   /// The stored property or the case whose type is not covered.
   package var member: (owner: String, name: String)?
-  /// Whether going on could take very long, as in a recursion.
+  /// Whether continuing the survey could take very long, as it would for a recursive function or type.
   var endsSurvey: Bool
 
   init(_ reason: String, at place: Place? = nil, quoting quote: String? = nil, endsSurvey: Bool = false) {

@@ -1,9 +1,9 @@
-/// How a function takes its parameters and gives its results.
+/// How a function receives its parameters and returns its results.
 struct Convention {
   var generics: [String] = []
   /// Whether each parameter and each result is a value that is passed by its address.
   var (parameters, results): ([Bool], [Bool]) = ([], [])
-  /// The number of addresses before the parameters: of results, and of an error.
+  /// The number of addresses that precede the parameters. They are for indirect results and for an indirect error.
   var leading: Int = 0
 
   init(_ type: Substring) throws {
@@ -63,7 +63,7 @@ final class SILInstruction {
   }
 }
 
-/// The body of a function, with its tree of dominators.
+/// The body of a function, with its dominator tree.
 final class SILFunction {
   struct Block {
     var parameters: [Int]
@@ -89,10 +89,12 @@ final class SILFunction {
         blocks[blocks.count - 1].instructions.append(SILInstruction(isThunk ? text.before(", loc ") : text))
       }
     }
+
     let successors = blocks.map { $0.instructions.last?.targets ?? [] }
     guard !blocks.isEmpty, successors.joined().allSatisfy(blocks.indices.contains) else {
       throw Refusal.unknown(lines.first!)
     }
+
     var (order, seen): ([Int], Set<Int>) = ([], [])
     func visit(_ block: Int) {
       guard seen.insert(block).inserted else { return }
@@ -100,6 +102,7 @@ final class SILFunction {
       order.append(block)
     }
     visit(0)
+
     // Swift has no goto, so one pass in reverse postorder finds all dominators.
     var dominators: [Int: [Int]] = [0: []]
     for block in order.reversed() {

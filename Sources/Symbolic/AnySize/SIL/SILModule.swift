@@ -4,9 +4,9 @@ final class SILModule {
   private var bodies: [Substring: ArraySlice<Substring>] = [:]
   private var functions: [Substring: SILFunction] = [:]
   private var callees: [Substring: Callee] = [:]
-  /// The lines of witness tables, by type and protocol: `Raft Specification`.
+  /// The lines of each witness table, keyed by type and protocol, such as `Raft Specification`.
   private var conformances: [String: ArraySlice<Substring>] = [:]
-  /// The functions that the compiler has written, which alone have no source location.
+  /// The compiler-generated functions. They are the only ones without a source location.
   private(set) var derived: Set<Substring> = []
   private(set) var constantGlobals: Set<Substring> = []
 
@@ -14,6 +14,7 @@ final class SILModule {
     var lines = text.utf8.split(separator: 10).map(Substring.init)[...]
     guard lines.popFirst() == "sil_stage raw" else { throw Refusal.unknown(text) }
     declarations = try Declarations(&lines)
+
     while let line = lines.first {
       let block = line.hasSuffix("{") ? lines.prefix { !$0.hasPrefix("}") } : lines.prefix(1)
       lines.removeFirst(block.count)
@@ -63,7 +64,7 @@ final class SILModule {
     }
   }
 
-  /// The functions that a library reaches through a protocol, wherever and however they are declared.
+  /// The functions with which a type implements a protocol's requirements, wherever and however they are declared.
   func implementations(of name: Substring, by type: SwiftType) -> [Callee] {
     methods(of: name, by: type).map { _, thunk in
       let calls = bodies[thunk, default: []].compactMap { $0.cut(at: " = function_ref @")?.after.before(" ") }
@@ -77,7 +78,7 @@ final class SILModule {
       && all.allSatisfy { $0.isOwn && derived.contains($0.symbol) && !$0.text.hasPrefix("protocol witness") }
   }
 
-  /// Whether `==` compares raw values that the compiler has seen to be different.
+  /// Whether `==` compares raw values that the compiler has checked to be distinct.
   func comparesRawValues(_ type: SwiftType) -> Bool {
     derives("RawRepresentable", for: type) && implementations(of: "Equatable", by: type).map(\.name) == ["Swift.=="]
       && implementations(of: "RawRepresentable", by: type).contains {
@@ -85,16 +86,18 @@ final class SILModule {
       }
   }
 
-  /// The function that a call through a protocol reaches; nil unless the text of the call determines it.
+  /// The function that a call through a protocol dispatches to. Nil unless the text of the call determines it.
   ///
   /// - Parameter signature: The requirement with its type. It has no argument labels.
   func witness(signature: Substring, of type: SwiftType) -> Closure? {
     let name = signature.before(".")
-    // The tables of the libraries are not in the SIL, so a namesake of their protocols would not show as a second match.
+    // The libraries' witness tables are not in the SIL, so a library protocol with the same name would not show up as a
+    // second match.
     guard declarations[type.name] != nil || !Self.wordsOfLibraryProtocols.contains(where: name.includes) else {
       return nil
     }
-    // Whether a name has its module differs from place to place.
+
+    // SIL qualifies a name with its module in some places but not in others.
     func plain(_ text: Substring) -> Substring { text.replacing("DistCheckLanguage.", with: "") }
     let start = plain("  method #\(signature.before(" : ")): \(signature.after(" : ")) : @")
     let matches = conformances["\(type.name) \(name)", default: []].filter {

@@ -1,4 +1,4 @@
-// SIL is cut by bytes, since a comparison of characters is slow, and would join a combining mark to a bracket.
+// SIL is split by bytes, because comparing characters is slow, and would join a combining mark to a preceding bracket.
 extension Substring {
   /// The text before and after the first occurrence of a separator.
   func cut(at separator: String) -> (before: Substring, after: Substring)? {
@@ -17,7 +17,7 @@ extension Substring {
   func includes(_ text: String) -> Bool { cut(at: text) != nil }
   var unquoted: String { String(filter { $0 != "`" }) }
 
-  /// The first of some bytes that is outside of all brackets.
+  /// The index of the first occurrence of any byte of `wanted` that is outside all brackets.
   private func outermost(_ wanted: String) -> Index? {
     var (depth, last): (Int, UInt8) = (0, 0)
     for index in utf8.indices {
@@ -34,14 +34,14 @@ extension Substring {
     return nil
   }
 
-  /// The pieces between those separators that are outside of all brackets.
+  /// Splits the text at the separators that are outside all brackets.
   func pieces(_ separator: String = ",") -> [Substring] {
     let text = drop { $0 == " " }
     guard let end = text.outermost(separator) else { return text.isEmpty ? [] : [text] }
     return [text[..<end]] + text[end...].dropFirst().pieces(separator)
   }
 
-  /// The first outermost group that a bracket opens.
+  /// Splits the text around the first outermost group that starts with the given bracket.
   func group(_ opening: String) -> (before: Substring, inside: Substring, after: Substring)? {
     guard let start = outermost(opening), case let rest = self[start...].dropFirst(), let end = rest.outermost(")>]}")
     else { return nil }

@@ -1,4 +1,5 @@
-/// A type without aliases, or a generic integer. A nested type has the arguments of the types around it first.
+/// A type with its aliases resolved, or an integer generic argument. A nested type lists the arguments of its enclosing
+/// types first.
 struct SwiftType: Hashable {
   var name: String
   var arguments: [SwiftType] = []
@@ -10,11 +11,12 @@ struct SwiftType: Hashable {
 final class Types {
   private let module: SILModule
   private var declarations: Declarations { module.declarations }
-  /// The source location of the running instruction.
+  /// The source location of the current instruction.
   var place: Place?
-  /// The conditions that identities and the types of the state put on the sizes, by their text.
+  /// The conditions that identities and the types of the state impose on the sizes, keyed by their text.
   private(set) var conditions: [String: Term] = [:]
-  /// The conditions of other types, which must be proved and not assumed: their code may not run at every size.
+  /// The conditions that other types impose. These must be proved rather than assumed, because the code that uses such
+  /// a type may not run at every size.
   private(set) var obligations: [String: (condition: Term, place: Place?)] = [:]
   var survey: Survey?
   var isReadingState: Bool = true
@@ -28,7 +30,8 @@ final class Types {
 
   init(_ module: SILModule) { self.module = module }
 
-  /// Nil if the code is refused, or has types that put new conditions on the sizes. Those are forgotten then.
+  /// Runs `body`. Returns nil if the code is refused, or if its types impose new conditions on the sizes. In that case,
+  /// the new conditions are discarded.
   func ifHarmless<Value>(_ body: () throws -> Value) -> Value? {
     let before = (conditions: conditions, obligations: obligations, usedSizes: usedSizes)
     if survey == nil, let value = try? body(), conditions.count == before.conditions.count,
@@ -49,7 +52,7 @@ final class Types {
     return Dictionary(zip(names, type.arguments)) { $1 }
   }
 
-  /// Parses a type. A text that is not understood becomes a type without a shape.
+  /// Parses a type. Text that is not understood becomes a type without a shape.
   func type(_ text: Substring, _ environment: [String: SwiftType]) -> SwiftType {
     if let known = parsed[environment]?[text] { return known }
     let type = parse(text, environment)
@@ -67,16 +70,18 @@ final class Types {
       let isSingle = parts.count == 1 && (elements[0].pieces(":").count == 1 || elements[0].hasPrefix("_"))
       return isSingle ? parts[0] : SwiftType(name: "()", arguments: parts)
     }
+
     return text.pieces(".").reduce(SwiftType(name: "")) { outer, piece in
       let (name, own) = (
         piece.before("<").unquoted, piece.group("<")?.inside.pieces().map { type($0, environment) } ?? []
       )
       let found = SwiftType(name: outer.name.isEmpty ? name : "\(outer.name).\(name)", arguments: outer.arguments + own)
       if outer.name.isEmpty, own.isEmpty, let known = environment[name] {
-        // SIL writes a generic parameter like the type that it hides.
+        // SIL prints a generic parameter in the same way as a type that it shadows.
         return declarations.isTaken(name) && declarations[name]?.aliased == nil && known != found
           ? SwiftType(name: "?\(name)") : known
       }
+
       switch (outer.name, name, declarations[found.name]) {
       case ("ID", "Set", nil): return SwiftType(name: "Subset", arguments: [outer])
       case ("ID", "Map", nil): return SwiftType(name: "Map", arguments: [outer] + outer.arguments.suffix(1) + own)
@@ -107,7 +112,7 @@ final class Types {
     return declaration.members.map { ($0, $1.isEmpty ? nil : self.type($1, environment(of: type))) }
   }
 
-  /// The case in a text such as `#Optional.some!enumelt`. Other enums of libraries have no numbers.
+  /// The enum case in text such as `#Optional.some!enumelt`. The cases of other library enums have no tag.
   func enumCase(_ text: Substring) -> (name: String, tag: Term?) {
     let path = text.after("#").before("!").pieces(".").map(\.unquoted)
     let owner = path.dropLast().joined(separator: ".")
@@ -141,6 +146,7 @@ final class Types {
         obligations[text] = (condition, place)
       }
     }
+
     switch (declarations.libraryName(of: type), arguments.count) {
     case ("Bool", 0): return .scalar(.boolean)
     case ("Int", 0): return .scalar(.integer)
@@ -191,7 +197,8 @@ final class Types {
     }
   }
 
-  /// The shape of a type whose values are numbered. A numbering of the user's own could leave values out.
+  /// The shape of a type whose values can be enumerated. A user-defined enumeration is refused, because it could leave
+  /// values out.
   func finite(_ type: SwiftType) throws -> Shape {
     let shape = try shape(of: type)
     switch type.name {

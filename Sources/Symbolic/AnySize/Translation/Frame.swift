@@ -1,6 +1,6 @@
-/// One call of a function. Outside of loops each block runs once, so registers need no merging.
+/// One call of a function. Outside loops, each block runs only once, so registers never need to be merged.
 final class Frame {
-  /// A jump that is still to be followed. The jump's condition is relative to the block that was entered.
+  /// A jump that has not been followed yet. Its condition is relative to the block that was entered.
   struct Edge {
     /// Nil for a return.
     var target: Int?
@@ -8,7 +8,7 @@ final class Frame {
     var arguments: [Symbolic] = []
     var memory: [Int: Machine.Cell]
 
-    /// Merges edges that exclude each other.
+    /// Merges mutually exclusive edges.
     static func merge(_ edges: [Edge]) -> Edge? {
       edges.dropLast().reversed().reduce(edges.last) { rest, edge in
         Edge(
@@ -27,7 +27,7 @@ final class Frame {
   private let function: SILFunction
   private let generics: [String: SwiftType]
   private var registers: [Int: Symbolic] = [:]
-  /// The result of `next()` for a sequence; set only within the header of a loop.
+  /// Provides the result of an iterator's `next()`. It is set only while a loop header runs.
   private var next: ((Symbolic) -> Symbolic)?
 
   init(_ machine: Machine, _ function: SILFunction, _ generics: [String: SwiftType]) {
@@ -49,7 +49,7 @@ final class Frame {
 
   // MARK: Control flow
 
-  /// Runs a block and all that it dominates.
+  /// Runs a block and all the blocks that it dominates.
   private func enter(_ edge: Edge) throws -> [Edge] {
     let block = function.blocks[edge.target!]
     guard block.parameters.count <= edge.arguments.count else { throw Refusal.unknown("arguments of a block") }
@@ -83,6 +83,7 @@ final class Frame {
       }
       return edges[0]
     }
+
     let before = machine.memory
     _ = try test(nil)
     machine.memory = before
@@ -91,6 +92,7 @@ final class Frame {
       machine.place = place
       return (Edge.merge(edges.filter { $0.target == header }), edges.filter { $0.target != header })
     }
+
     let exits = try machine.recovering(with: []) { try loop.run(over: sequence!) }
     return exits + [try test(nil).only(if: !.any(exits.map(\.condition)))]
   }
@@ -104,11 +106,13 @@ final class Frame {
         registers[register] = instruction.name == "destructure_tuple" ? result["\(index)"] : result
       }
     }
+
     machine.place = last.place ?? machine.place
     let values = last.operands.map { registers[$0] ?? .opaque }
     func edge(_ index: Int?, _ condition: Term = .yes, _ arguments: [Symbolic] = []) -> Edge {
       Edge(target: index.map { last.targets[$0] }, condition: condition, arguments: arguments, memory: machine.memory)
     }
+
     switch (last.name, values.count, last.targets.count) {
     case ("return", 1, 0): return [edge(nil, .yes, values)]
     case ("yield", 1, 2):
@@ -126,7 +130,7 @@ final class Frame {
     case ("cond_br", 1, 2):
       let condition = try machine.condition(values[0])
       return [edge(0, condition), edge(1, !condition)]
-    // Since `throw` is refused, nothing comes to the second target.
+    // `throw` is refused, so the error target is never reached.
     case ("try_apply", 1..., 2): return [edge(0, .yes, [try apply(last, values)])]
     case ("switch_value", 3, 2): return try (0..<2).map { edge($0, try values[0].term.equals(values[$0 + 1].term)) }
     case ("switch_value", 2, 2):
@@ -177,11 +181,13 @@ final class Frame {
     if instruction.name == "string_literal" { return .text(instruction.string) }
     let (text, values) = (instruction.text, instruction.operands.map { registers[$0] ?? .opaque })
     if Self.copies.contains(instruction.name), let value = values.first { return value }
+
     var field: String { text.after(", ").before("!").pieces(".").last?.unquoted ?? "" }
     var tag: Symbolic { machine.types.enumCase(text).tag.map(Symbolic.scalar) ?? .opaque }
     func part(_ name: String) -> Symbolic {
       if case .address(let cell, let path) = values[0] { .address(cell: cell, path: path + [name]) } else { .opaque }
     }
+
     switch (instruction.name, values.count) {
     case ("integer_literal", 0):
       guard let number = Int(text.after(", ")) else { throw Refusal.unknown(text) }
@@ -212,7 +218,8 @@ final class Frame {
     case ("enum", 0...1): return .record(["#": tag, machine.types.enumCase(text).name: values.first ?? .undefined])
     case ("destructure_tuple", 1): return values[0]
     case ("struct_extract", 1), ("tuple_extract", 1), ("unchecked_enum_data", 1):
-      // Bool and Array wrap the builtin values that stand for them here.
+      // Bool and Array are wrappers around builtin values, and here a wrapper is represented by the value that it
+      // wraps.
       return ["#Bool._value", "#Array._buffer", "#_ContiguousArrayBuffer._storage"].contains(text.after(", "))
         ? values[0] : values[0][field]
     case ("select_enum", 2...), ("select_enum_addr", 2...):
@@ -259,6 +266,7 @@ final class Frame {
     let given = values.dropFirst(isPartial ? 1 : 1 + convention.leading)
     guard isPartial || given.count == convention.parameters.count else { throw Refusal.unknown(instruction.text) }
     let arguments = try zip(given, convention.parameters.suffix(given.count)).map { $1 ? try machine.load($0) : $0 }
+
     closure.types += instruction.substitutions.dropFirst(closure.knowsSelf ? 1 : 0).map(type)
     closure.knowsSelf = false
     if isPartial {
@@ -266,6 +274,7 @@ final class Frame {
       closure.captured = arguments + closure.captured
       return .closure(closure)
     }
+
     let result: Symbolic
     if Self.iterators.contains(closure.callee.name), isGenerator(instruction.operands.last!), let next = next.take() {
       result = next(try machine.load(arguments[0]))
@@ -276,12 +285,13 @@ final class Frame {
         try machine.call(.closure(closure), arguments)
       }
     }
+
     let results = zip(Self.spread(result, convention.results.count), convention.results)
     for (value, address) in zip(results.filter(\.1), values.dropFirst()) { try machine.store(value.0, at: address) }
     return Self.gather(results.filter { !$1 }.map(\.0))
   }
 
-  /// Whether a register has the hidden iterator of a `for` loop. A named iterator could be resumed after the loop.
+  /// Whether a register holds the hidden iterator of a `for` loop. A named iterator could be resumed after the loop.
   private func isGenerator(_ register: Int) -> Bool {
     guard let source = function.blocks.lazy.flatMap(\.instructions).first(where: { $0.results == [register] }) else {
       return false

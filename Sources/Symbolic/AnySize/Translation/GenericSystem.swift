@@ -1,6 +1,6 @@
 import DistCheckJSON
 
-/// A specification as formulas in which its sizes are open.
+/// A specification as formulas in which its sizes are symbolic parameters.
 package final class GenericSystem {
   package struct Claim {
     package enum Kind { case property, written, inferred }
@@ -8,11 +8,11 @@ package final class GenericSystem {
     /// The declared name, or the text of an inferred lemma.
     package var name: String
     package var kind: Kind
-    /// The claim in the state before a step; nil for a property of steps.
+    /// The claim in the state before a step. Nil for a step property.
     var before: Term?
     /// The claim after each transition.
     var after: [Term]
-    /// The condition under which the formula has the value of the code. The code may trap elsewhere.
+    /// The condition under which the formula agrees with the code. Otherwise the code may trap.
     var isExact: Term = .yes
     /// The condition on the sizes under which the specification declares the claim.
     var isDeclared: Term = .yes
@@ -27,21 +27,23 @@ package final class GenericSystem {
   private(set) var constraint: Term = .yes
   private(set) var assumed: Term = .yes
   package private(set) var claims: [Claim] = []
-  /// Properties that are neither invariants nor about steps.
+  /// The properties that the proof leaves out, such as those that are neither invariants nor step properties.
   package private(set) var leftOut: [String] = []
   package private(set) var assumptions: [String] = []
-  /// The constants that keep the values of the model, and those whose defaults are computed from the sizes.
+  /// The constants that keep the model's values. `derivedConstants` has those whose defaults are computed from the
+  /// sizes.
   package private(set) var fixedConstants: [String] = []
   package private(set) var derivedConstants: [String] = []
-  /// Fixed constants with a number that the model may have computed from its own sizes.
+  /// The fixed numeric constants whose values the model may have computed from its own sizes.
   package private(set) var givenNumbers: Set<String> = []
-  /// The constants that the model sets to a value equal to their default. Other sizes have to be given these values.
+  /// The constants that the model explicitly sets to their default value. These values also have to be set at other
+  /// sizes.
   package private(set) var pinnedConstants: [String] = []
   /// The conditions that the values of constants put on the sizes.
   private var fittingConstants: Set<String> = []
   package let start: Sizes
 
-  /// What a translation reads.
+  /// The input of a translation.
   package struct Input {
     let module: SILModule
     let type: SwiftType
@@ -50,9 +52,9 @@ package final class GenericSystem {
     let sample: Sample
 
     /// - Parameters:
-    ///   - model: The model's name and sizes in the source, whatever `-D` says.
-    ///   - defined: The constants that `-D` gives.
-    ///   - sample: A sample of the model, which gives the constants and the checked properties.
+    ///   - model: The model's name and sizes as written in the source, ignoring `-D`.
+    ///   - defined: The constants that are set with `-D`.
+    ///   - sample: A sample of the model, which provides the constants and the checked properties.
     package init(
       sil: String, name: String, sizeNames: [String], model: (name: String, sizes: [Int]), defined: [String],
       _ sample: Sample
@@ -65,7 +67,7 @@ package final class GenericSystem {
     }
   }
 
-  /// The obstacles that a survey finds in ten seconds. One line can occur several times.
+  /// The obstacles that a survey finds within ten seconds. The same source line can occur several times.
   package static func obstacles(in input: Input, isStopped: @escaping () -> Bool) -> [Refusal] {
     let survey = Survey()
     let end = ContinuousClock.now + .seconds(10)
@@ -133,7 +135,7 @@ package final class GenericSystem {
         + machine.types.conditions.sorted { $0.key < $1.key }.map(\.value))
   }
 
-  /// A formula which says that an initial state exists. The maps that the initial states choose stay unknown.
+  /// The condition that an initial state exists. The maps that the initial states choose remain uninterpreted.
   var hasInitialState: Term {
     .any(transitions.filter { $0.name == nil }.map { .exists($0.unknowns.variables, $0.isTaken) })
   }
@@ -144,13 +146,14 @@ package final class GenericSystem {
 
   package private(set) lazy var ladder: [Sizes] = ladder(where: premise)
 
-  /// The first three sizes at which all types have values. Axioms are true there, whatever is assumed.
+  /// The first three sizes at which all types have values. The axioms hold at these sizes, whatever the specification
+  /// assumes.
   var smallSizes: [Sizes] {
     let ladder = ladder(where: demandsOfTypes & .all(obligations.sorted { $0.key < $1.key }.map(\.value.condition)))
     return ladder.isEmpty ? [start] : Array(ladder.prefix(3))
   }
 
-  /// The largest sizes that satisfy a condition within each limit from 1 to 8.
+  /// For each limit from 1 to 8, the largest sizes within that limit that satisfy a condition.
   private func ladder(where condition: Term) -> [Sizes] {
     (1...8).reduce(into: []) { ladder, limit in
       let choices = product(openSizes.prefix(5).map { _ in (0...limit).reversed().map { [$0] } })
@@ -194,9 +197,10 @@ package final class GenericSystem {
     return follows
   }
 
-  /// A constant that is given keeps its value, and any other follows the sizes.
+  /// Reads the constants. A constant that the model sets keeps its value, and any other constant varies with the sizes.
   ///
-  /// - Parameter isGiven: Decides for a constant whose default follows the sizes, and equals its value at `start`.
+  /// - Parameter isGiven: Decides whether the model sets a constant whose default depends on the sizes, and equals its
+  ///   actual value at `start`.
   private func readConstants(_ values: JSON, isGiven: (String, Symbolic) throws -> Bool) throws {
     specification = try member("init", [.type(type)])
     for case (let name, let own?) in try machine.types.members(of: type) {
@@ -211,6 +215,7 @@ package final class GenericSystem {
         specification[[name]] = .opaque
         continue
       }
+
       try structure.assign(values[name], to: given, shape)
       if try structure.numbers(of: given, shape) != structure.numbers(of: specification[name], shape)
         || Self.followsSizes(specification[name]) && isGiven(name, specification[name])
@@ -228,6 +233,7 @@ package final class GenericSystem {
           return term.sort == .boolean ? .truth(structure.holds(term)) : .number(structure[term])
         }
       }
+
       let isFixed =
         (try? specification[name].mapped { if $0.literal != nil { $0 } else { throw Symbolic.unusable } }) != nil
       if isFixed {
@@ -244,7 +250,7 @@ package final class GenericSystem {
       guard element.unknowns.isEmpty else {
         throw Refusal("an assumption in a loop is not covered; use allSatisfy within it")
       }
-      // The list can depend on the sizes, and a size that lacks an assumption need not satisfy it.
+      // The list of assumptions can depend on the sizes, so an assumption applies only at the sizes that declare it.
       let holds = try machine.pure { try machine.call(assumption["holds"]!).term }.result
       if holds != .yes { assumptions.append(assumption.title) }
       assumed = assumed & (!element.condition | holds)
@@ -259,6 +265,7 @@ package final class GenericSystem {
       Transition(
         unknowns: $0.unknowns, isTaken: $0.condition & !failure.certain, mayFail: failure.possible, next: $0.value)
     }
+
     var symbols: [Symbol] = []
     let unknown = try shape.unknown("s", symbols: &symbols)
     var transports: [Symbol: Term] = [:]
@@ -275,10 +282,12 @@ package final class GenericSystem {
     }
     for transition in transitions { try noteTransports(in: transition.next) }
     state = unknown.mapped { $0.symbol.flatMap { transports[$0] } ?? $0 }
+
     if machine.types.survey == nil {
       machine.ghosts = try GhostFields(in: state, of: machine.types.type("Self.State", ["Self": type]), machine)
     }
     constraint = try machine.pure { try machine.condition(member("constraint", [state, specification])) }.result
+
     for (action, element) in try declarations("actions") {
       machine.place = action.place
       try machine.recovering(with: (), isDeclaration: true) {
@@ -294,15 +303,18 @@ package final class GenericSystem {
     guard element.unknowns.isEmpty, let holds = property["holds"] else {
       throw Refusal("a property in a loop is not covered; use allSatisfy within it")
     }
+
     func formula(_ states: Symbolic...) throws -> (holds: Term, isExact: Term) {
       let (value, failure) = try machine.pure { try machine.call(holds, states).term }
       return (!element.condition | value & !failure.possible, element.condition & !failure.possible)
     }
+
     if property.baseName == "Step" {
       return Claim(
         name: name, kind: kind, after: try transitions.map { $0.name == nil ? .yes : try formula(state, $0.next).holds }
       )
     }
+
     let before = try formula(state)
     return Claim(
       name: name, kind: kind, before: before.holds, after: try transitions.map { try formula($0.next).holds },
@@ -314,21 +326,23 @@ package final class GenericSystem {
     machine.isListingProperties = true
     let properties = try declarations("properties")
     machine.isListingProperties = false
+
     for (property, element) in properties where property.baseName != "Show" {
       let name = property.title.replacing(Symbolic.unknownText, with: "…")
-      // A property that only other sizes have is proved, too.
+      // A property that is declared only at other sizes is proved too.
       let isWanted =
         checked[property.title] != .null || !element.unknowns.isEmpty || !Structure(start).holds(element.condition)
       guard isWanted, property.isClaim, property["holds"] != nil else {
         leftOut.append(name)
         continue
       }
+
       let isInductive = property.baseName == "Inductive"
       let isLemma =
         isInductive
         ? checked[property.title] != false
         : checked[property.title] == true && element.unknowns.isEmpty && Structure(start).holds(element.condition)
-      // The `Lemmas` of a search only offer their help, so they are no obstacle.
+      // Properties in `Lemmas` are only optional help for the proof, so an untranslatable one is not an obstacle.
       let isOptional = isLemma && !isInductive
       func read() throws -> Claim { try claim(property, element, name, isLemma ? .written : .property) }
       var found =
@@ -336,6 +350,7 @@ package final class GenericSystem {
       found?.isDeclared = element.condition
       if let found { claims.append(found) } else { leftOut.append(name) }
     }
+
     for name in checked.members.map(\.key) where checked[name] != true && !claims.contains(where: { $0.name == name }) {
       // A computed name cannot be found in the source, so the refusal points to the first claim with such a name.
       machine.place =
@@ -349,7 +364,8 @@ package final class GenericSystem {
 
   // MARK: Inferred lemmas
 
-  /// The source to append to the specification, so that the compiler reads some lemmas as if they were pasted.
+  /// Source code to append to the specification, so that the compiler sees the lemmas as if the user had pasted them
+  /// in.
   package func source(of lemmas: [String]) -> String {
     """
 

@@ -4,7 +4,7 @@
 /// the formulas must take those steps too, and must leave the ghost with a value of its type: the induction assumes
 /// that every field is within its range.
 final class GhostFields {
-  /// Where the ghosts are within a value.
+  /// The locations of the ghosts within a value.
   private indirect enum Places {
     case ghost(Shape)
     case fields([(name: String, places: Places)])
@@ -12,17 +12,17 @@ final class GhostFields {
   }
 
   private let places: Places
-  /// The functions that stand for the ghosts in the state before a step.
+  /// The functions that represent the ghosts in the state before a step.
   private var symbols: Set<Symbol> = []
   private var knownReads: [Term: Bool] = [:]
 
   /// The value types of the ghosts on which the current action has called `update`.
   private var updatedTypes: Set<SwiftType> = []
-  /// Whether the current action changes a ghost in place after an `update`. A search may have skipped that update, so
-  /// a trap can then depend on a ghost although its formula does not mention one.
+  /// Whether the current action changes a ghost in place after an `update`. A search may have skipped that update, so a
+  /// trap can then depend on a ghost even though its formula does not mention one.
   private var hasHiddenDependence: Bool = false
 
-  /// Nil if the state has no ghost.
+  /// Returns nil if the state has no ghost fields.
   init?(in state: Symbolic, of type: SwiftType, _ machine: Machine) throws {
     guard let places = try Self.places(in: type, machine) else { return nil }
     self.places = places

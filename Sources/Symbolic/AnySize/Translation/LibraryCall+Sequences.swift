@@ -4,21 +4,23 @@ extension LibraryCall {
     .table(try Table(element) { .scalar(try test($0)) })
   }
 
-  /// The elements of an array whose length has a bound.
+  /// The elements of an array whose length is bounded.
   func listed(_ array: Symbolic) throws -> [Element] {
     if try array.elements.allSatisfy(\.unknowns.isEmpty) { try array.elements } else { throw refusal }
   }
 
-  /// By default, that of the first generic argument.
+  /// The name of a library type, or an empty string for a type of the specification. The default is the first generic
+  /// argument.
   func libraryName(of type: SwiftType? = nil) -> String {
     machine.module.declarations.libraryName(of: type ?? types[0])
   }
 
-  /// The sequence that a loop goes through. Other types are refused, since only the user's code makes them sequences.
+  /// The sequence that a loop iterates over. Other types are refused, since they can only be sequences through
+  /// user-defined code.
   func sequence(_ value: Symbolic, of type: SwiftType? = nil) throws -> Symbolic {
     switch libraryName(of: type) {
     case "Subset", "AllValues", "Array": value
-    // A `ValueSet` and a `Network` order their elements by bytes, which formulas do not know.
+    // A `ValueSet` and a `Network` order their elements by their bytes, which the formulas do not model.
     case "ValueSet": .unordered(try value.table, .one)
     case "Network": try SymbolicNetwork(value).sequence
     case "Log": .entries(try SymbolicLog(value))
@@ -52,7 +54,7 @@ extension LibraryCall {
 
   /// The results of the closure in the first argument for the elements of the sequence in the second argument.
   ///
-  /// - Parameter dropsNil: Whether the closure returns an optional, as that of `compactMap` does.
+  /// - Parameter dropsNil: Whether the closure returns an optional, as it does for `compactMap`.
   func image(dropsNil: Bool) throws -> Symbolic {
     let (source, shape) = (try members(self[1]), try machine.types.shape(of: types[1]))
     guard (try? shape.generic()) != nil else {
@@ -74,7 +76,7 @@ extension LibraryCall {
 
   /// A table of what a closure returns for each key.
   ///
-  /// - Parameter stops: Whether the library looks no further once the result is true.
+  /// - Parameter stops: Whether the library function stops at the first true result.
   func tabulate(_ key: Shape, stops: Bool = false, _ body: (Symbolic) throws -> Symbolic) throws -> Table {
     let (table, failure) = try machine.pure { try Table(key, body) }
     let escapes =
@@ -84,7 +86,8 @@ extension LibraryCall {
     return table
   }
 
-  /// The elements of a set, or the keys of a map's or a log's values, for which the closure in the first argument gives `wanted`.
+  /// The elements of a set for which the closure in the first argument returns `wanted`. For a map or a log, the
+  /// closure tests the values, and the result has their keys.
   func select(_ collection: Symbolic, _ wanted: Bool = true, stops: Bool = false) throws -> Table {
     let log = callee.name.hasPrefix("Swift.") && libraryName() == "Log" ? try SymbolicLog(collection) : nil
     let table = try log?.indices ?? members(collection)

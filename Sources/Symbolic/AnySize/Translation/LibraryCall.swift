@@ -11,7 +11,7 @@ struct LibraryCall {
   /// The name without the module and the labels: `Subset.insert`.
   var baseName: Substring { callee.name[...].after(".").before("(") }
   var title: String { arguments.first?.text ?? Symbolic.unknownText }
-  /// Whether the call declares a property that a proof is about.
+  /// Whether the call declares a property that can be proved.
   var isClaim: Bool { ["Always", "Inductive", "Step"].contains(baseName) }
 
   func result() throws -> Symbolic {
@@ -31,7 +31,8 @@ struct LibraryCall {
     throw refusal
   }
 
-  /// The library runs the closures among the arguments, and no formula says what they write.
+  /// Marks captured variables as escaped if the call takes a closure. The library may run that closure, and no formula
+  /// describes what it writes.
   func ignoreClosures() { if callee.text.after("->").includes("->") { machine.escaped = machine.captured } }
 
   var refusal: Refusal {
@@ -68,7 +69,7 @@ struct LibraryCall {
     return Refusal("\(callee.name[...].cut(at: ".")?.after ?? callee.symbol) is not covered: \(advice)")
   }
 
-  /// Changes the `inout` argument, by default `self`.
+  /// Changes an `inout` argument, which is `self` by default.
   func update(_ index: Int? = nil, _ change: (Symbolic) throws -> Symbolic) throws -> Symbolic {
     let address = arguments[index ?? arguments.count - 1]
     try machine.store(change(machine.load(address)), at: address)
@@ -85,7 +86,8 @@ struct LibraryCall {
 
   // MARK: Numbers
 
-  /// A value of the `Bounded` or `ID` that the function belongs to. Identities are numbers only if their count is a literal.
+  /// Converts a number to the `Bounded` or `ID` type that the function belongs to, with a range check. Identities are
+  /// numbers only if their count is a literal.
   func checked(_ number: Term) throws -> Symbolic {
     if number.literal == 0, case .identity = try ownSort { return .scalar(try ownSort.first) }
     _ = try bounds

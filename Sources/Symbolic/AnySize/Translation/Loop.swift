@@ -1,7 +1,8 @@
-/// The effect of a `for` loop with any number of rounds.
+/// The effect of a `for` loop with any number of iterations.
 ///
-/// The body runs for an unknown element. Each changed term is first replaced by an unknown function, its value after
-/// the earlier rounds. The loop is accepted only if these functions can be eliminated, so no order of identities shows.
+/// The body runs once, for an unknown element. Each term that it changes is first replaced with an uninterpreted
+/// function, which represents its value after the earlier iterations. The loop is accepted only if these functions can
+/// be eliminated, so the result cannot depend on the order of identities.
 final class Loop {
   typealias Round = (Symbolic) throws -> (again: Frame.Edge?, exits: [Frame.Edge])
 
@@ -9,13 +10,14 @@ final class Loop {
   private let round: Round
   private var unknowns: Unknowns = Unknowns()
   private var isMember: Term = .yes
-  /// The element, if it is one term and each value has one round at most, in the order of their type.
+  /// The loop element, if it is a single term and the loop visits each value at most once, in the order of its type.
   private var single: Term?
-  /// The number of rounds for one member; nil if unknown.
+  /// The number of iterations for one member of the sequence. Nil if it is unknown.
   private var rounds: Term?
-  /// The terms that rounds change, with their values before the loop.
+  /// The loop-carried terms, which the iterations change, with their values before the loop.
   private var carried: [Symbol: (keys: [Term], initial: Term)] = [:]
-  /// For each carried term that a round changes only at its own element, the index of the key that is the element.
+  /// For each carried term that an iteration changes only at its own element, the index of the key that holds the
+  /// element.
   private var ownKeys: [Symbol: Int] = [:]
 
   private static var refusal: Refusal {
@@ -26,7 +28,7 @@ final class Loop {
 
   init(_ machine: Machine, round: @escaping Round) { (self.machine, self.round) = (machine, round) }
 
-  /// Leaves the memory as it is after the last round.
+  /// Runs the loop, leaving the memory as it is after the last iteration.
   ///
   /// - Returns: The edges that leave the loop early.
   func run(over sequence: Symbolic) throws -> [Frame.Edge] {
@@ -38,18 +40,20 @@ final class Loop {
       return try Loop(machine) { [round] in try round(log.entries[$0]) }.run(over: .table(log.indices))
     }
     if case .allMaps(let shape) = sequence { return try summarize(unknowns.choose(shape)) }
+
     let set = if case .unordered(let set, _) = sequence { set } else { try sequence.table }
     let element = try unknowns.choose(set.key)
     isMember = try set.contains(element)
     rounds = try set.rounds(of: element, unknowns.variables, sequence.copies)
     if case .table = sequence, unknowns.variables.count == 1 { single = unknowns.variables[0] }
+
     guard let literals = single?.sort.literals else { return try summarize(element) }
     return try unroll(
       literals.map { literal in Element(element.mapped { at(literal, $0) }, if: at(literal, isMember)) })
   }
 
   private func at(_ element: Term, _ term: Term) -> Term { term.substituting(unknowns.variables, by: [element]) }
-  /// The keys of a map can reach beyond the sort of a range.
+  /// Whether the loop has an iteration for a key. The keys of a map can lie outside the sort of the loop's range.
   private func hasRound(_ key: Term) -> Term {
     (key.sort == single!.sort ? .yes : single!.sort.contains(key)) & at(key, isMember)
   }
@@ -76,8 +80,10 @@ final class Loop {
       machine.memory = start
       let ((again, exits), failure) = try machine.isolated { try round(element) }
       let (end, known) = (again?.memory ?? start, changed.count + carried.count)
+
       var next = start
-      // A cell without a value before the loop is skipped: Swift lets neither later rounds nor later code read it.
+      // Skip cells that had no value before the loop, since Swift lets neither later iterations nor later code read
+      // them.
       for cell in start.keys.sorted() where end[cell] !== start[cell] && !initial[cell]!.value.isUndefined {
         guard let after = end[cell]?.value else { throw Self.refusal }
         if !changed.contains(cell) { changed.append(cell) }
@@ -87,6 +93,7 @@ final class Loop {
         start = next
         continue
       }
+
       guard exits.isEmpty || changed.isEmpty, unknowns.functions.isEmpty || exits.isEmpty && carried.isEmpty else {
         throw Self.refusal
       }
@@ -95,6 +102,7 @@ final class Loop {
       for cell in changed {
         machine.memory[cell] = Machine.Cell(try result(initial[cell]!.value, start[cell]!.value, end[cell]!.value))
       }
+
       let bounds = [failure.certain, failure.possible].map { resolved($0, at: single) }.map {
         isCarried($0) || !unknowns.functions.isEmpty && $0 != .no ? nil : some($0)
       }
@@ -104,7 +112,7 @@ final class Loop {
   }
 
   private func generalized(_ before: Symbolic, _ after: Symbolic) -> Symbolic {
-    // The placeholder has unknowns, so a round that reads the array is refused.
+    // The placeholder has unknowns, so an iteration that reads the array is refused.
     if case .array = before { return .array([Element(.opaque, for: Unknowns(variables: [.variable(.boolean)]))]) }
     return before.zipped(with: after) { old, new, keys in
       if let old, old == new ?? old || isCarried(old) { return old }
@@ -130,7 +138,7 @@ final class Loop {
     carried[read.symbol!]!.initial.substituting(carried[read.symbol!]!.keys, by: read.parts)
   }
 
-  /// Replaces reads at a round's own key by their initial values, since no earlier round has written there.
+  /// Replaces reads at an iteration's own key with their initial values, since no earlier iteration has written there.
   private func resolved(_ term: Term, at element: Term?) -> Term {
     term.rewritten { read in
       guard let index = read.symbol.flatMap({ ownKeys[$0] }), read.parts[index] == element else { return nil }
@@ -155,7 +163,8 @@ final class Loop {
     }
   }
 
-  /// The final value of a term that all rounds can write. The term may only grow, shrink, be added to or overwritten.
+  /// The final value of a term that every iteration can write. The term may only grow, shrink, be added to or be
+  /// overwritten.
   private func accumulated(_ old: Term, _ new: Term) throws -> Term {
     let initial = initialValue(old)
     func independent(_ term: Term) throws -> Term { if isCarried(term) { throw Self.refusal } else { term } }
@@ -167,17 +176,20 @@ final class Loop {
         (one.value ?? other.value).map { test.choose($0, else: other.value ?? $0) }
       )
     }
+
     if old.sort == .boolean {
       let (stays, comes) = (try independent(new.replacing(old, by: .yes)), try independent(new.replacing(old, by: .no)))
       if stays == .yes { return initial | some(comes) }
       if comes == .no { return initial & !some(!stays) }
     }
+
     if old.sort != .boolean, let summands = summands(in: new, after: old) {
       guard let rounds else { throw Copies.refusal }
       return summands.reduce(initial) {
         $0 + .sum(unknowns.variables, where: isMember & $1.condition, of: rounds.scaled(by: $1.amount))
       }
     }
+
     guard case (let condition, let value?) = write(new) else { return initial }
     if isCarried(condition) { return try limit(of: independent(value), writtenTo: old, if: condition) }
     return some(condition).choose(
@@ -185,7 +197,7 @@ final class Loop {
         ? value : at(extreme(.greatest, condition), value), else: initial)
   }
 
-  /// The final value of a number that is overwritten only by greater numbers, or only by lesser numbers.
+  /// The final value of a number that is only ever overwritten by larger numbers, or only by smaller ones.
   private func limit(of value: Term, writtenTo old: Term, if condition: Term) throws -> Term {
     let (ifGreater, ifLess) = (
       condition.replacing(old.isAtMost(value), by: .yes).replacing(value.isAtMost(old), by: .no),
@@ -205,7 +217,8 @@ final class Loop {
     var amount: Term
   }
 
-  /// The amounts that a round adds to a number; nil for any other change, or if the amounts depend on other rounds.
+  /// The amounts that an iteration adds to a number. Nil for any other change, or if the amounts depend on other
+  /// iterations.
   private func summands(in new: Term, after old: Term) -> [Summand]? {
     if new == old { return [] }
     switch new.operation {
@@ -215,7 +228,7 @@ final class Loop {
     case .choose where !isCarried(new.parts[0]):
       guard let one = summands(in: new.parts[1], after: old), let other = summands(in: new.parts[2], after: old)
       else { return nil }
-      // Equal amounts are joined, so that a count stays one count.
+      // Merge equal amounts, so that a count remains a single count.
       let (test, shared) = (new.parts[0], zip(one, other).prefix { $0.amount == $1.amount })
       return shared.map { Summand(condition: test.choose($0.condition, else: $1.condition), amount: $0.amount) }
         + one.dropFirst(shared.count).map { Summand(condition: test & $0.condition, amount: $0.amount) }
@@ -224,7 +237,8 @@ final class Loop {
     }
   }
 
-  /// The element of the first or last round in which a condition holds. Only numbers have an order.
+  /// The element of the first or last iteration in which a condition holds. The element must be a number, since only
+  /// numbers have an order.
   private func extreme(_ binder: Term.Binder, _ condition: Term) throws -> Term {
     guard let single, single.sort.bounds != nil else { throw Self.refusal }
     return .bind(binder, single, isMember & condition)

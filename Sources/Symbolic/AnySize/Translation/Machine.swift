@@ -1,6 +1,7 @@
-/// Runs the functions of a specification on formulas. The machine takes both sides of each branch, and merges them.
+/// Runs the functions of a specification on formulas. The machine takes both sides of each branch, and merges the
+/// results.
 final class Machine {
-  /// The content of a variable. A write makes a new cell, so that changes are found without comparing values.
+  /// The content of a variable. A write creates a new cell, so that changes can be detected without comparing values.
   final class Cell {
     let value: Symbolic
     init(_ value: Symbolic) { self.value = value }
@@ -20,15 +21,16 @@ final class Machine {
     get { types.place }
     set { types.place = newValue }
   }
-  /// The variables that closures have captured, and those of them that a closure may change without being followed.
+  /// The variables that closures have captured. `escaped` has those that a closure may change without the machine
+  /// tracking it.
   var (captured, escaped): (Set<Int>, Set<Int>) = ([], [])
   lazy var hiddenTypes: Set<String> = Declarations.hideable.filter { module.declarations[$0] != nil }
   var hasRing: Bool = false
   /// The source location at which each transport is first given to a network.
   var placesOfTransports: [Term: Place] = [:]
-  /// Whether the properties are being listed. The name of a property that a proof leaves out often shows an index.
+  /// Whether the properties are being listed. The name of a property that a proof leaves out often contains an index.
   var isListingProperties: Bool = false
-  /// The listing that is running `models`, if any.
+  /// The `ModelListing` that is currently running the specification's `models`, if any.
   var modelListing: ModelListing?
   /// The ghost fields of the state; nil if it has none.
   var ghosts: GhostFields?
@@ -111,14 +113,16 @@ final class Machine {
 
   // MARK: Calls
 
-  /// Arguments and results are values, however SIL passes them. Only an `inout` argument is an address.
+  /// Calls a function. Arguments and results are values, however SIL passes them. Only an `inout` argument is an
+  /// address.
   func call(_ function: Symbolic, _ given: [Symbolic] = []) throws -> Symbolic {
-    // The only closure with a default that is ever called is the guard of an action.
+    // The only defaulted closure that is ever called is the guard of an action, which defaults to true.
     if case .defaulted = function { return .scalar(.yes) }
     guard case .closure(var closure) = function else {
       throw Refusal("it is not known which function is called; call it by its name")
     }
     guard !isStopped() else { throw Refusal("stopped during the translation") }
+
     let (arguments, outer) = (given + closure.captured, place)
     if module.derived.contains(closure.callee.symbol),
       ["__derived_enum_equals(_:_:)", "__derived_struct_equals(_:_:)"].contains(where: closure.callee.name.hasSuffix),
@@ -126,26 +130,31 @@ final class Machine {
     {
       return .scalar(try types.equatable(type).equal(arguments[0], arguments[1]))
     }
+
     guard let body = try module.function(closure.callee) else {
       let call = LibraryCall(
         machine: self, callee: closure.callee, types: closure.types, arguments: arguments, place: place)
       return try modelListing?.result(of: call) ?? call.result()
     }
+
     modelListing?.openSizes(of: &closure)
     let convention = body.convention
     guard convention.generics.count == closure.types.count, convention.parameters.count == arguments.count else {
       throw Refusal.unknown(closure.callee.text)
     }
+
     depth += 1
     defer { depth -= 1 }
     guard depth < 100 else {
       throw Refusal("calls are nested more than 100 deep; use a for loop in place of a recursion", endsSurvey: true)
     }
+
     let results = (0..<convention.leading).map { _ in allocate() }
     let passed = zip(arguments, convention.parameters).map { $1 ? allocate($0) : $0 }
     let direct = try Frame(self, body, Dictionary(zip(convention.generics, closure.types)) { $1 }).run(results + passed)
     var (indirect, others) = (results[...], Frame.spread(direct, convention.results.count { !$0 })[...])
     let all = try convention.results.map { $0 ? try load(indirect.removeFirst()) : others.removeFirst() }
+
     (results + zip(passed, convention.parameters).filter(\.1).map(\.0)).forEach(release)
     place = outer
     return Frame.gather(all)

@@ -1,13 +1,16 @@
-/// Finds the constants that a model leaves at their defaults. Values cannot tell: at 3 nodes, 2 is `nodes / 2 + 1`.
+/// Finds the constants that a model leaves at their defaults. The values alone cannot show this: with 3 nodes, a value
+/// of 2 may be a literal or the default `nodes / 2 + 1`.
 ///
-/// The listing runs `models` with open sizes in the specification's initialisers, so defaults stay terms of the sizes.
+/// The listing runs `models` with symbolic sizes in the specification's initialisers, so defaults remain terms over the
+/// sizes.
 final class ModelListing {
   private let type: SwiftType
   private let name: String
   private let writtenSizes: [SwiftType]
-  /// Whether code was skipped that may make the model.
+  /// Whether any code was skipped that might create the model.
   private var hasSkipped: Bool = false
-  /// The specifications of the models with the name, and of those whose computed names may be the same.
+  /// The specifications of the models that have the wanted name. `similar` has those whose computed names might match
+  /// it.
   private var named: [Symbolic] = []
   private var similar: [Symbolic] = []
 
@@ -24,7 +27,8 @@ final class ModelListing {
     } catch { hasSkipped = true }
   }
 
-  /// Nil if the model's specification was not found, or if several that may be the model's differ.
+  /// Whether the model leaves a constant at its default. Nil if the model's specification was not found, or if several
+  /// candidates disagree.
   func hasDefault(_ constant: String, _ value: Symbolic) -> Bool? {
     let candidates = named.isEmpty && !hasSkipped ? similar : named
     let answers = Set(
@@ -42,7 +46,7 @@ final class ModelListing {
     return answers.count == 1 ? answers.first! : nil
   }
 
-  /// Runs a loop over an unknown sequence. A variable that a round changes is opaque from then on.
+  /// Runs a loop over an unknown sequence. A variable that an iteration changes is opaque from then on.
   func repeating(on machine: Machine, _ round: () throws -> [Frame.Edge]) rethrows -> [Frame.Edge] {
     var changed: Set<Int> = []
     while true {
@@ -65,7 +69,8 @@ final class ModelListing {
     if isInitializer, closure.types == writtenSizes { closure.types = type.arguments }
   }
 
-  /// Expectations, budgets and scenarios have no formulas. Such calls make their results and `inout` arguments opaque.
+  /// The result of a library call. Expectations, budgets and scenarios have no formulas, so such calls make their
+  /// results and `inout` arguments opaque.
   func result(of call: LibraryCall) throws -> Symbolic {
     if call.baseName == "Model.init", call.types.first?.name == type.name {
       if call.title == name { named.append(call[1]) }
@@ -74,7 +79,8 @@ final class ModelListing {
         similar.append(call[1])
       }
     }
-    // A loop over an unknown sequence may do anything, but one over a long range could be refused.
+    // Treat ranges as unknown sequences. A loop over an unknown sequence may do anything, whereas a loop over a long
+    // range could be refused.
     if call.baseName.hasPrefix("Comparable...") { return .opaque }
     do { return try call.result() } catch is Refusal {
       for argument in call.arguments { try? call.machine.store(.opaque, at: argument) }

@@ -1,4 +1,4 @@
-// Logs, and the ranges of numbers with which code goes through them.
+// The meanings of logs, and of the ranges of numbers that code uses to iterate over them.
 extension Primitives {
   mutating func addLogs() {
     add("Log.init()") { try SymbolicLog(emptyOf: $0.machine.types.shape(of: $0.logType)).value }
@@ -38,7 +38,7 @@ extension Primitives {
 
   mutating func addRanges() {
     add("Swift.Comparable...< Swift.Comparable....") { call in
-      // The third argument is the type. A range with one end has only two.
+      // The third argument is the type. A one-sided range has only two arguments.
       guard call.arguments.count == 3 else {
         throw Refusal("a range with one end is not covered; compare with that end")
       }
@@ -88,7 +88,7 @@ struct SymbolicRange {
 }
 
 extension Symbolic {
-  /// - Parameter limit: A number that `upper` does not exceed. Every range has one, so that two ranges can be merged.
+  /// - Parameter limit: An upper bound on `upper`. Every range has a limit, so that two ranges can be merged.
   fileprivate static func range(_ lower: Term, _ upper: Term, limit: Term? = nil) -> Symbolic {
     .record(["lowerBound": .scalar(lower), "upperBound": .scalar(upper), "limit": .scalar(limit ?? upper)])
   }

@@ -19,7 +19,8 @@ struct Primitives {
 
   private var meanings: [String: Meaning] = [:]
 
-  /// - Parameter names: Names separated by spaces, by default in `DistCheckLanguage`. `(…)` stands for any labels.
+  /// - Parameter names: Function names separated by spaces. The default module is `DistCheckLanguage`, and `(…)`
+  ///   matches any labels.
   mutating func add(_ names: String, _ meaning: @escaping Meaning) {
     for name in names.split(separator: " ") {
       meanings[(name.hasPrefix("Swift.") ? "" : "DistCheckLanguage.") + name] = meaning
@@ -35,6 +36,7 @@ struct Primitives {
     add("Swift.StaticString.init(…) Swift.UInt.init(_builtinIntegerLiteral:) Swift._diagnoseUnexpectedNilOptional(…)") {
       _ in .opaque
     }
+
     // An `unreachable` follows these calls, and records the trap.
     add("Swift.fatalError(_:file:line:) Swift.preconditionFailure(_:file:line:)") { _ in .opaque }
     // The optimiser drops a call of `Swift.assert`, so a proof must not rely on the assertion.
@@ -47,6 +49,7 @@ struct Primitives {
       call.machine.fail(if: try !call.machine.call(call[0]).term)
       return .nothing
     }
+
     term("Swift.Bool.!") { try !$0[0].term }
     term("Swift.Bool.==") { try $0[0].term.equals($0[1].term) }
     add("Swift.Bool.toggle()") { try $0.update { .scalar(try !$0.term) } }
@@ -56,6 +59,7 @@ struct Primitives {
     add("Swift.Bool.||") { call in
       try call.machine.branch(if: !call[0].term, else: .scalar(.yes)) { try call.machine.call(call[1]) }
     }
+
     add("Swift._OptionalNilComparisonType.init(nilLiteral:)") { _ in .optional(.undefined, if: .no) }
     for (sign, result) in [("==", Term.yes), ("!=", .no)] {
       term("Swift.Equatable.\(sign)") { try $0.machine.types.equatable($0.types[0]).equal($0[0], $0[1]).equals(result) }
@@ -78,6 +82,7 @@ struct Primitives {
         ).equals(result)
       }
     }
+
     term("Swift.~=") { try $0.machine.types.equatable($0.types[0]).equal($0[0], $0[1]) }
     for name in ["ID", "Subset", "Map", "ValueSet"] {
       term("\(name).==") {
@@ -85,6 +90,7 @@ struct Primitives {
           $0[0], $0[1])
       }
     }
+
     add("Swift.??") { call in
       try call.machine.branch(if: !call[0].isPresent, else: call.callee.result == "A" ? call[0]["some"] : call[0]) {
         try call.machine.call(call[1])
@@ -96,11 +102,13 @@ struct Primitives {
           try call.machine.call(call[0], [call[1]["some"]])
         }, if: call[1].isPresent)
     }
+
     meanings["swift_getAtKeyPath"] = {
       guard case .keyPath(let path, _) = $0[1] else { throw Refusal("this key path is not covered; write a closure") }
       return $0[0][path]
     }
-    // A ghost is its value. `GhostFields` deals with the steps in which that value overflows.
+
+    // A ghost is represented by its wrapped value. `GhostFields` handles the steps in which that value overflows.
     add("Ghost.init(wrappedValue:) Ghost.wrappedValue Ghost.projectedValue Ghost.projectedValue.modify") { $0[0] }
     add("Ghost.wrappedValue.modify") { call in
       call.machine.ghosts?.noteChangeInPlace(of: call.types[0])
@@ -120,11 +128,13 @@ struct Primitives {
         return result
       }
     }
+
     add("Swift.swap(_:_:)") { call in
       let (one, other) = (try call.machine.load(call[0]), try call.machine.load(call[1]))
       try call.machine.store(other, at: call[0])
       return try call.update { _ in one }
     }
+
     add("Swift._allocateUninitializedArray(_:)") {
       .tuple([try $0[0].term.literal == 0 ? .array([]) : $0.machine.allocate(), .opaque])
     }
@@ -146,7 +156,7 @@ struct Primitives {
     add("Swift.DefaultStringInterpolation.init(literalCapacity:interpolationCount:)") { _ in .text("") }
     add("Swift.DefaultStringInterpolation.appendLiteral(_:) Swift.DefaultStringInterpolation.appendInterpolation(_:)") {
       call in
-      // A value with a shape has no closure in it, so its description changes nothing.
+      // A value with a shape contains no closure, so describing it has no side effects.
       for type in call.types where type.name != "String" { _ = try call.machine.types.shape(of: type) }
       let number = call.types.first?.name == "Int" ? try? call[0].term.literal : nil
       return try call.update { .text($0.text + (number.map(String.init) ?? call[0].text)) }
@@ -166,6 +176,7 @@ struct Primitives {
         return try compare(call[0].term, call[1].term)
       }
     }
+
     // Tuples, such as a term and an index, are compared lexicographically.
     for (sign, compare) in comparisons where !["==", "!="].contains(sign) {
       term("Swift.\(sign)") { call in
@@ -177,6 +188,7 @@ struct Primitives {
         }
       }
     }
+
     term("Swift.SignedNumeric.-") {
       if $0.types[0].name == "Int" { try .number(0) - $0[0].term } else { throw $0.refusal }
     }
@@ -184,6 +196,7 @@ struct Primitives {
       guard call.types[0].name == "Int", case let number = try call[0].term else { throw call.refusal }
       return number.isAtMost(.number(0)).choose(.number(0) - number, else: number)
     }
+
     let operations: [String: Operation] = [
       "+": { $0 + $1 }, "-": { $0 - $1 }, "*": { $0 * $1 }, "/": LibraryCall.quotient,
       "%": { try $0 - LibraryCall.quotient($0, $1) * $1 },
@@ -196,12 +209,14 @@ struct Primitives {
       add("Swift.Int.\(sign)=") { call in try call.update(0) { .scalar(try operation($0.term, call[1].term)) } }
       add("Bounded.\(sign)=") { call in try call.update(0) { try call.checked(operation($0.term, call[1].term)) } }
     }
+
     for (name, index) in [("min", 0), ("max", 1)] {
       term("Swift.\(name)(_:_:)") { call in
         try call.requireNumber(call.types[0])
         return try call[0].term.isAtMost(call[1].term).choose(call[index].term, else: call[1 - index].term)
       }
     }
+
     add("Bounded.init(_:) Bounded.init(integerLiteral:) ID.init(_:) ID.init(integerLiteral:)") {
       try $0.checked($0[0].term)
     }
@@ -209,6 +224,7 @@ struct Primitives {
     add("Swift.Int.init(_:)") {
       if $0.callee.text.includes("(DistCheckLanguage.Bounded<") { $0[0] } else { throw $0.refusal }
     }
+
     term("Bounded.min") { try $0.bounds.lower }
     term("Bounded.max") { try $0.bounds.upper }
     term("Bounded.count ID.count") { try $0.ownSort.size! }
@@ -216,6 +232,7 @@ struct Primitives {
       if call.machine.isListingProperties, try call.ownSort.bounds == nil { return .opaque }
       return .scalar(try call[0].term - call.bounds.lower)
     }
+
     term("Bounded.next ID.next") { try $0.neighbour(.next) }
     term("Bounded.previous ID.previous") { try $0.neighbour(.previous) }
     term("ID.isBetween(_:and:)") { call in
@@ -246,6 +263,7 @@ struct Primitives {
     add("Subset.init(where:)") { call in
       .table(try call.tabulate(call.machine.types.finite(call.types[0])) { try call.machine.call(call[0], [$0]) })
     }
+
     term("Subset.contains(_:) ValueSet.contains(_:)") { try $0[1].table.contains($0[0]) }
     for (name, isIn) in [("insert", Term.yes), ("remove", .no)] {
       add("Subset.\(name)(_:) ValueSet.\(name)(_:)") { call in
@@ -254,6 +272,7 @@ struct Primitives {
     }
     add("Subset.removeAll()") { try $0.update { $0.mapped { _ in .no } } }
     add("Subset.complement") { $0[0].mapped { !$0 } }
+
     let algebra: [(String, String, @Sendable (Term, Term) -> Term)] = [
       ("union", "formUnion", { $0 | $1 }), ("intersection", "formIntersection", { $0 & $1 }),
       ("subtracting", "subtract", { $0 & !$1 }),
@@ -264,6 +283,7 @@ struct Primitives {
         try call.update { .table(try $0.table.combined(with: call[0].table, combine)) }
       }
     }
+
     // Each relation holds if no element has the membership `own` in the receiver and `other` in the argument.
     for (name, own, other) in [
       ("isSubset(of:)", Term.yes, Term.no), ("isSuperset(of:)", .no, .yes), ("isDisjoint(with:)", .yes, .yes),
@@ -274,6 +294,7 @@ struct Primitives {
         }
       }
     }
+
     term("Subset.isMajority") { call in
       let set = try call[0].table
       return try !(Term.number(2) * set.count()).isAtMost(
@@ -287,6 +308,7 @@ struct Primitives {
     add("ValueSet.makeIterator()") { .unordered(try $0[0].table, .one) }
     add("Network.makeIterator()") { try SymbolicNetwork($0[0]).sequence }
     add("Swift.Collection.makeIterator()") { try $0.sequence($0[0]) }
+
     add("Swift.Sequence.forEach(_:)") { call in
       try call.forEach { _ = try call.machine.call(call[0], [$0]) }
       return .nothing
@@ -300,6 +322,7 @@ struct Primitives {
       }
       return try machine.load(result)
     }
+
     add("Swift.Sequence.map(_:) Swift.Collection.map(_:)") { call in
       guard case .array = call[1] else { return try call.image(dropsNil: false) }
       return .array(
@@ -311,12 +334,14 @@ struct Primitives {
         })
     }
     add("Swift.Sequence.compactMap(_:)") { try $0.image(dropsNil: true) }
-    // An array in the order of its set can stand for that set.
+
+    // An array whose elements are in the order of its set can be represented by that set.
     add("Swift.Sequence.filter(_:) Swift._ArrayProtocol.filter(_:)") { call in
       if case .entries = try call.sequence(call[1]) { throw call.refusal }
       guard case .unordered(_, let copies) = try call.sequence(call[1]) else { return .table(try call.select(call[1])) }
       return .unordered(try call.select(call[1]), copies)
     }
+
     for (name, binder) in [
       ("Sequence.first(where:)", Term.Binder.least), ("BidirectionalCollection.last(where:)", .greatest),
       ("Collection.first", .least), ("BidirectionalCollection.last", .greatest),
@@ -331,6 +356,7 @@ struct Primitives {
           binder, of: call["where"] == nil ? call.members(call[0]) : call.select(call[1], stops: true))
       }
     }
+
     term("Subset.isEmpty ValueSet.isEmpty Swift.Collection.isEmpty") { try $0.members($0[0]).isEmpty }
     term("Subset.count ValueSet.count Swift.Array.count") { try $0.set(of: $0[0]).count($0[0].copies) }
     term("Swift.Sequence.contains(where:) Map.contains(where:) ValueSet.contains(where:)") {
@@ -339,6 +365,7 @@ struct Primitives {
     term("Swift.Sequence.allSatisfy(_:) Map.allSatisfy(_:) ValueSet.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]) }
     term("Swift.Sequence.count(where:)") { try $0.select($0[1]).count($0.sequence($0[1]).copies) }
     term("Map.count(where:)") { try $0.select($0[1]).count() }
+
     term("Swift.Sequence.contains(_:)") { call in
       if case .entries(let log) = try call.sequence(call[1]) {
         let entry = try call.machine.types.equatable(call.types[0].arguments[1])
@@ -366,11 +393,13 @@ struct Primitives {
     add("Map.subscript") { try $0[1].table[$0[0]] }
     add("Map.subscript.setter") { call in try call.update { .table(try $0.table.setting(call[1], to: call[0])) } }
     add("Map.keys(where:)") { .table(try $0.select($0[1])) }
+
     @Sendable func has(_ call: LibraryCall, _ value: Symbolic) throws -> Term {
       let map = try call.arguments.last!.table
       return try map.key.some { try call.machine.types.equatable(call.types[2]).equal(map[$0], value) }
     }
     term("Map.contains(_:)") { try has($0, $0[0]) }
+
     for (name, binder) in [("min", Term.Binder.least), ("max", .greatest)] {
       add("Map.\(name)") { call in
         try call.requireNumber(call.types[2])
@@ -406,18 +435,21 @@ struct Primitives {
         call.baseName == "Transport.loses"
           ? number & 1 != 0 : number & 2 != 0 && !Shape.transports[number].hasPrefix("growing"))
     }
+
     add("Packet.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
     add("Network.init(_:)") { call in
       let transport = try call[0].term
       call.machine.placesOfTransports[transport] = call.machine.placesOfTransports[transport] ?? call.place
       return try SymbolicNetwork(of: call.machine.types.shape(of: call.types[1]), transport: call[0]).value
     }
+
     term("Network.isEmpty") { try $0[0]["messages"].table.isEmpty }
     term("Network.count") { try $0[0]["messages"].table.count(SymbolicNetwork($0[0]).sequence.copies) }
     term("Network.count(where:)") { try $0.select($0[1]["messages"]).count(SymbolicNetwork($0[1]).sequence.copies) }
     term("Network.contains(_:)") { try $0[1]["messages"].table.contains($0[0]) }
     term("Network.contains(where:)") { try $0.finds(true, in: $0[1]["messages"]) }
     term("Network.allSatisfy(_:)") { try !$0.finds(false, in: $0[1]["messages"]) }
+
     add("Network.remove(_:)") { call in
       try call.updateNetwork {
         call.machine.fail(if: try !$0.messages.contains(call[0]))
@@ -427,6 +459,7 @@ struct Primitives {
     add("Network.removeAll(where:)") { call in
       try call.updateNetwork { try $0.keep(call.select(.table($0.messages), false)) }
     }
+
     add("Network.send(_:) Network.send(_:from:to:)") { call in
       let message = call["to"].map { Symbolic.record(["from": call[1], "to": $0, "body": call[0]]) } ?? call[0]
       return try call.updateNetwork { try $0.send(message) }
@@ -461,11 +494,13 @@ struct Primitives {
       add("\(builder)Optional(_:)") { $0[0]["some"].merged(if: try $0[0].isPresent, else: .array([])) }
       add("\(builder)Either(first:) \(builder)Either(second:)") { $0[0] }
     }
+
     add("Action.init(…) On(…) Assume.init(_:file:line:holds:)") { .declared($0) }
     add("Action.by(_:) Action.fair(…) Action.tick()") { call in
       call.ignoreClosures()
       return call.arguments.last!
     }
+
     add("Specification.assumptions Specification.properties") { _ in .array([]) }
     term("Specification.constraint(_:)") { _ in .yes }
     add("Specification.initial") { call in

@@ -1,4 +1,4 @@
-/// How the values of a type are made of terms.
+/// Describes how the values of a type are built from terms.
 indirect enum Shape {
   case scalar(Sort)
   case record([(name: String, shape: Shape)])
@@ -34,7 +34,7 @@ indirect enum Shape {
     }
   }
 
-  /// The tag of the case whose payload is a field; nil if the field is no payload.
+  /// The tag of the enum case whose payload is the given field. Nil if the field is not a payload.
   func tag(of field: String) -> Int? {
     if case .choice(let cases) = self { cases.firstIndex { $0.name == field } } else { nil }
   }
@@ -47,7 +47,7 @@ indirect enum Shape {
   var sort: Sort? { (try? generic().variables).flatMap { $0.count == 1 ? $0[0].sort : nil } }
   var size: Term? { sort == .boolean ? .number(2) : sort?.size }
 
-  /// A value that is made of new variables, for a key or a parameter.
+  /// A value built from new variables, for use as a key or a parameter.
   func generic() throws -> (variables: [Term], value: Symbolic) {
     switch self {
     case .scalar(let sort) where sort != .integer:
@@ -95,12 +95,13 @@ indirect enum Shape {
     }
   }
 
-  /// A formula which says that the variables of a generic value are blank where they mean nothing.
+  /// The condition that the unused variables of a generic value, such as the payloads of other cases, have their
+  /// cleared values.
   func isCleared(_ value: Symbolic, _ variables: [Term]) throws -> Term {
     .all(zip(variables, try terms(of: value)).map { $0.equals($1) })
   }
 
-  /// A value that is made of new functions, as a state is.
+  /// A value built from new uninterpreted functions, such as a symbolic state.
   func unknown(_ name: String, under keys: [Term] = [], symbols: inout [Symbol]) throws -> Symbolic {
     switch self {
     case .scalar(let sort):
@@ -145,7 +146,7 @@ indirect enum Shape {
     }
   }
 
-  /// A formula which says that some value of the shape passes a test.
+  /// The condition that some value of this shape passes a test.
   func some(_ test: (Symbolic) throws -> Term) throws -> Term {
     let (variables, value) = try generic()
     return .exists(variables, try test(value))

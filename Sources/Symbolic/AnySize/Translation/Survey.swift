@@ -1,17 +1,18 @@
 /// Collects all obstacles of a specification that is refused.
 ///
-/// A second translation goes on after each refusal, with made-up values. Its formulas mean nothing, and are dropped.
+/// A second translation continues after each refusal, using placeholder values. Its formulas are meaningless, and are
+/// discarded.
 final class Survey {
   private(set) var obstacles: [Refusal] = []
 
   func add(_ refusal: Refusal) {
-    // A value that cannot be followed is most likely a made-up one.
+    // An unusable value is most likely a placeholder from an earlier refusal, so it is not reported.
     if refusal.reason != Symbolic.unusable.reason { obstacles.append(refusal) }
   }
 }
 
 extension Machine {
-  /// Runs some code. In a survey, a refusal is noted, and gives the substitute.
+  /// Runs some code. During a survey, a refusal is recorded and `substitute` is returned instead.
   ///
   /// - Parameter isDeclaration: Whether the code is a whole action or property.
   func recovering<Value>(
@@ -21,13 +22,13 @@ extension Machine {
     let known = survey.obstacles.count
     do { return try body() } catch var refusal as Refusal where !isStopped() && (isDeclaration || !refusal.endsSurvey) {
       refusal.place = refusal.place ?? place
-      // An obstacle within the code may have caused this one.
+      // If the code has already recorded an obstacle, that obstacle may have caused this refusal.
       if survey.obstacles.count == known { survey.add(refusal) }
       return substitute()
     }
   }
 
-  /// The condition of a branch. A survey and a listing take both ways where it is not known.
+  /// The condition of a branch. If it is unknown, a survey or a model listing takes both branches.
   func condition(_ value: Symbolic) throws -> Term {
     try types.survey == nil && modelListing == nil ? value.term : (try? value.term) ?? .variable(.boolean)
   }

@@ -1,4 +1,4 @@
-/// A value of a specification while it runs on formulas.
+/// A value of a specification during symbolic execution.
 indirect enum Symbolic {
   case scalar(Term)
   /// A struct or a tuple. An enum has its tag under `#`, and each payload that it may have under the name of its case.
@@ -12,18 +12,18 @@ indirect enum Symbolic {
   case closure(Closure)
   case address(cell: Int, path: [String])
   case type(SwiftType)
-  /// A string, with ``unknownText`` for each part that is not followed.
+  /// A string, with ``unknownText`` in place of each part that is not tracked.
   case text(String)
   case keyPath([String], to: SwiftType)
   /// An action, a property or an assumption.
   case declared(LibraryCall)
   /// The sequence of all maps of a type.
   case allMaps(Shape)
-  /// An argument that a call of the library has left out.
+  /// A default argument that a library call has omitted.
   case defaulted
-  /// A value that is not followed. Code can pass the value on, but any other use is refused.
+  /// A value that is not tracked. Code can pass the value on, but any other use is refused.
   case opaque
-  /// Memory that nobody will read.
+  /// Memory that will never be read.
   case undefined
 
   static let unknownText: String = "\u{FFFC}"
@@ -74,7 +74,7 @@ indirect enum Symbolic {
     }
   }
 
-  /// Combines two values term by term. The closure also gets variables for the keys under which the terms lie.
+  /// Combines two values term by term. The closure also receives the variables for the keys of any enclosing tables.
   func zipped(with other: Symbolic, under keys: [Term] = [], _ combine: (Term?, Term?, [Term]) throws -> Term) rethrows
     -> Symbolic
   {
@@ -97,7 +97,7 @@ indirect enum Symbolic {
     }
   }
 
-  /// - Parameter change: A function that leaves the variables of tables alone.
+  /// - Parameter change: Transforms each term. It must not change the variables of tables.
   func mapped(_ change: (Term) throws -> Term) rethrows -> Symbolic {
     switch self {
     case .scalar(let term): .scalar(try change(term))
@@ -127,20 +127,21 @@ struct Closure {
   var callee: Callee
   var types: [SwiftType] = []
   var captured: [Symbolic] = []
-  /// Whether `types` has the arguments of a conforming type, which stand for the first substitution of the call.
+  /// Whether `types` already holds the arguments of a conforming type, which replace the first substitution of the
+  /// call.
   var knowsSelf: Bool = false
 }
 
-/// The open choices of a formula: the parameters of an action, or the variables of the loops that list initial states.
+/// The free choices in a formula: the parameters of an action, or the variables of the loops that list initial states.
 struct Unknowns {
   var variables: [Term] = []
   var functions: [Symbol] = []
-  /// True for exactly one of the choices that stand for the same values.
+  /// A condition that is true for exactly one of the choices that represent the same values.
   var isCleared: Term = .yes
 
   var isEmpty: Bool { variables.isEmpty && functions.isEmpty }
 
-  /// Adds a value of a shape.
+  /// Adds unknowns for a new value of the given shape, and returns that value.
   mutating func choose(_ shape: Shape) throws -> Symbolic {
     if case .map = shape { return try shape.unknown("chosen", symbols: &functions) }
     let (fresh, value) = try shape.generic()

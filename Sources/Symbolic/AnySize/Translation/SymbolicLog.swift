@@ -1,6 +1,6 @@
-/// A log as a length and a function from indices to entries. The entries beyond the length mean nothing.
+/// A log, represented as a length and a function from indices to entries. Entries beyond the length are meaningless.
 ///
-/// Quantified indices are only compared. A solver would instantiate a formula about `index - 1` without end.
+/// Quantified indices are only compared, because a solver would instantiate a formula about `index - 1` forever.
 struct SymbolicLog {
   var count: Term
   var entries: Table

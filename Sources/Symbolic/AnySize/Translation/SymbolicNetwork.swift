@@ -1,7 +1,7 @@
 /// An unordered or growing network without a capacity.
 ///
-/// The network keeps the set of its messages beside their numbers of copies, so a query about membership needs no
-/// arithmetic. A growing network has each message once, and ignores the numbers.
+/// The network stores both its set of messages and the number of copies of each, so a query about membership needs no
+/// arithmetic. A growing network holds each message only once, and ignores the numbers.
 struct SymbolicNetwork {
   private(set) var messages: Table
   private var copies: Table
@@ -35,7 +35,8 @@ struct SymbolicNetwork {
     copies = try Table(message) { _ in .scalar(.number(0)) }
   }
 
-  /// The numbers of copies in an unknown state, which agree with the set of messages for all values of the unknowns.
+  /// The numbers of copies in an unknown state, constrained to agree with the set of messages for all values of the
+  /// unknowns.
   static func copies(of messages: Symbolic, unknown numbers: Symbolic) -> Symbolic {
     messages.zipped(with: numbers) { isThere, number, _ in
       isThere!.choose(number!.isAtMost(.number(0)).choose(.number(1), else: number!), else: .number(0))
@@ -66,7 +67,7 @@ struct SymbolicNetwork {
   mutating func keep(_ kept: Table) throws {
     defer { messages = kept }
     if isGrowing { return }
-    // An absent message has no copies anyway. Without the test of membership, a loop can remove messages in any order.
+    // An absent message has no copies anyway. Dropping the membership test lets a loop remove messages in any order.
     copies = try Symbolic.table(kept).zipped(with: .table(copies)) { isKept, number, keys in
       isKept!.replacing(try messages.at(keys).term, by: .yes).choose(number!, else: .number(0))
     }.table

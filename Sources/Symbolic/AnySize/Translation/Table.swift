@@ -1,4 +1,4 @@
-/// A map as a function of its key. A set is a map to truth values.
+/// A map, represented as a function of its key. A set is a map to Booleans.
 struct Table {
   let key: Shape
   /// A variable for each term of a key.
@@ -14,7 +14,8 @@ struct Table {
     let isThere = Term.all(zip(fresh, terms).map { $0.equals($1) })
     let body = value.zipped(with: at(fresh)) { new, old, _ in
       guard let new, let old else { return new ?? old! }
-      // A part that is read at the key and written back must stay the same term, to be recognised as unchanged.
+      // A part that is read at the key and written back must remain the same term, so that it is recognised as
+      // unchanged.
       let read = old.substituting(fresh, by: terms)
       return isThere.choose(read.parts.isEmpty ? new : new.replacing(read, by: old), else: old)
     }
@@ -38,7 +39,7 @@ extension Table {
 
   var isEmpty: Term { get throws { try !key.some(contains) } }
 
-  /// The number of elements of a set, if their copies are known.
+  /// The number of elements in a set, counting each as often as `copies` says. Throws if that is unknown.
   func count(_ copies: Copies = .one) throws -> Term {
     let (variables, element) = try key.generic()
     if case .one = copies, key.size != nil { return .bind(.count, variables[0], try at(variables).term) }
@@ -46,7 +47,8 @@ extension Table {
     return .sum(variables, where: try contains(element), of: rounds)
   }
 
-  /// The multiplicity of an element that is made of variables. Payloads of other cases must not count it twice.
+  /// The multiplicity of an element that is built from variables. The unused payloads of other cases must not cause it
+  /// to be counted more than once.
   func rounds(of element: Symbolic, _ variables: [Term], _ copies: Copies) throws -> Term? {
     let isCleared = try key.isCleared(element, variables)
     return switch copies {
@@ -57,7 +59,7 @@ extension Table {
   }
 }
 
-/// How often each element of a set is in a sequence.
+/// How often each element of a set occurs in a sequence.
 enum Copies {
   case one, unknown
   case counted(Table)

@@ -1,6 +1,6 @@
-/// All instances of an action, or some initial states.
+/// A transition that represents all instances of an action, or a group of initial states.
 struct Transition {
-  /// Nil for initial states.
+  /// The name of the action, or nil for initial states.
   var name: String?
   var unknowns: Unknowns
   var isTaken: Term
@@ -18,6 +18,7 @@ extension Transition {
     guard !action.title.contains(Symbolic.unknownText) else {
       throw Refusal("the name of this action is computed; write a literal, and give the action a parameter with for:")
     }
+
     let (machine, usual) = (action.machine, ["finding", "fairness", "fault", "file", "line", "when", "then"])
     let labels = action.callee.labels.dropFirst().filter { !usual.contains($0) }
     var arguments: [Symbolic] = []
@@ -42,6 +43,7 @@ extension Transition {
       default: throw action.refusal
       }
     }
+
     let isOffered = isTaken
     machine.ghosts?.beginAction()
     let failure = try machine.pure {
@@ -54,6 +56,7 @@ extension Transition {
       _ = try machine.assuming(isEnabled) { try machine.call(effect, [address] + arguments) }
       next = try machine.load(address)
     }.failure
+
     succeeds = !failure.certain
     if let ghosts = machine.ghosts {
       try ghosts.refuseInfluence(onGuard: isTaken, orState: next, at: action.place)
@@ -61,12 +64,14 @@ extension Transition {
       succeeds = !excluded
       if excluded != failure.possible { next = try ghosts.saturated(next) }
     }
+
     isTaken = isTaken & succeeds
     mayFail = mayFail | isOffered & failure.possible
     narrow()
   }
 
-  /// Fixes the case of a message where the guard accepts only one, which drops the other cases from the formulas.
+  /// If the guard accepts only one case of a message, fixes the tag to that case. This removes the other cases from the
+  /// formulas.
   private mutating func narrow() {
     for tag in unknowns.variables {
       guard case .tag = tag.sort else { continue }
@@ -78,32 +83,36 @@ extension Transition {
     }
   }
 
-  /// The parameter of an `each:`.
+  /// Chooses the parameter of an action that is declared with `each:`.
   private mutating func choose(among elements: Symbolic, _ type: SwiftType, _ action: LibraryCall) throws -> Symbolic {
     if type.name == "Optional" {
       isTaken = try isTaken & elements.isPresent
       return elements["some"]
     }
+
     if action.libraryName(of: type) == "Log", case let log = try SymbolicLog(elements) {
       let index = try unknowns.choose(log.entries.key).term
       isTaken = isTaken & log.has(index)
       return log[index]
     }
+
     guard ["Subset", "ValueSet", "Network"].contains(type.name) else {
       throw Refusal(
         "each: over a \(type.name) is not covered; use a Subset, a ValueSet, a Log, a Network or an optional")
     }
+
     let set = try action.members(elements, of: type)
     let element = try unknowns.choose(set.key)
     isTaken = try isTaken & set.contains(element)
     return element
   }
 
-  /// - Returns: The arguments of the closures of an `On`.
+  /// - Returns: The arguments for the closures of an `On` action.
   private mutating func receiveCase(_ action: LibraryCall, at path: [String]) throws -> [Symbolic] {
     let (machine, hasPacket) = (action.machine, action.callee.text.includes("DistCheckLanguage.Packet<"))
     let payload = try action.types.dropFirst(hasPacket ? 4 : 3).map { try unknowns.choose(machine.types.shape(of: $0)) }
     var message = payload.isEmpty ? action[2] : try machine.pure { try machine.call(action[2], payload) }.result
+
     var given: Set<Term> = []
     _ = Symbolic.tuple(payload).mapped { given.insert($0).memberAfterInsert }
     _ = try message.mapped {
@@ -113,6 +122,7 @@ extension Transition {
         throw action.refusal
       }
     }
+
     if hasPacket, case let node = try machine.types.shape(of: action.types[2]) {
       message = .record(["from": try unknowns.choose(node), "to": try unknowns.choose(node), "body": message])
     }

@@ -1,4 +1,4 @@
-/// Some formulas, and the text that the solver gets for them.
+/// A list of formulas, and the SMT-LIB text that the solver receives for them.
 struct Query {
   let formulas: [Term]
   let encoding: Encoding
@@ -10,7 +10,7 @@ struct Query {
     script = encoding.script(formulas)
   }
 
-  /// The query without the named assertions that are not in an unsatisfiable core.
+  /// The query reduced to an unsat core, without the named assertions that are not in that core.
   func reduced(to core: [Substring]) -> Query {
     var reduced = self
     reduced.script = encoding.script { core.contains($0[...]) }
@@ -18,10 +18,10 @@ struct Query {
   }
 }
 
-/// Tests the fact on which an answer "unsat" relies: every finite structure satisfies the axioms of the query, and gives the text of
-/// each formula the value of that formula.
+/// Tests the assumption behind an "unsat" answer: every finite structure satisfies the query's axioms, and the text of
+/// each formula has the same value as the formula itself.
 package final class QueryValidation {
-  /// A piece of text, and the term whose value it must have.
+  /// A piece of the query's text, and the term whose value it must have.
   private struct Check {
     var subject: String
     var term: Term
@@ -33,13 +33,15 @@ package final class QueryValidation {
   /// The sizes at which some formula was too large to evaluate.
   package private(set) var incomplete: Set<Sizes> = []
   private let isStopped: () -> Bool
-  /// The formulas whose binders were compared one by one.
+  /// The formulas whose binders have already been compared individually.
   private var dissected: Set<Term> = []
-  /// The large formulas that were tried once. Most queries of a proof have the same premises.
+  /// The expensive formulas that have been tried once and are not repeated. Most queries of a proof share the same
+  /// premises.
   private var costly: [Sizes: Set<Term>] = [:]
   private var seed: Int = 0
 
-  /// The limit for one check, and the work after which a query gets no further structure, in values of bound variables.
+  /// The work limit for one check. After `enoughWork`, a query is not tried in any further structure. Both count values
+  /// of bound variables.
   private static let fuel: Int = 50_000
   private static let enoughWork: Int = 2000
   private static let mostStructures: Int = 6
@@ -72,7 +74,8 @@ package final class QueryValidation {
       }
       let formula = query.formulas[index]
       checks.append(Check(subject: "a formula", term: formula, value: try interpreter.compile(text)))
-      // A whole formula is nearly always false in a random structure, whatever its parts are.
+      // A whole formula is nearly always false in a random structure, whatever its parts are, so check its binders
+      // separately too.
       for binder in dissected.insert(formula).inserted ? query.encoding.binders[index] : [] {
         let variables = query.encoding.parameters(of: binder).map { ($0, ScriptInterpreter.Variable()) }
         let scope = Dictionary(variables.map { (query.encoding.text($0), $1) }) { $1 }
@@ -86,14 +89,16 @@ package final class QueryValidation {
   /// - Returns: The fuel that the checks have used.
   private func run(_ checks: [Check], of query: Query, in world: RandomStructure) throws -> Int {
     let structure = world.structure
-    // A structure keeps a set in one word.
+    // A structure stores a set in a single word, so larger sets cannot be checked.
     for case .set(let element) in query.encoding.sorts.keys where structure.values(of: element).count > 62 {
       incomplete.insert(structure.sizes)
       return Self.enoughWork
     }
+
     for constant in Set(query.formulas.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
       structure.variables[constant] = world.value(of: constant.sort)
     }
+
     var work = 0
     for check in checks where !isStopped() && costly[structure.sizes]?.contains(check.term) != true {
       structure.fuel = incomplete.contains(structure.sizes) ? Self.enoughWork : Self.fuel
@@ -102,11 +107,13 @@ package final class QueryValidation {
         variable.value = world.value(of: term.sort)
         structure.variables[term] = variable.value
       }
+
       let agrees = structure[check.term] == check.value()
       work += fuel - structure.fuel
       if check.term != .yes, structure.fuel < fuel - Self.enoughWork {
         costly[structure.sizes, default: []].insert(check.term)
       }
+
       if structure.fuel < 0 {
         incomplete.insert(structure.sizes)
       } else if !agrees {

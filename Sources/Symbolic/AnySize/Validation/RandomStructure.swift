@@ -4,7 +4,8 @@ import DistCheckRuntime
 final class RandomStructure {
   let structure: Structure
   private var random: RandomSource
-  /// The probability of a true atom, in eighths. Universal formulas are true only where nearly all atoms agree.
+  /// The probability that an atom is true, in eighths. It varies because universal formulas are true only if nearly all
+  /// atoms agree.
   private let truthRate: Int
 
   init(_ sizes: Sizes, seed: Int) {
@@ -14,7 +15,7 @@ final class RandomStructure {
     structure.draw = { [unowned self] in value(of: $0) }
   }
 
-  /// An unbounded number stays near the sizes, where it can equal a count.
+  /// The values of a sort. Unbounded integers are kept close to the sizes, so that they can equal a count.
   func values(of sort: Sort) -> Range<Int> { sort == .integer ? -1..<5 : structure.values(of: sort) }
 
   func value(in range: Range<Int>) -> Int { range.lowerBound + random.below(range.count) }

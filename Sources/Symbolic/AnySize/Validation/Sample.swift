@@ -5,7 +5,7 @@ package struct Sample {
   package let sizes: Sizes
   /// Whether a search has explored all states, and found no violation.
   package let holds: Bool
-  /// Whether a search has ended without a failure of the specification, complete or not.
+  /// Whether a search has ended without an evaluation error, even if it was incomplete.
   package let isSearched: Bool
   package let json: JSON
   /// The notes about this model that every report of a proof includes.
@@ -19,12 +19,12 @@ package struct Sample {
   }
 }
 
-/// The formulas are not what the compiled code does.
+/// An error that means that the formulas disagree with the compiled code.
 package struct Disagreement: Error {
   package let subject: String
 }
 
-/// Compares formulas with a sample.
+/// Compares the formulas with a sample of the compiled code's states and steps.
 package final class Validation {
   private let (system, sample, structure): (GenericSystem, Sample, Structure)
   /// The actions that the code takes from a reached state.
@@ -33,12 +33,13 @@ package final class Validation {
   private var reached: [[Symbol: [[Int]: Int]]] = []
   private var isRefuted: [Term: Bool] = [:]
 
-  /// Nil if the sizes are too large for a comparison.
+  /// Returns nil if the sizes are too large for a comparison, or if it is stopped.
   package init?(_ system: GenericSystem, _ sample: Sample, isStopped: () -> Bool) throws {
     (self.system, self.sample, structure) = (system, sample, Structure(sample.sizes))
     guard system.allows(sample.sizes) else { throw Disagreement(subject: "the assumptions") }
     extent = Int(min(100_000, structure.extent(of: system.shape, isSparse: true)))
     guard extent < 100_000 else { return nil }
+
     let initial = sample.json["initial"].array
     let isDone = try withFuel {
       try compare(
@@ -46,6 +47,7 @@ package final class Validation {
         areAll: sample.json["initialCount"].integer == initial.count)
     }
     guard isDone else { return nil }
+
     let start = ContinuousClock.now
     for (index, entry) in sample.json["states"].array.enumerated() {
       // Each action that the sample takes is compared at least once.
@@ -56,7 +58,8 @@ package final class Validation {
     }
   }
 
-  /// - Returns: Whether the fuel was enough. Otherwise the values mean nothing, and so does a disagreement.
+  /// - Returns: Whether there was enough fuel. If not, the computed values are meaningless, and any disagreement is
+  ///   ignored.
   private func withFuel(_ body: () throws -> Void) throws -> Bool {
     structure.fuel = 3_000_000
     do { try body() } catch is Disagreement where structure.fuel < 0 {}
@@ -92,6 +95,7 @@ package final class Validation {
         throw Disagreement(subject: "\"\(claim.name)\" in \(entry["state"])")
       }
     }
+
     let steps = Dictionary(grouping: entry["steps"].array) { $0["action"].string ?? "" }
     if entry["isReached"] == true { taken.formUnion(steps.keys) }
     for name in Set(system.transitions.compactMap(\.name) + steps.keys).sorted() {
@@ -100,17 +104,20 @@ package final class Validation {
     }
   }
 
-  /// The formulas must allow each real step. With `areAll`, they may allow other steps only where a trap can occur.
+  /// Checks that the formulas allow each real step. If `areAll` is true, they may allow other steps only where a trap
+  /// can occur.
   private func compare(_ name: String?, from state: JSON?, to steps: [JSON], areAll: Bool) throws {
     var real: [[Int]: JSON] = [:]
     for step in steps {
       try load(step["state"])
       real[try structure.numbers(of: system.state, system.shape)] = step["holds"]
     }
+
     var missing = Set(real.keys)
     var disagreement: Disagreement {
       Disagreement(subject: name.map { "the action \($0) in \(state!)" } ?? "the initial states")
     }
+
     try state.map(load)
     for (index, transition) in system.transitions.enumerated()
     where transition.name == name && (name == nil || structure.holds(system.constraint)) {
@@ -126,6 +133,7 @@ package final class Validation {
         }
       }
     }
+
     guard missing.isEmpty else { throw disagreement }
   }
 

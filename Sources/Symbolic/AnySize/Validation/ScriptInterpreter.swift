@@ -1,7 +1,9 @@
-/// Evaluates the text of a query in a finite structure, in which each unknown function has the meaning that `Encoding` intends.
+/// Evaluates the text of a query in a finite structure, in which each uninterpreted function has the meaning that
+/// `Encoding` intends.
 ///
-/// A quantifier over `Int` goes one beyond both ends of its variable's range, so a missing bound shows. A universal quantifier
-/// occurs only in axioms and never negated, and so can try only a sample of its values: a true axiom stays true.
+/// A quantifier over `Int` also tries one value beyond each end of its variable's range, which exposes a missing bound.
+/// A universal quantifier occurs only in axioms, and is never negated. It can therefore try just a sample of its
+/// values, since a true axiom stays true.
 final class ScriptInterpreter {
   typealias Value = () -> Int
   final class Variable { var value: Int = 0 }
@@ -65,6 +67,7 @@ final class ScriptInterpreter {
     func fold(_ operation: Term.Operator) -> Value {
       { operands.dropFirst().reduce(operands[0]()) { Int(clamping: operation.apply($0, $1())) } }
     }
+
     switch (name, operands.count) {
     case ("not", 1): return { 1 - operands[0]() }
     case ("and", 1...): return truth { operands.allSatisfy { $0() != 0 } }
@@ -80,13 +83,13 @@ final class ScriptInterpreter {
     case ("+", 2...): return fold(.add)
     case ("*", 2): return fold(.multiply)
     case ("div", 2): return fold(.divide)
-    // The magnitude of the least integer, which follows a minus sign.
+    // The magnitude of `Int.min`, which appears after a minus sign.
     case ("9223372036854775808", 0): return { .min }
     default: return nil
     }
   }
 
-  /// No function calls itself, so each variable needs only one cell.
+  /// Compiles the body of a function. No function is recursive, so each variable needs only one cell.
   private func function(of parameters: [SExpression], _ body: SExpression, _ scope: Scope) throws -> ([Int]) -> Int {
     let variables = parameters.map { _ in Variable() }
     let body = try compile(body, scope.merging(zip(parameters.map { $0.items[0].word }, variables)) { $1 })
@@ -109,6 +112,7 @@ final class ScriptInterpreter {
     } else {
       throw Self.unknown(name)
     }
+
     functions[name] = { [unowned self] arguments in
       if let known = results[name]?[arguments] { return known }
       let result = compute(arguments)
@@ -149,7 +153,7 @@ final class ScriptInterpreter {
         guard world.structure.spend(1) else { break }
         let values = ranges.map { range in
           defer { number /= range.count }
-          // The value below a range comes last, since it is seldom a witness.
+          // Try the value below the range last, since it is rarely a witness.
           return isSampled ? world.value(in: range) : range.lowerBound + (number + 1) % range.count
         }
         if (body(values) == 0) == isUniversal { return isUniversal ? 0 : 1 }

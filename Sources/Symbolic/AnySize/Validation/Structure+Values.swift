@@ -1,6 +1,6 @@
 import DistCheckJSON
 
-// Conversions between the compiled specification's values, which come as JSON, and the values of formulas.
+// Conversions between the compiled specification's values, which arrive as JSON, and the values of formulas.
 extension Structure {
   /// The fields of a record, or the tag and the payload of an enum.
   private func parts(of json: JSON, _ shape: Shape) throws -> [String: JSON] {
@@ -11,11 +11,13 @@ extension Structure {
     if shape.isOptional {
       return json == .null ? ["#": 0] : ["#": 1, "some": json]
     }
+
     guard let name = json.string ?? json["case"].string, let tag = shape.tag(of: name) else {
       throw Self.unreadable(json)
     }
+
     let rest = Array(json.members.dropFirst())
-    // JSON writes an optional that is present as its value.
+    // JSON encodes a non-nil optional as its wrapped value.
     let isNil = rest.map(\.key) == ["value"] && rest[0].value == .null
     let wrapped = isNil || cases[tag].shape?.isOptional != true ? nil : cases[tag].shape?.fields.last?.shape
     if case .record(let fields)? = wrapped ?? cases[tag].shape, fields.count == rest.count {
@@ -72,9 +74,10 @@ extension Structure {
     return knownKeys[table.variables]!
   }
 
-  /// About how many numbers a value has, or how many values a key can take.
+  /// The approximate number of integers that make up a value or, with `asKey`, the number of values that a key can
+  /// take.
   ///
-  /// - Parameter isSparse: Whether a network takes room only for the messages that it has.
+  /// - Parameter isSparse: Whether a network takes up space only for the messages that it contains.
   func extent(of shape: Shape, asKey: Bool = false, isSparse: Bool = false) -> Double {
     let parts = shape.fields.map { extent(of: $1, asKey: asKey, isSparse: isSparse) }
     return switch shape {
@@ -89,7 +92,7 @@ extension Structure {
     }
   }
 
-  /// Gives the functions of an unknown value their meaning.
+  /// Sets the functions of an unknown value so that it equals a concrete JSON value.
   func assign(_ json: JSON, to unknown: Symbolic, _ shape: Shape, under outer: [Int] = []) throws {
     switch shape {
     case .scalar, .transport:
@@ -134,6 +137,7 @@ extension Structure {
         try messages.key.isCleared(message, fields).choose(isThere.indicator + copies, else: .number(0))
       )
     }
+
     let row = knownRows[name]!
     var all: [Int] = []
     forEachChoice(of: row.variables[...], where: row.either) {
@@ -142,7 +146,7 @@ extension Structure {
     return [all.count] + all
   }
 
-  /// A list that is equal for equal values.
+  /// Encodes a value as a list of numbers, such that equal values give equal lists.
   func numbers(of value: Symbolic, _ shape: Shape) throws -> [Int] {
     switch shape {
     case .scalar, .transport: return [self[try value.term]]
