@@ -51,6 +51,51 @@ import Testing
     }
   }
 
+  /// The last state within the constraint is its own image under every permutation of nodes.
+  private struct Lockstep: Specification {
+    typealias Node = ID<Nodes, 3>
+    typealias Key = ID<Keys, 2>
+    struct State: Variables { var term = Node.Map(0), isWritten = Key.Map(false) }
+
+    var limit = 2
+    var node = 0
+    var startsOutside = false
+
+    var interchangeable: Interchangeable {
+      Node.self
+      Key.self
+    }
+
+    var initial: Initial<State> {
+      for key in Key.all { State(isWritten: Key.Map { $0 == key }) }
+      if startsOutside { for n in Node.all { State(term: Node.Map { $0 == n ? limit + 1 : 0 }) } }
+    }
+
+    var actions: Actions<State> {
+      Action("Time out", for: Node.self) { s, n in
+        s.term.min == s.term[n] && !(startsOutside && s.term[n] == limit)
+      } then: { s, n in
+        s.term[n] += 1
+      }
+    }
+
+    func constraint(_ s: State) -> Bool { s.term.allSatisfy { $0 <= limit } }
+    func mayStop(_ s: State) -> Bool { true }
+    var properties: Properties<State> { Always("small") { s in s.term[Node(node)] <= limit } }
+  }
+
+  @Test(arguments: [false, true], [1, 2, 3])
+  func anAsymmetryIsNoticedWithoutAnAsymmetricPredecessor(startsOutside: Bool, limit: Int) throws {
+    for node in 0..<3 {
+      let system = try Lockstep(limit: limit, node: node, startsOutside: startsOutside).lowered()
+      #expect(Checker(system).check().verdict == .violated)
+
+      let result = Checker(try system.symmetric()).check()
+      let isRefused = result.fault?.fault.message.contains("is not symmetric") ?? false
+      #expect(isRefused || result.verdict == .violated, "node \(node): \(result)")
+    }
+  }
+
   @Test func theReportNamesTheProperty() throws {
     let places = try (0..<3).map { Checker(try Terms(node: $0).lowered().symmetric()).check().fault?.place }
     #expect(places.contains("property \"small\""))

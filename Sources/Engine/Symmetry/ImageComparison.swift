@@ -31,6 +31,7 @@ struct ImageComparison {
   private let outsideConditions: UnsafeMutableBufferPointer<Unmanaged<Condition>>
   private let mask: UnsafeMutableBufferPointer<UInt64>
   private let salts: UnsafeMutableBufferPointer<UInt64>
+  /// The images that differ from the state and from each other, followed by those that repeat an earlier one.
   private let images: UnsafeMutablePointer<Image>
   /// The state, followed by its images.
   private let states: UnsafeMutablePointer<UInt64>
@@ -64,17 +65,16 @@ struct ImageComparison {
   }
 
   /// - Parameter permutations: The permutations, stored one after another in the format that `Permuter` uses.
-  func agrees(_ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int) -> Bool {
-    let count = findImages(of: state, under: permutations, count: count)
-    if count == 0 { return true }
-
+  func agrees(_ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count total: Int) -> Bool {
+    let count = findImages(of: state, under: permutations, count: total)
     let expected = evaluate(states)
     var agreesOutside = true
     if expected.isExplored {
       forEachStep(of: states) { successor, label in
         // A successor outside the constraint is never explored, so this is the only chance to compare it with its images.
+        // A permutation that leaves the state as it is can still change that successor.
         let outside = evaluateOutside(successor)
-        for index in 0..<count {
+        for index in 0..<(outside == nil ? count : total) {
           permute(successor, into: scratch, as: images[index])
           images[index].steps &+= digest(scratch, label)
           if outside != nil && evaluateOutside(scratch) != outside { agreesOutside = false }
@@ -92,7 +92,7 @@ struct ImageComparison {
     }
   }
 
-  /// Lists the images that differ from the state and from each other, and returns their number.
+  /// Lists the images, and returns the number of those that differ from the state and from each other.
   private func findImages(of state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int) -> Int
   {
     let words = mask.count
@@ -101,9 +101,16 @@ struct ImageComparison {
     for index in 0..<count {
       let identities = permutations + index * permuter.identityCount
       let image = states + (found + 1) * words
-      images[found] = Image(identities: identities, table: permuter.compiled?[identities])
-      permute(states, into: image, as: images[found])
-      if !(0...found).contains(where: { equal(states + $0 * words, image, width: words) }) { found += 1 }
+      let candidate = Image(identities: identities, table: permuter.compiled?[identities])
+      permute(states, into: image, as: candidate)
+
+      if (0...found).contains(where: { equal(states + $0 * words, image, width: words) }) {
+        let earlierRepeats = index - found
+        images[count - 1 - earlierRepeats] = candidate
+      } else {
+        images[found] = candidate
+        found += 1
+      }
     }
     return found
   }

@@ -127,7 +127,8 @@ package final class SymmetryCheck {
     return nil
   }
 
-  /// Returns a flaw if the initial states are not closed under permutation.
+  /// Returns a flaw if the initial states are not closed under permutation, or if one of them is outside the state
+  /// constraint and differs from its images. The search never explores such a state, so no later test would see it.
   package func asymmetryOfInitialStates() -> Flaw? {
     let initial = Set(system.initialStates.map { packing.pack($0) })
     for state in system.initialStates {
@@ -137,6 +138,11 @@ package final class SymmetryCheck {
           message: "the initial states are not symmetric: swapping \(describe(exchange)) in one of them gives a state "
             + "that is not initial; add the missing initial states, or remove \(name(exchange)) from `interchangeable`")
       }
+    }
+
+    isInterrupted = false
+    for state in system.initialStates where attempt({ [self] in system.isWithinConstraint(state) }) == false {
+      if let flaw = compareOrbits(state, thorough: true, seed: 0), !isInterrupted { return flaw }
     }
     return nil
   }
