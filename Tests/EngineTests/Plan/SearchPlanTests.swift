@@ -14,7 +14,7 @@ import Testing
   /// A plan decides in the order of the features, so a rule that looked ahead would be ignored.
   @Test func rulesDependOnlyOnEarlierFeatures() {
     for rule in SearchRule.all {
-      let inputs = rule.causes + [rule.condition, rule.exception].compactMap { $0 }
+      let inputs = rule.causes + [rule.condition].compactMap { $0 }
       let first = rule.features.map(\.rawValue).min() ?? -1
       #expect(inputs.allSatisfy { $0.rawValue < first }, "\(rule.reason)")
       #expect(!inputs.isEmpty || rule.circumstance != nil, "\(rule.reason)")
@@ -45,7 +45,7 @@ import Testing
     #expect(!plan(demanding: [.symmetry, .laterStart, .partialOrder]).isOn(.partialOrder))
     #expect(!plan(demanding: [.symmetry, .temporalProperties, .tables]).isOn(.tables))
     #expect(!plan(demanding: [.checkpoints, .fullStorage]).isOn(.fullStorage))
-    #expect(plan(demanding: [.distribution, .checkpoints, .fullStorage]).isOn(.fullStorage))
+    #expect(!plan(demanding: [.distribution, .checkpoints, .fullStorage]).isOn(.fullStorage))
   }
 
   @Test func onlyAnExplicitSieveRulesOutTheTables() {
@@ -97,7 +97,6 @@ import Testing
     let causes =
       rule.causes.map(\.title).joined(separator: ", ") + circumstance
       + (rule.condition.map { " together with \($0.title)" } ?? "")
-      + (rule.exception.map { ", except in a \($0.title)" } ?? "")
     let effect =
       switch rule.effect {
       case .turnsOff: "turned off"

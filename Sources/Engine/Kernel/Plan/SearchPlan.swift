@@ -81,11 +81,7 @@ package struct SearchPlan: Sendable {
     if reasons[feature] == nil { activeBits |= 1 << UInt64(feature.rawValue) }
   }
 
-  private func isInForce(_ rule: SearchRule) -> Bool {
-    let hasCondition = rule.condition.map(isOn) ?? true
-    let hasException = rule.exception.map(isOn) ?? false
-    return hasCondition && !hasException
-  }
+  private func isInForce(_ rule: SearchRule) -> Bool { rule.condition.map(isOn) ?? true }
 }
 
 /// The decision of a `SearchPlan` about one feature, in the words of a report.

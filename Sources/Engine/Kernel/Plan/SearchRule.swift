@@ -21,8 +21,6 @@ package struct SearchRule: Sendable {
   package private(set) var circumstance: SearchCircumstance?
   /// A further feature that has to be on for the rule to apply.
   package private(set) var condition: SearchFeature?
-  /// A feature that suspends the rule.
-  package private(set) var exception: SearchFeature?
   package let effect: Effect
   /// A clause that can follow "because" or a colon.
   package let reason: String
@@ -31,12 +29,11 @@ package struct SearchRule: Sendable {
 
   private init(
     _ features: [SearchFeature], with causes: [SearchFeature], if condition: SearchFeature? = nil,
-    unless exception: SearchFeature? = nil, _ effect: Effect, _ reason: String, advice: String? = nil
+    _ effect: Effect, _ reason: String, advice: String? = nil
   ) {
     self.features = features
     self.causes = causes
     self.condition = condition
-    self.exception = exception
     self.effect = effect
     self.reason = reason
     self.advice = advice
@@ -74,9 +71,7 @@ package struct SearchRule: Sendable {
       [.spilling, .checkpoints, .fullStorage, .compactStorage], with: [.lossyStorage], .refuses,
       "a lossy search keeps only hashes of states"),
     SearchRule([.fullStorage], with: [.spilling], .refuses, "spilled states are compressed"),
-    SearchRule(
-      [.fullStorage], with: [.checkpoints], unless: .distribution, .refuses,
-      "the checkpoint of a single process holds compressed states"),
+    SearchRule([.fullStorage], with: [.checkpoints], .refuses, "a checkpoint holds compressed states"),
     SearchRule([.compactStorage], with: [.fullStorage], .turnsOff, "states are stored uncompressed"),
     SearchRule(
       [.selfCheck], with: [.lossyStorage, .spilling, .checkpoints], .refuses,
