@@ -40,6 +40,7 @@ extension Run {
   private static func caseNames(_ gap: Ledger.Gap) -> [String] {
     switch gap.kind {
     case .file: ["the file"]
+    case .specification: gap.names.map { "specification \($0)" }
     case .model: gap.names
     default: gap.names.map { "property \($0)" }
     }

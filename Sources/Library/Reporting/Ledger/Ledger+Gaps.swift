@@ -5,7 +5,7 @@ extension Ledger {
   package struct Gap: Hashable, Sendable {
     package var file: String
     package var kind: Entry.Kind
-    /// The names of the models or properties. Empty if the gap is the whole file.
+    /// The names of the specifications, models or properties. Empty if the gap is the whole file.
     package var names: [String]
     package var isSkipped: Bool
     package var reason: Reason
@@ -16,6 +16,7 @@ extension Ledger {
       let subject =
         switch kind {
         case .file: "this file"
+        case .specification: "\(names.count == 1 ? "specification" : "specifications") \(list)"
         case .model: "\(names.count == 1 ? "model" : "models") \(list)"
         default: "\(names.count == 1 ? "property" : "properties") \(list)"
         }
@@ -33,7 +34,7 @@ extension Ledger {
     package var message: String {
       guard reason == .nothingToCheck else { return "\(file): \(sentence)" }
       return "\(file): nothing was checked, because all its models are nightly or only for distcheck prove; "
-        + "add --nightly, or name a model with --model"
+        + "add --nightly for nightly models, or else use distcheck prove"
     }
   }
 
@@ -44,7 +45,8 @@ extension Ledger {
     files.flatMap { file -> [Gap] in
       // A file whose models are all skipped for another shard is covered by the gap of these models.
       let isListed = file.closing != nil || file.outcome.skipReason == nil
-      let entries = (isListed ? [file] : []) + file.models + file.uncheckedProperties
+      let empty = file.parts.filter { $0.kind == .specification && $0.closing == .skipped(.noModels) }
+      let entries = (isListed ? [file] : []) + empty + file.models + file.uncheckedProperties
       let single = entries.compactMap { Self.gap(of: $0, in: file) }
 
       return single.groups { GapKey(kind: $0.kind, isSkipped: $0.isSkipped, reason: $0.reason) }.map { _, members in

@@ -47,6 +47,7 @@ extension Ledger {
     case anotherShard
     case anotherRank
     case notSimulated
+    case noModels
 
     case safetyOnly
     case fewestFaults
@@ -69,6 +70,8 @@ extension Ledger {
       // The command line or the specification says that this work is not wanted here.
       case .nightly, .onlyProved, .notNamed, .firstModelOnly, .anotherShard, .anotherRank, .notSimulated: true
       case .safetyOnly, .fewestFaults, .startsLater, .notSelected, .scenario: true
+      // A file can have a specification that is only a building block of others.
+      case .noModels: true
       // An assertion that no process reaches is true, although it says nothing.
       case .notReached: true
       // The violation or the failure has an entry of its own, which decides the exit code.
@@ -90,6 +93,7 @@ extension Ledger {
       case .anotherShard: "another shard does this part of the job"
       case .anotherRank: "the first rank reports the results"
       case .notSimulated: "simulate does not follow scenarios"
+      case .noModels: "it has no models"
       case .safetyOnly: "--safety checks only safety properties"
       case .fewestFaults: "--fewest-faults does not check Sometimes properties"
       case .startsLater: "--from does not check Sometimes properties"

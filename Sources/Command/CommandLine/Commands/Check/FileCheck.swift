@@ -72,7 +72,19 @@ struct FileCheck {
       }
       sweeps.append(searches)
     }
+
+    if prepared.share.contains(0) { skipSpecifications(missingFrom: all) }
     return sweeps
+  }
+
+  /// Enters the specifications that have no models. The abstract side of a refinement needs none, so a file that has a
+  /// refinement is exempt.
+  private func skipSpecifications(missingFrom models: [ModelRunner.Model]) {
+    let used = Set(models.flatMap { [$0.specification, $0.traits?.specification ?? $0.specification] })
+    let unused = file.specifications.map(\.name).filter { !used.contains($0) }
+    guard !unused.isEmpty, !file.sources.contains(where: { $0.source.contains("Refines(") }) else { return }
+
+    for name in unused { reporter.entry.part(.specification, name).close(as: .skipped(.noModels)) }
   }
 
   /// The models as the unoptimised build lists them. Nil if that build is not tried, or if it fails to list them.
