@@ -1,4 +1,5 @@
 import DistCheckDriver
+import DistCheckJSON
 import TestSupport
 import Testing
 
@@ -60,11 +61,20 @@ import Testing
     ("a.swift --direct-every 0", "--direct-every 0: must be at least 1"),
     ("a.swift --table-rows 0", "--table-rows 0: must be at least 1"),
     ("a.swift --timeout 1 --timeout=2", "--timeout: is given twice"),
+    ("fallacies a.swift --model a --model b", "--model: is given twice"),
+    ("outcomes a.swift --model a --model b", "--model: is given twice"),
     ("a.swift --json --json", "--json: is given twice"),
     ("a.swift --max-states 5 --max-depth 5 --max-states 6", "--max-states: is given twice"),
   ])
   func refused(line: String, message: String) throws {
     #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
+  }
+
+  @Test func everyOptionThatTakesAListCanBeRepeated() throws {
+    let commands = try #require(JSON(parsing: Command._dumpHelp()))["command"]["subcommands"].array
+    let options = commands.flatMap { $0["arguments"].array }.filter { $0["isRepeating"] == true }
+    let names = options.flatMap { $0["names"].array }.filter { $0["kind"] == "long" }.compactMap { $0["name"].string }
+    #expect(Set(names.map { "--\($0)"[...] }) == Repetitions.lists)
   }
 
   /// Each option reaches the plan, and the message names it as the user wrote it. `SearchPlanTests` covers the rules.

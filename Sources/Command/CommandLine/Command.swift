@@ -106,12 +106,12 @@ package enum Main {
 /// Rejects an option that is given twice, because one of the two values would be ignored.
 enum Repetitions {
   /// The options that can be repeated, because each occurrence adds a value.
-  private static let lists: Set<Substring> = [
+  static let lists: Set<Substring> = [
     "--model", "--witness", "--with", "--config", "--goal", "--show", "--field", "--function", "--ignore", "--line",
-    "--hidden",
+    "--hidden", "--weight", "--allow", "--scheduler", "--error", "--ignore-reply",
   ]
   /// The commands that give a verdict on a single model, which must not be mistaken for a verdict on two.
-  private static let commandsOfOneModel: Set<String> = ["prove", "verify", "drive"]
+  private static let commandsOfOneModel: Set<String> = ["prove", "verify", "drive", "fallacies", "outcomes"]
 
   static func refuse(_ arguments: some Collection<String>) throws(CommandError) {
     let lists = lists.subtracting(commandsOfOneModel.contains(arguments.first ?? "") ? ["--model"] : [])
