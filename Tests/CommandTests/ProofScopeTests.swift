@@ -4,7 +4,7 @@ import Testing
 
 /// Which runs and properties a proof covers: a ghost never restricts a run, and the report names what is left out.
 @Suite(.timed, .needs(.z3, .slow)) struct ProofScopeTests {
-  /// In the variants 1 to 7 nothing limits who is admitted, so four nodes violate "at most three". The fourth admission
+  /// In the variants 1 to 7 and 11 nothing limits who is admitted, so four nodes violate "at most three". The fourth admission
   /// overflows a ghost, in a different way in each variant. All variants share one file, to save compilations.
   private static let source = #"""
     import DistCheck
@@ -24,6 +24,7 @@ import Testing
         @Ghost var arrivals = Log<3, Node>()
         @Ghost var count = Count(0)
         @Ghost var writes = 0
+        @Ghost var free = Count(3)
       }
       func mayAdmit(_ s: State) -> Bool {
         variant == 8 ? s.count < 3 : variant == 0 || variant == 10 ? s.level < 3 : true
@@ -42,6 +43,7 @@ import Testing
           case 6: if total > 3 { s.$count.update { $0 = 3 }; s.count += 1 }
           case 7: s.arrivals.append(n); s.count += 1
           case 9: s.count += 1; s.level += 1
+          case 11: s.free -= 1
           default: s.level += 1
           }
         }
@@ -101,7 +103,7 @@ import Testing
   }
 
   /// An evaluation error ends every search in its first state, so only the induction can notice the violation.
-  @Test(arguments: 1...7) func aGhostHidesNoStepFromAProofForOneSize(variant: Int) async throws {
+  @Test(arguments: Array(1...7) + [11]) func aGhostHidesNoStepFromAProofForOneSize(variant: Int) async throws {
     let outcome = try await prove(variant: variant, "-D", "stopsSearch=true")
     #expect(outcome.code == 20 && outcome.output.contains("cannot prove \"at most three\""), "\(outcome)")
     #expect(outcome.output.contains("Admit can make it false in a step that overflows a ghost field"), "\(outcome)")
@@ -128,10 +130,10 @@ import Testing
 
   @Test func aGuardThatReadsAGhostIsRefused() async throws {
     let all = try await prove(variant: 8, "--any-size")
-    #expect(all.code == 20 && all.errors.contains(/seats.swift:23: .*a ghost field influences this action/), "\(all)")
+    #expect(all.code == 20 && all.errors.contains(/seats.swift:24: .*a ghost field influences this action/), "\(all)")
 
     let one = try await prove(variant: 8)
-    #expect(one.code == 20 && one.errors.contains(/seats.swift:23: .*it reads the ghost field count/), "\(one)")
+    #expect(one.code == 20 && one.errors.contains(/seats.swift:24: .*it reads the ghost field count/), "\(one)")
   }
 
   // MARK: Reports

@@ -10,6 +10,8 @@ package struct GhostSteps {
   private struct Ghost {
     /// The bytes of each copy of the field. The last byte is the mark, which is not 0 in an erased ghost.
     var sites: [Range<Int>]
+    /// The value of each copy while the ghost is erased, without the mark.
+    var blanks: [[Term]]
     var mark: UInt64
     var isErased: Term
   }
@@ -24,9 +26,27 @@ package struct GhostSteps {
     self.formulas = formulas
     let sites = formulas.system.layout.sites { $0 == .ghost }
     ghosts = sites.map(\.field).withoutRepetitions.enumerated().map { index, field in
-      Ghost(
-        sites: sites.filter { $0.field == field }.map { $0.offset..<$0.offset + $0.layout.size },
+      let copies = sites.filter { $0.field == field }
+      return Ghost(
+        sites: copies.map { $0.offset..<$0.offset + $0.layout.size },
+        blanks: copies.map { Self.blank(of: $0.layout, named: "\(field) at \($0.offset)", formulas.terms) },
         mark: UInt64(index + 1), isErased: formulas.terms.variable("\(field) is erased", width: 1, 0...1))
+    }
+  }
+
+  /// An erased container is empty, as in a search. An erased number can have any value, because no single value suits
+  /// both a step that counts up and one that counts down.
+  private static func blank(of ghost: Layout, named name: String, _ terms: Terms) -> [Term] {
+    var isNumber = false
+    if case .hidden(_, let shown) = ghost.kind {
+      switch shown.layout.kind {
+      case .integer, .ordinal: isNumber = true
+      default: break
+      }
+    }
+
+    return (0..<ghost.size - 1).map { byte in
+      isNumber ? terms.variable("byte \(byte) of erased \(name)", width: 8, 0...255) : terms.constant(0, 8)
     }
   }
 
@@ -77,9 +97,8 @@ package struct GhostSteps {
   private func erasing(_ chosen: [Ghost], in state: [Term]) -> [Term] {
     var bytes = state
     for ghost in chosen {
-      for site in ghost.sites {
-        for offset in site {
-          let blank = terms.constant(offset == site.last ? ghost.mark : 0, 8)
+      for (site, value) in zip(ghost.sites, ghost.blanks) {
+        for (offset, blank) in zip(site, value + [terms.constant(ghost.mark, 8)]) {
           bytes[offset] = terms.choose(ghost.isErased, blank, state[offset])
         }
       }
