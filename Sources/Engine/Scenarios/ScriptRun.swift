@@ -77,6 +77,11 @@ package final class ScriptRun {
   }
 
   private func take(_ text: String, at location: SourceLocation) {
+    // A step of a pasted counterexample names one thread, so other threads count only if that one cannot take the step.
+    let usesAliases =
+      system.actions.contains { $0.alias != nil }
+      && candidates.allSatisfy { $0.execution.successors(matching: text, usesAliases: false).isEmpty }
+
     var next: [Candidate] = []
     var indices: [[UInt64]: Int] = [:]
     for candidate in candidates {
@@ -85,7 +90,7 @@ package final class ScriptRun {
         return
       }
 
-      for (choice, state, _) in candidate.execution.successors(matching: text) {
+      for (choice, state, _) in candidate.execution.successors(matching: text, usesAliases: usesAliases) {
         guard let state else { return fail(choice, after: candidate.execution) }
         var follower = candidate
         follower.execution = GuidedExecution(candidate.execution, choice, state)

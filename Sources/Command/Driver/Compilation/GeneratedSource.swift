@@ -11,6 +11,18 @@ enum GeneratedSource {
     return text + assertions.filter { has($0.name) && !has("func \($0.name)(") }.map(shadow).joined()
   }
 
+  /// Whether the word `set` occurs before a brace or a parenthesis, as it does in every setter.
+  static func hasSetter(_ source: String) -> Bool {
+    var rest = source[...]
+    while let found = rest.first("set") {
+      let before = source[..<found.lowerBound].last ?? " "
+      rest = source[found.upperBound...]
+      let after = rest.first { !$0.isWhitespace }
+      if !before.isLetter && before != "." && (after == "{" || after == "(") { return true }
+    }
+    return false
+  }
+
   private static let assertions: [(name: String, kind: String, hasCondition: Bool, result: String)] = [
     ("assert", "assertion failure", true, "Void"), ("assertionFailure", "assertion failure", false, "Void"),
     ("precondition", "precondition failure", true, "Void"),
@@ -79,6 +91,9 @@ enum GeneratedSource {
       file.sources.contains { file in words.contains { file.source[...].has($0) } }
     }
     let traits = "leavesLines: \(has(".exit()", ".break()", ".continue()")), disconnects: \(has("disconnect("))"
+    let hasSetters =
+      has("_modify", "didSet", "willSet", "@propertyWrapper") || file.sources.contains { hasSetter($0.source) }
+    let checks = "hasSetters: \(hasSetters), asksForLines: \(has("isAt", "(at:"))"
 
     let isResized = file.specifications.contains { $0.name == sizes?.type }
     var models = ""
@@ -91,7 +106,8 @@ enum GeneratedSource {
     return """
       import DistCheck
       @main enum CheckedSpecificationMain {
-        static func main() { SpecificationProgram.declare(\(traits)); SpecificationProgram.run([
+        static func main() { SpecificationProgram.declare(\(traits)); SpecificationProgram.declare(\(checks))
+          SpecificationProgram.run([
       \((entries + others).joined())  ]\(log ?? "")) }
       }
 

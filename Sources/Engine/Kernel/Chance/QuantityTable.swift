@@ -81,7 +81,10 @@ package struct RewardTable {
   /// For each action, how often `actions` names it.
   package func counts(of all: [ActionTable]) -> [Int] {
     // A reward that names a thread's action and the shared name still counts the step once.
-    all.map { action in action.names.map { name in actions.count { $0 == name } }.max() ?? 0 }
+    all.map { action in
+      let names = action.names + [action.crashName].compactMap(\.self)
+      return names.map { name in actions.count { $0 == name } }.max() ?? 0
+    }
   }
 }
 

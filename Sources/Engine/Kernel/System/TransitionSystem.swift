@@ -235,6 +235,8 @@ public struct ActionTable {
   package var connection: Layout?
   /// Whether this is a crash before a reply, which release c4f61c70 lacked. Such actions come last.
   package var isCrashBeforeReply: Bool = false
+  /// For a crash before a reply, the name of the role's ordinary crash. `taken` and rewards count both under that name.
+  package var crashName: String?
   /// Whether release aa9174d5 also lacked this crash. Such actions come after the other crashes before a reply.
   package var isAddedCrash: Bool = false
   /// A fault that each instance injects in addition to `fault`. Both count against the fault budget.

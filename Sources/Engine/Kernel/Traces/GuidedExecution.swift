@@ -94,10 +94,11 @@ public struct GuidedExecution {
 
   package typealias Successor = (choice: Path.Choice, state: [UInt64]?, failure: String?)
 
-  package func successors(matching text: String) -> [Successor] {
+  /// - Parameter usesAliases: Whether the text can also mean an action of which it is only the second name.
+  package func successors(matching text: String, usesAliases: Bool = true) -> [Successor] {
     let pattern = TitlePattern(text)
     let shown = shownState
-    let actions = system.actions.map { $0.names.contains(where: pattern.concerns) }
+    let actions = system.actions.map { (usesAliases ? $0.names : [$0.name]).contains(where: pattern.concerns) }
     return successors(atMost: 1_000_000).filter { choice, _, _ in
       actions[choice.action] && matches(pattern, choice, in: shown)
     }

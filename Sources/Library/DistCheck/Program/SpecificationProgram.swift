@@ -94,6 +94,12 @@ public enum SpecificationProgram {
     SourceTraits.disconnects = disconnects
   }
 
+  /// Declares which code occurs in the specification's source, so that searches can leave out the checks for the rest.
+  public static func declare(hasSetters: Bool, asksForLines: Bool) {
+    SourceTraits.hasSetters = hasSetters
+    SourceTraits.asksForLines = asksForLines
+  }
+
   /// - Parameter log: The log mapping, if one was compiled with the specification.
   public static func run(_ entries: [Entry], log: LogEntry? = nil) -> Never {
     let channel = EventChannel()

@@ -28,7 +28,13 @@ extension Formula {
         }
 
         let ordinals = arguments.map(\.ordinal)
-        let each = named.map { relation == .enabled ? $0.enabledAtom(ordinals) : $0.takenAtom(ordinals, in: layout) }
+        let crashes = actions.filter {
+          relation != .enabled && $0.crashName == name
+            && $0.parameterTypes.starts(with: arguments) { $0 == $1.type }
+        }
+        let each = (named + crashes).map {
+          relation == .enabled ? $0.enabledAtom(ordinals) : $0.takenAtom(ordinals, in: layout)
+        }
         predicates.append(each.dropFirst().reduce(each[0]) { $0.or($1) })
       }
     }

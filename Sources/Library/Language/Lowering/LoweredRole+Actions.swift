@@ -133,7 +133,8 @@ extension LoweredRole {
           add(
             action, named: thread.name(of: placed), by: index, flow(of: placed, action: number, thread: index), placed)
         }
-        for (crash, flow) in crashesBeforeReply(of: placed, thread: index) {
+        for (var crash, flow) in crashesBeforeReply(of: placed, thread: index) {
+          crash.crashName = qualified(declaration.crash.name, by: nil, isUnique)
           add(crash, named: thread.name(of: placed), by: index, flow, placed)
         }
       }

@@ -67,6 +67,11 @@ extension LoweredRole {
       remark("me.\(local) is built in, and hides the local \(local) of \(name); rename the local")
     }
 
+    for line in races?.sampledConditions ?? [] {
+      remark(
+        "a race with the condition in line \(line) may go unnoticed, as it uses a computed property; give it a name")
+    }
+
     let fairness = declaration.fairness
     if fairness.strength != nil && fairness != fairness.whole {
       remark("the fairness of \(name) is for each thread of each process; .each and .together have no effect on a Role")

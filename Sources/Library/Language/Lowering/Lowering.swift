@@ -193,6 +193,7 @@ extension TransitionSystem {
     hasCorrectedHandlers =
       chooseIdleThreads(actionTables) || normalization.separatesCrashes || programs.roles.contains { $0.races != nil }
       || !pools.isEmpty && propertyTables.contains(where: \.isTemporal)
+      || SourceTraits.asksForLines && programs.roles.flatMap(\.threads).contains { $0.isHandler && $0.end == nil }
 
     describeParameter = { type in
       (try? Layout.of(type)).map { ($0, try? (type as? any Finite.Type)?.domain()) }

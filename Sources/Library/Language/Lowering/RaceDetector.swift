@@ -10,6 +10,7 @@ import DistCheckRuntime
 ///    the search starts again. So a finished search has known every such read in the states that it reached.
 /// 3. The reads inside a computed property cannot be observed. So whenever another thread writes any shared local, such a
 ///    condition is evaluated with the values before and after the write, and the two results must be equal.
+///    At the few lines where that is impossible, the known reads have to do, and the report says so.
 final class RaceDetector {
   private struct Entry {
     let condition: Condition
@@ -22,6 +23,10 @@ final class RaceDetector {
     var isRead: [Bool]
     /// Whether the condition uses a computed property.
     var isComputed: Bool = false
+    /// Whether the condition fails for some values of the locals.
+    var canFail: Bool = false
+    /// The lines at which only the reads that are known count, although the condition uses a computed property.
+    var sampledLines: UInt64 = 0
   }
 
   /// The low bits of a condition's number hold its index. The bits above them hold its role.
@@ -48,8 +53,14 @@ final class RaceDetector {
       entry.condition.reads.pointee.isKnown = RoleTable.zeros(UInt8.self, count: tableSize)
       markKnownReads(of: entry)
       tryOnSamples(index)
+      if entries[index].isComputed { entries[index].sampledLines = linesWithoutSecondEvaluation(of: entries[index]) }
     }
     fillStepTables()
+  }
+
+  /// The source lines of the conditions with which a race can go unnoticed.
+  var sampledConditions: [Int] {
+    entries.filter { $0.sampledLines != 0 && $0.isRead.contains(false) }.map(\.condition.line).withoutRepetitions
   }
 
   private var tableSize: Int { declaration.localBytes - ConditionReads.computed }
@@ -63,10 +74,31 @@ final class RaceDetector {
     threads[thread].end != nil && declaration.fields.contains { $0.layout.feature == .perRequest }
   }
 
-  private func addConditions(of thread: Int) {
+  private func jumps(of thread: Int) -> [Jump] {
     let tables = threads[thread].graph.steps.map(\.step.table.pointee)
-    let jumps = [declaration.table.pointee.starts[thread]] + tables.flatMap { [$0.next, $0.other] + $0.usableExits }
-    for jump in jumps {
+    return [declaration.table.pointee.starts[thread]] + tables.flatMap { [$0.next, $0.other] + $0.usableExits }
+  }
+
+  /// The idle line of a handler that has its own values of some locals, as a bit. These values are forgotten there.
+  private func idleLine(of thread: Int) -> UInt64 {
+    hasRequestLocals(thread) ? 1 << UInt64(threads[thread].counter(0)) : 0
+  }
+
+  /// The lines at which a condition cannot be evaluated again. A thread that came by another jump never evaluated the
+  /// condition, which may fail with its locals.
+  private func linesWithoutSecondEvaluation(of entry: Entry) -> UInt64 {
+    var reached: UInt64 = 0
+    var reachedTwice: UInt64 = 0
+    for jump in jumps(of: entry.thread) where entry.canFail {
+      let lines: UInt64 = jump.lines.filter { $0 >= 0 }.reduce(0) { $0 | 1 << UInt64($1) }
+      reachedTwice |= reached & lines
+      reached |= lines
+    }
+    return entry.lines & (idleLine(of: entry.thread) | reachedTwice)
+  }
+
+  private func addConditions(of thread: Int) {
+    for jump in jumps(of: thread) {
       var reached: [Int: UInt64] = [:]
       for decision in jump.decisions.reversed() {
         let lines: UInt64 = [decision.ifTrue, decision.ifFalse].reduce(0) { $0 | (reached[$1] ?? 1 << UInt64($1)) }
@@ -133,8 +165,8 @@ final class RaceDetector {
     table.update(repeating: entry.isComputed ? 1 : 0, count: tableSize)
 
     let byOffset = table - ConditionReads.computed
-    // If the thread has `@PerRequest` locals, any property with a setter is assumed to be one of them.
-    if hasRequestLocals(entry.thread) { byOffset[ConditionReads.wrapped] = 1 }
+    // A `@PerRequest` local looks like any other property with a setter, but no other thread can write it.
+    if hasRequestLocals(entry.thread) && !SourceTraits.hasSetters { byOffset[ConditionReads.wrapped] = 1 }
     for (local, isRead) in zip(shared, entry.isRead) {
       (byOffset + local.offset).update(repeating: isRead ? 1 : 0, count: local.layout.size)
     }
@@ -167,7 +199,10 @@ final class RaceDetector {
       let process = round % declaration.count
       var locals = Array(defaults)
       for field in declaration.fields where round > 0 && random.next() % 4 > 0 { field.sample(in: &locals, &random) }
-      guard let result = evaluate(index, for: process, with: locals) else { continue }
+      guard let result = evaluate(index, for: process, with: locals) else {
+        entries[index].canFail = true
+        continue
+      }
 
       for (local, field) in shared.enumerated() where !entries[index].isRead[local] {
         var changed = locals
@@ -191,8 +226,8 @@ final class RaceDetector {
   }
 
   private func testedLocals(of entry: Entry) -> [TestedLocal] {
-    // An idle handler has forgotten the request's own locals, so its condition cannot be evaluated again there.
-    let idle: UInt64 = hasRequestLocals(entry.thread) ? 1 << UInt64(threads[entry.thread].counter(0)) : 0
+    let idle = idleLine(of: entry.thread)
+    let lines = entry.lines & ~entry.sampledLines
 
     var tested: [TestedLocal] = []
     for (field, isRead) in zip(shared, entry.isRead) where isRead || entry.isComputed {
@@ -210,8 +245,8 @@ final class RaceDetector {
         add(at: entry.lines)
         continue
       }
-      add(at: entry.lines & idle)
-      for jump in entry.jumps { add(at: entry.lines & ~idle, TestedBranch(jump: jump, step: step)) }
+      add(at: lines & idle)
+      for jump in entry.jumps { add(at: lines & ~idle, TestedBranch(jump: jump, step: step)) }
     }
     return tested
   }

@@ -1,9 +1,15 @@
-/// Records whether the source of a specification contains certain calls, which lowering cannot see inside closures.
+/// Records whether the source of a specification contains certain code, which lowering cannot see inside closures.
 ///
-/// These calls need extra values in a state. A specification without them keeps the layout of its replay tokens and
-/// checkpoints, and its proofs need not rule out those values. The command sets these flags before it lowers anything.
+/// Such code needs extra values in a state, or extra checks. A specification without it keeps the layout of its replay
+/// tokens and checkpoints, and its proofs need not rule out those values. The command sets these flags before it lowers
+/// anything.
 package enum SourceTraits {
   /// Whether the source calls `me.exit()`, `me.break()` or `me.continue()`, which can end an otherwise endless thread.
   nonisolated(unsafe) package static var leavesLines: Bool = false
   nonisolated(unsafe) package static var disconnects: Bool = true
+  /// Whether the source may declare a setter, an observer or a property wrapper. If not, a local that has a setter and no
+  /// offset is a ``PerRequest`` local.
+  nonisolated(unsafe) package static var hasSetters: Bool = true
+  /// Whether the source may ask which line a process is at.
+  nonisolated(unsafe) package static var asksForLines: Bool = true
 }

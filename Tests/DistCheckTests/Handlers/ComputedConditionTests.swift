@@ -1,0 +1,84 @@
+import DistCheck
+import DistCheckEngine
+import DistCheckKernel
+import TestSupport
+import Testing
+
+/// Races with unnamed conditions that use computed properties.
+@Suite(.timed) struct ComputedConditionTests {
+  private struct Quota: Specification {
+    typealias Client = ID<Clients, 2>
+    struct Locals: Variables {
+      var used = 0
+      @PerRequest var value = 0
+      var isWrite: Bool { value > 0 }
+      var free: Int {
+        get { 1000 - used }
+        set { used = 1000 - newValue }
+      }
+    }
+    struct State: Variables {
+      var client = Client.Processes<NoLocals>(), server = Single.Processes<Locals>()
+      var put = Method<Single, 2, Int, Void>()
+      var warnings = 0
+    }
+
+    var testsQuota = false
+
+    var actions: Actions<State> {
+      Role(\.client) { Call("ask", to: \.put) { s, me in 60 } }
+      Role(\.server) {
+        Handle("put", \.put, into: \.value, concurrency: 2) {
+          Line("add") { s, me in me.free -= me.value }
+          if testsQuota { If({ me in me.free < 900 }) { Line("warn") { s, me in s.warnings += 1 } } }
+          Reply(to: \.put) { s, me in }
+          if !testsQuota { If({ me in me.isWrite }) { Line("audit") { s, me in s.warnings += 1 } } }
+        }
+      }
+    }
+  }
+
+  /// `isBig` fails unless there is a job. The first line is also reached without one.
+  private struct Worker: Specification {
+    struct Locals: Variables {
+      var job: Bounded<0, 3>?
+      var hasTicked = false
+      var isBig: Bool { job! > 1 }
+    }
+    struct State: Variables {
+      var node = Single.Processes<Locals>()
+      var pending: Bounded<0, 3>? = 2
+      var wasBig = false
+    }
+
+    var actions: Actions<State> {
+      Role(\.node) {
+        Routine("work") {
+          Loop {
+            Line("poll") { s, me in
+              me.job = s.pending
+              s.pending = nil
+            }
+            If({ me in me.job != nil }) {
+              Line("run") { s, me in s.wasBig = false }
+              If({ me in me.isBig }) { Line("report") { s, me in s.wasBig = true } }
+            }
+          }
+        }
+        Routine("clock") { Line("tick") { s, me in me.hasTicked = true } }
+      }
+    }
+  }
+
+  @Test func aRaceThroughASetterIsFound() throws {
+    let result = Checker(try Quota(testsQuota: true).lowered()).check()
+    #expect(result.fault?.fault.message.contains("another thread tests") == true, "\(result)")
+  }
+
+  @Test func aConditionThatCannotBeEvaluatedAgainGetsARemarkAndNoError() throws {
+    for system in [try Quota().lowered(), try Worker().lowered()] {
+      #expect(Checker(system).check().holds)
+      #expect(system.remarks.contains { $0.text.contains("may go unnoticed") })
+    }
+  }
+}
