@@ -53,6 +53,11 @@ import Testing
       static var models: Models { Model("all sizes", Count()).onlyProved() }
     }
 
+    struct Draft: Specification {
+      struct State: Variables { var isSet = false }
+      var actions: Actions<State> { Action("Set") { s in s.isSet = true } }
+    }
+
     """
 
   private static let workspace = Result {
@@ -87,6 +92,11 @@ import Testing
 
     let json = try await run("\(command) lock.swift -D isFixed=false --json")
     #expect(json.output.count(where: \.isNewline) == 1 && json.errors.contains(sentence), "\(json)")
+  }
+
+  @Test func aSpecificationWithoutModelsIsNamed() async throws {
+    let outcome = try await run("proved.swift")
+    #expect(outcome.output.contains(#"Skipped specification "Draft": it has no models."#), "\(outcome)")
   }
 
   @Test func anAssertionThatIsNeverReachedGetsNoTick() async throws {

@@ -9,7 +9,7 @@ package struct SpecificationFile: Sendable {
   private(set) var companions: [SourceFile] = []
   /// The companions in which the file itself is continued.
   private var continuations: [SourceFile] = []
-  var specifications: [Declaration]
+  package var specifications: [Declaration]
 
   /// `struct Raft<let servers: Int>: Specification`.
   package struct Declaration: Equatable, Sendable {

@@ -47,7 +47,9 @@ package final class SummaryRecorder: Recorder {
       let isOnlyModel = pathWidth == nil && file?.models.count == 1 && counts.nightly + counts.onlyProved == 0
       // The first line of a summary counts the models. The count is repeated only below longer output.
       if pathWidth == nil && file?.models.allSatisfy(\.isAsExpected) == true && unexpected.isEmpty {
-        return showFile(isOnlyModel: isOnlyModel, counts: counts)
+        showFile(isOnlyModel: isOnlyModel, counts: counts)
+        for gap in ledger.gaps where gap.reason == .noModels { write(style.yellow(gap.sentence)) }
+        return
       }
 
       showFile(isOnlyModel: isOnlyModel)

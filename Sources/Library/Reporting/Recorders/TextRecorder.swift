@@ -76,7 +76,9 @@ public final class TextRecorder: Recorder {
       head(report.specification)
       say([report.headline(style)], indent: 2)
     case .ended(let passed, let failed, let leftOut):
-      for gap in ledger.gaps where gap.reason == .firstModelOnly { say([style.yellow(gap.sentence)], indent: 0) }
+      for gap in ledger.gaps where gap.reason == .firstModelOnly || gap.reason == .noModels {
+        say([style.yellow(gap.sentence)], indent: 0)
+      }
       showCounts(passed: passed, failed: failed, nightly: leftOut)
     }
   }

@@ -93,7 +93,7 @@ package struct GhostSteps {
     return step
   }
 
-  /// The state in which each of some ghosts is erased if its variable says so, as a search would erase it.
+  /// The state in which each of the chosen ghosts is erased if its variable says so.
   private func erasing(_ chosen: [Ghost], in state: [Term]) -> [Term] {
     var bytes = state
     for ghost in chosen {

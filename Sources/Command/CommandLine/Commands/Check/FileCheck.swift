@@ -73,7 +73,7 @@ struct FileCheck {
       sweeps.append(searches)
     }
 
-    if prepared.share.contains(0) { skipSpecifications(missingFrom: all) }
+    if prepared.share.contains(0) && options.models.names.isEmpty { skipSpecifications(missingFrom: all) }
     return sweeps
   }
 

@@ -1,0 +1,12 @@
+import Testing
+
+@testable import DistCheckDriver
+
+/// The check for races relies on knowing that a source has no setter.
+struct SetterScanTests {
+  @Test(arguments: ["get { a } set { a = newValue }", "get{a}set{a=newValue}", "set\n  {", "mutating set (value) {"])
+  func aSetterIsFound(source: String) { #expect(GeneratedSource.hasSetter(source)) }
+
+  @Test(arguments: ["// a set of nodes", "private(set) var a = 0", "func reset() {", "s.timer.set(3)", "Subset()"])
+  func otherCodeIsNoSetter(source: String) { #expect(!GeneratedSource.hasSetter(source)) }
+}
