@@ -91,7 +91,7 @@ import Testing
     let found = try PrintedJSON(resumed.output).values
     let expected = try PrintedJSON(whole.output).values
     for path in [".model", ".verdict", ".properties[].verdict"] + counts {
-      #expect(try found[path] == #require(expected[path]), "\(path)")
+      #expect(expected[path] != nil && found[path] == expected[path], "\(path)")
     }
   }
 
