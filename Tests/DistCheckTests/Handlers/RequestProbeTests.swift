@@ -73,9 +73,9 @@ import Testing
 
     // The timeout only ends a search that hangs.
     let system = try Model("", directory).lowered()
-    var checker = Checker(system, bounds: Bounds(timeout: .seconds(120)), options: SearchOptions(threads: 1))
-    checker.dropsLateRequests = drops
-    return checker.check()
+    var options = SearchOptions(threads: 1)
+    options.dropsLateRequests = drops
+    return Checker(system, bounds: Bounds(timeout: .seconds(120)), options: options).check()
   }
 
   @Test func aWellBehavedHandlerHasItsLateRequestsDropped() throws {
