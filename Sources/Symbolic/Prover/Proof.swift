@@ -265,8 +265,10 @@ final class Proof {
 
     if let fault = checked.fault, !fault.fault.isEndless {
       let error = "\(fault.place): \(fault.fault.message)"
-      let exception = initialKnowledge == nil ? "" : " unless a ghost field causes it"
-      let note = "a run comes to an evaluation error, which a proof counts as no step\(exception): \(error)"
+      let exception =
+        initialKnowledge == nil
+        ? "" : "; a step that fails only while it changes a ghost in place, or inside the ghost's `update`, is included"
+      let note = "a run comes to an evaluation error, which a proof counts as no step: \(error)\(exception)"
       if !result.notes.contains(note) { result.notes.append(note) }
     }
     if checked.isComplete && checked.fault == nil { findings[index] = Prover.Finding(isViolated: false) }

@@ -104,11 +104,10 @@ extension FileResults {
     collect(\.specificationNotes).map(\.text).filter { !$0.hasPrefix(HiddenDeadlock.title) }
   }
 
-  /// One remark for all models in which a deadlock may be hidden.
+  /// One remark for each action that may hide a deadlock, with the models in which it does.
   var hiddenDeadlocks: [String] {
-    let found = collect { $0.specificationNotes.filter { $0.hasPrefix(HiddenDeadlock.title) } }
-    guard let first = found.first else { return [] }
-    return ["In \(names(found.flatMap(\.models).sorted())), there is a \(first.text)."]
+    collect { $0.specificationNotes.filter { $0.hasPrefix(HiddenDeadlock.title) } }
+      .map { "In \(names($0.models)), there is a \($0.text)." }
   }
 
   /// Lines that list the behaviours missing from the models in which all properties hold.

@@ -24,7 +24,7 @@ extension Ledger {
     }
 
     private var advice: String {
-      if reason == .noModels { return " Add static var models to it in \(file.visible())." }
+      if reason == .noModels { return " To check it, list a Model in its `models`." }
       guard reason == .firstModelOnly else { return "" }
       return names.count == 1
         ? " To check it, add --model \(names[0].shellName)."
