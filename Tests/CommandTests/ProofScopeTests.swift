@@ -67,7 +67,8 @@ import Testing
         if variant == 1 || variant == 2 || variant == 7 { Inductive("recorded") { s in s.arrivals.count == s.admitted.count } }
         if variant == 3 || variant == 4 { Inductive("recorded") { s in s.count == s.admitted.count } }
         if variant == 5 { Inductive("recorded") { s in s.desks[true].tally.value == s.admitted.count } }
-        if variant == 0 || variant >= 9 { Inductive("recorded") { s in s.level == s.admitted.count } }
+        if variant == 0 || variant == 9 || variant == 10 { Inductive("recorded") { s in s.level == s.admitted.count } }
+        if variant == 11 { Inductive("recorded") { s in s.free.value + s.admitted.count == 3 } }
         if variant == 10 {
           Always("indices") { s in s.log.indices.allSatisfy { s.log[$0] > 0 } }
           Always("range") { s in (0..<s.log.count).allSatisfy { s.log[$0 + 1] > 0 } }

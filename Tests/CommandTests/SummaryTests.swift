@@ -95,7 +95,7 @@ import Testing
   }
 
   @Test func aViolationThatWasLeftOutGetsNoTick() async throws {
-    let stuck = #"Model("small", Counters<2>(top: 0)).refutes("node 0 counts")"#
+    let stuck = #"Model("small", Counters<2>(top: 0)).mayStopAnywhere().refutes("node 0 counts")"#
     let workspace = try Workspace()
     try workspace.write("good.swift", Self.counters)
     try workspace.write(
