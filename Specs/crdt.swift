@@ -40,6 +40,8 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
     State.gossip(oneMayStop: oneMayStop) { x, y in merge(x, y) }
   }
 
+  func mayStop(_ s: State) -> Bool { !s.canUpdate }
+
   func specification(_ seen: Updates, _ history: State.History) -> Int { seen.count }
 
   var properties: Properties<State> {
@@ -103,6 +105,8 @@ struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification
     }
     State.gossip { x, y in merge(x, y) }
   }
+
+  func mayStop(_ s: State) -> Bool { !s.canUpdate }
 
   func specification(_ seen: Updates, _ history: State.History) -> Int { history.sum(of: seen) }
 

@@ -42,6 +42,8 @@ struct AntiEntropy<let sites: Int>: Specification {
     }
   }
 
+  func mayStop(_ s: State) -> Bool { down.complement.allSatisfy { s.valueOf[$0] == .max } }
+
   var properties: Properties<State> {
     EventuallyAlways("every site has the latest update") { s in down.complement.allSatisfy { s.valueOf[$0] == s.latest }
     }

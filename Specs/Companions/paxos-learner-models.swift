@@ -14,6 +14,7 @@ extension PaxosLearner {
   typealias Value = Synod.Value
 
   var synod: Synod { Synod(maxDown: maxDown) }
+  func mayStop(_ s: State) -> Bool { s.learned != nil }
   @InterchangeableBuilder var interchangeable: Interchangeable { Value.self }
 
   /// The actions of ``Paxos``, on a part of the state. The property "Paxos" checks each step against the original.

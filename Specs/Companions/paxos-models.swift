@@ -64,6 +64,9 @@ extension Paxos {
     Acceptor.all.count { a in s.maxBal[a] <= b || s.msgs.contains(.phase2b(bal: b, val: v, acc: a)) } >= quorumSize
   }
 
+  /// Once a value is chosen, it is fine if every message has been sent.
+  func mayStop(_ s: State) -> Bool { !chosen(s).isEmpty }
+
   @AssumptionsBuilder var assumptions: Assumptions {
     Assume("a quorum is some of the acceptors") { 1 <= quorumSize && quorumSize <= acceptors }
   }

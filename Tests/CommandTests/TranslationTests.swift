@@ -40,7 +40,9 @@ import Testing
       ("unnamed --no-inference", 20, ["cannot prove \"ok\""]),
       ("falseHelper", 0, ["{ s in s.n == s.m }", "\"wrong\": a run violates the property"]),
       ("set --no-inference", 0, ["proves \"ok\""]),
-      ("overflow --bound 2", 0, ["may overflow or fail: Overflow: x is above 3", "a run comes to an evaluation error"]),
+      (
+        "overflow --bound 2", 0, ["may overflow or fail: Overflow: x is above 3", "a run comes to an evaluation error"]
+      ),
       ("stray", 20, ["verdicts.swift:\(stray): the action Peek has no translation: it can read or write outside"]),
     ] as [(String, Int32, [String])] {
       let outcome = try await run("verdicts.swift", "-D claim=\(arguments)", in: workspace)
