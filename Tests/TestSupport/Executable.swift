@@ -1,12 +1,14 @@
 import Foundation
 
-/// The executable that was built together with these tests.
+/// The executable under test: the one that `DISTCHECK_TEST_EXECUTABLE` names, or the one next to the test bundle, or
+/// the debug build of the checkout.
 package enum Executable {
   package static let url: URL = {
-    if let path = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_EXECUTABLE"] {
+    if let path = ProcessInfo.processInfo.environment["DISTCHECK_TEST_EXECUTABLE"] {
       return URL(fileURLWithPath: path)
     }
-    // The test bundle, however it is run, lies in the build folder or in a bundle inside it.
+
+    // However it is run, the test bundle is in the build folder, or in a bundle inside that folder.
     let starts = CommandLine.arguments.filter { $0.contains(".xctest") } + [Bundle.main.bundlePath]
     for start in starts {
       var folder = URL(fileURLWithPath: start)
@@ -17,7 +19,12 @@ package enum Executable {
         folder.deleteLastPathComponent()
       }
     }
-    fatalError("no executable distcheck beside the test bundle: \(starts)")
+
+    let built = Checkout.root.appending(path: ".build/debug/distcheck").resolvingSymlinksInPath()
+    guard FileManager.default.isExecutableFile(atPath: built.path) else {
+      fatalError("\(built.path) is missing. Run `swift build` in \(Checkout.root.path) first.")
+    }
+    return built
   }()
 
   package static var folder: URL { url.deletingLastPathComponent() }

@@ -1,0 +1,54 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Methods, handlers, stores and the control flow of programs. The random programs compare their counts.
+@Suite(.timed) struct CallTests {
+  let workspace = try! Workspace()
+
+  private func path(_ name: String) -> String { Checkout.root.appending(path: name + ".swift").path }
+
+  /// Each model states its verdict.
+  @Test func verdicts() async throws {
+    let outcome = try await workspace.run(path("Tests/Integration/CommandTests/Calls/verdicts"), "--optimize", "never")
+    #expect(outcome.code == 0 && outcome.output.contains("all as expected"), "\(outcome.output)\(outcome.errors)")
+    for remark in [
+      "lost messages of put", "more than one request at a time in add", "node.number has its default",
+      "ask: timeout never happens",
+    ] {
+      #expect(outcome.output.contains(remark))
+    }
+  }
+
+  @Test func aTransportThatLosesNothingDoesNotTestLosses() async throws {
+    let outcome = try await workspace.run(
+      "fallacies", path("Tests/Integration/CommandTests/Calls/verdicts"), "--model", "one connection", "--optimize", "never")
+    #expect(outcome.output.contains(/the network is reliable +not modelled/), "\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test func misusesAreReportedWithTheirLines() async throws {
+    let expected: [(code: Int, text: String, line: Int)] = [
+      (75, "stands in no loop", 17), (75, "tests in line 18", 29), (75, "tests in line 19", 29),
+      (65, "several targets", 20),
+      (65, "of type Bool", 21), (65, "waits for 3 replies", 22), (65, "Handle of the same method", 23),
+      (65, "directly in its Role", 24), (65, "Branch", 25), (65, "other processes", 26), (75, "replied already", 30),
+      (75, "isDone is both", 34), (0, "OnCrash has no effect", 16), (0, "takes no reply", 37),
+      (65, "has to begin first", 38), (65, "ForEach around it", 41), (65, "would overwrite", 43),
+    ]
+    for (index, (code, text, line)) in expected.enumerated() {
+      let outcome = try await workspace.run(
+        path("Tests/Integration/CommandTests/Calls/misuses"), "-D", "slip=\(index + 1)", "--optimize", "never")
+      let words = (outcome.output + outcome.errors).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+      #expect(outcome.code == code && words.contains(text) && words.contains("misuses.swift:\(line)"), "\(words)")
+    }
+  }
+
+  @Test(arguments: [("two-phase-commit", 40), ("abd", 50), ("raft-election", 55)])
+  func anExampleIsShortAndHasAModelThatFails(name: String, mostLines: Int) async throws {
+    let file = path("Examples/Programs/\(name)")
+    let lines = try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n")
+    #expect(lines.count { !$0.drop(while: \.isWhitespace).hasPrefix("//") } <= mostLines)
+    let outcome = try await workspace.run(file, "--no-self-check")
+    #expect(outcome.code == 0 && outcome.output.contains("fails, as it should"), "\(outcome.output)\(outcome.errors)")
+  }
+}

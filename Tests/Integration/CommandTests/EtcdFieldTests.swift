@@ -1,0 +1,25 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Each field that the mapping of etcd's log reads, changed one at a time: the log is then rejected at that very line. It takes
+/// some minutes of one processor, and needs the log, which is not part of the package, and Python.
+@Suite(.timed) struct EtcdFieldTests {
+  private static let root = Checkout.root
+  private static let log = root.appending(path: "../shared/traces/larger/etcd-raft/example.ndjson").path
+
+  @Test(.needs(.nightly, .python, .shared("traces/larger/etcd-raft/example.ndjson"))) func everyFieldMatters()
+    async throws
+  {
+    let workspace = try Workspace()
+    // These are the sizes of the unchanged log. A changed line can ask for others, and each would be compiled anew.
+    let outcome = try await workspace.shell(
+      """
+      cd '\(Self.root.path)' && python3 Tests/Oracles/etcd-mutations.py "$distcheck" Specs/etcd-raft.swift \
+        Specs/Logs/etcd-raft-go.swift '\(Self.log)' --count 388 \
+        -D entries=136 -D messages=176 -D outbox=24 -D acks=8 -D runs=16 -D terms=16 -D indices=137
+      """, environment: Workspace.optimized, limit: .seconds(7200))
+    #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
+    #expect(outcome.output.contains("388 kinds of mutations\n") && outcome.output.hasSuffix("\n0 wrong\n"))
+  }
+}

@@ -1,0 +1,99 @@
+import Foundation
+import TestSupport
+import Testing
+
+#if os(Linux)
+  /// The builds of a file that was just saved run a race. Here a clang that waits decides who wins it.
+  @Suite(.timed, .needs(.tool("script"))) struct FirstVerdictTests {
+    let workspace: Workspace
+
+    init() throws {
+      workspace = try Workspace()
+      // The second model has 4⁸ states. Its property sleeps, so that the unoptimised build takes minutes for them.
+      // The sleep ends once the file "optimized" is there.
+      try workspace.write(
+        "counters.swift",
+        """
+        import DistCheck
+        import Glibc
+
+        struct Counters: Specification {
+          enum Kind {}
+          typealias Node = ID<Kind, 8>
+          var top: Bounded<0, 3> = 3
+          struct State: BitwiseCopyable { var counts = Node.Map<Bounded<0, 3>>(0) }
+          var initial: Initial<State> { State() }
+          var actions: Actions<State> {
+            Action("Set", for: Node.self, Bounded<0, 3>.self) { s, n, v in v <= top } then: { s, n, v in s.counts[n] = v }
+          }
+          var properties: Properties<State> {
+            Always("low") { s in
+              if top > 1 && access("optimized", F_OK) != 0 { usleep(2_000) }
+              return s.counts.allSatisfy { $0 <= top }
+            }
+          }
+          static var models: Models {
+            Model("small", Counters(top: 1))
+            Model("medium", Counters())
+          }
+        }
+
+        """)
+    }
+
+    /// Runs the command on a terminal. Its compilers first go through the cases of a shell's `case` for their level.
+    private func run(swiftc: String = "", clang: String = "", _ options: String = "") async throws -> Outcome {
+      let found = try await workspace.shell("dirname \"$(readlink -f \"$(command -v swiftc)\")\"")
+      for (tool, cases) in [("swiftc", swiftc), ("ld.lld", ""), ("clang", clang)] {
+        try workspace.write(
+          "bin/\(tool)", "#!/bin/sh\ncase $1 in \(cases)\nesac\nexec '\(found.output.dropLast())/\(tool)' \"$@\"\n",
+          isExecutable: true)
+      }
+      let outcome = try await workspace.shell(
+        "PATH=$PWD/bin:$PATH DISTCHECK_OPTIMIZE=auto DISTCHECK_CACHE=$PWD/cache exec script -qfec '\"$distcheck\" counters.swift \(options)' shown"
+      )
+      #expect(!workspace.entries().contains { $0.hasPrefix("work-") })
+      return outcome
+    }
+
+    @Test func optimizedBuildOvertakes() async throws {
+      let outcome = try await run(clang: "-O2) touch optimized", "--json | cat")
+      #expect(outcome.code == 0 && workspace.names().contains("optimized"))
+      #expect(outcome.output.matches(of: /"distinctStates":(\d+)/).map(\.1) == ["256", "65536"])
+    }
+
+    /// The optimised build never comes, and nobody waits for it.
+    @Test(arguments: ["--model small", "--model small --json | cat"])
+    func smallModelNeedsNoOptimizedBuild(options: String) async throws {
+      let outcome = try await run(swiftc: "-O) sleep 1000", options)
+      #expect(outcome.code == 0)
+      #expect(outcome.output.contains("256"))
+    }
+
+    @Test func interruptedBeforeClangHasReadAnything() async throws {
+      let outcome = try await run(clang: "-O1) kill -INT $PPID; sleep 1000", "--optimize always")
+      #expect(outcome.code == 20)
+      #expect(outcome.output.contains("counters.swift: interrupted while it was compiled"))
+    }
+
+    /// The unoptimised build is still in the cache, and needs the library for its next comparison.
+    @Test(.needs(.deep)) func sharedLibraryIsDamagedOrMoved() async throws {
+      let outcome = try await workspace.shell(
+        """
+        set -e
+        export DISTCHECK_OPTIMIZE=always
+        DISTCHECK_CACHE=cache "$distcheck" counters.swift --model small
+        library=$(grep -lx 'shared library' cache/*/manifest)
+        echo damaged > "$(dirname "$library")/program"
+        rm cache/*/compared-*
+        DISTCHECK_CACHE=cache "$distcheck" counters.swift --model small
+        rm cache/*/compared-*
+        mv cache 'other, cache'
+        DISTCHECK_CACHE='other, cache' "$distcheck" counters.swift --model small
+        rm other*/*/compared-*
+        """)
+      #expect(outcome.code == 0)
+      #expect(outcome.errors.isEmpty)
+    }
+  }
+#endif

@@ -1,0 +1,123 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// `distcheck history`: what it ends with, and its messages. The readers and models have tests of their own.
+@Suite(.timed) struct HistoryTests {
+  private static let root = Checkout.root
+  private static let examples = root.appending(path: "Examples/Histories")
+
+  private let workspace: Workspace
+
+  init() throws {
+    workspace = try Workspace()
+    for name in ["stale-read.edn", "write-skew.ndjson"] {
+      _ = try workspace.write(name, String(contentsOf: Self.examples.appending(path: name), encoding: .utf8))
+    }
+    _ = try workspace.write("empty.ndjson", "")
+    _ = try workspace.write("cut.edn", "[{:process 0, :type :invoke,\n :f :read")
+  }
+
+  @Test(arguments: [
+    ("stale-read.edn", 0, "satisfies sequential consistency and regular register semantics"),
+    ("stale-read.edn --model sequential --model regular", 0, "satisfies sequential consistency and regular"),
+    ("stale-read.edn --model linearizable", 12, "violates linearizability"),
+    ("stale-read.edn --model linearizable --ignore read --error =info --ignore-reply add", 20, "nothing was read"),
+    ("write-skew.ndjson stale-read.edn --model serializable", 64, "violates serializability"),
+    ("- < write-skew.ndjson", 0, "standard input: satisfies strong snapshot isolation"),
+    ("stale-read.edn --model linearizable --ignore 2 --ignore ping", 0, "satisfies linearizability"),
+    (
+      "stale-read.edn --field time=none --field key=x --function a=read --function b=read --initial -1", 0,
+      "initial value -1"
+    ),
+    ("write-skew.ndjson --model G2-item", 12, "violates absence of G2-item"),
+    ("empty.ndjson", 20, "has no operations, so there is nothing to check"),
+  ])
+  func verdicts(arguments: String, code: Int32, text: String) async throws {
+    let outcome = try await workspace.shell("\"$distcheck\" history \(arguments)")
+    #expect(outcome.code == code, "\(outcome.errors)")
+    #expect(outcome.output.contains(text), "\(outcome.output)")
+  }
+
+  @Test(arguments: [
+    ("cut.edn", 65, "cut.edn:1: the file ends in the midst of the event that begins here"),
+    ("none.edn", 64, "none.edn: no such file"),
+    (".", 64, ".: is a folder"),
+    ("stale-read.edn --model perfect", 64, "--model perfect: is not one of linearizable, sequential, "),
+    ("stale-read.edn --model serializable", 64, "--model serializable: stale-read.edn is a history of type register"),
+    ("stale-read.edn --type heap", 64, "--type heap: is not one of register, kv, "),
+    ("stale-read.edn --type queue", 65, "the operation write does not belong to a queue, which --type says"),
+    ("stale-read.edn --timeout soon", 64, "--timeout soon: write a time such as 90, 90s, 5m or 2h"),
+    ("stale-read.edn cut.edn --svg a.svg", 64, "--svg: draws one history; give one file"),
+    ("stale-read.edn --svg none/a.svg", 70, "--svg none/a.svg: cannot be written: "),
+    ("stale-read.edn --field thread=t", 64, "--field thread=t: write FIELD=NAME"),
+    ("stale-read.edn --function a=jump", 64, "--function a=jump: write NAME=FUNCTION"),
+    ("stale-read.edn --keys maybe", 64, "--keys maybe: write pairs or none"),
+    ("stale-read.edn --field process=client", 65, "the event has no field client"),
+    ("- -", 64, "-: standard input can be read once"),
+  ])
+  func refusals(arguments: String, code: Int32, text: String) async throws {
+    let outcome = try await workspace.shell("\"$distcheck\" history \(arguments)")
+    #expect(outcome.code == code)
+    #expect(outcome.errors.contains(text), "\(outcome.errors)")
+  }
+
+  @Test func files() async throws {
+    let outcome = try await workspace.shell("\"$distcheck\" history stale-read.edn --json --svg picture.svg")
+    let json = try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any]
+    #expect(json?["strongest"] as? [String] == ["sequential", "regular"])
+    let picture = try String(contentsOf: workspace.folder.appending(path: "picture.svg"), encoding: .utf8)
+    #expect(picture.hasPrefix("<svg ") && picture.hasSuffix("</svg>\n"))
+  }
+
+  /// Without the limit, the reading would never end.
+  @Test func readingHearsTheTimeLimit() async throws {
+    let outcome = try await workspace.shell("yes '' | \"$distcheck\" history - --timeout 1")
+    #expect(outcome.code == 20 && outcome.output.contains("the reading was stopped at line"), "\(outcome.output)")
+  }
+
+  /// A pop returns what nobody pushed, and then forty time-outs make the search for a sequential order explode.
+  @Test func violationComesFirstAndMemoryIsBounded() async throws {
+    var lines = ["process,type,f,value", "0,invoke,pop,", "0,ok,pop,0"]
+    for number in 1...40 { lines += ["\(number),invoke,push,\(number)", "\(number),info,push,\(number)"] }
+    try workspace.write("stack.csv", lines.joined(separator: "\n"))
+    let outcome = try await workspace.shell("\"$distcheck\" history stack.csv --memory 48M --timeout 10m")
+    #expect(outcome.code == 20 && outcome.output.hasPrefix("stack.csv: violates linearizability"), "\(outcome.output)")
+    #expect(outcome.output.contains("open       sequential") && outcome.output.contains("not enough memory"))
+    #expect(outcome.output.ranges(of: "Violates linearizability").count == 1)
+  }
+
+  /// Recorded histories with the verdicts of others.
+  @Test(.needs(.shared("histories/verdicts.tsv"), .nightly)) func sharedHistories() async throws {
+    let folder = Self.root.appending(path: "../shared/histories")
+    let table = try String(contentsOf: folder.appending(path: "verdicts.tsv"), encoding: .utf8)
+    let rows = table.split(separator: "\n").dropFirst().map { $0.components(separatedBy: "\t") }
+    let outcome = try await workspace.shell(
+      "cd '\(folder.path)' && \"$distcheck\" history --json \(rows.map { "'\($0[0])'" }.joined(separator: " "))")
+    let lines = outcome.output.split(separator: "\n")
+    #expect(lines.count == rows.count, "\(outcome.errors)")
+    for (row, line) in zip(rows, lines) {
+      let report = try JSONSerialization.jsonObject(with: Data(line.utf8)) as! [String: Any]
+      if report["verdict"] as? String == "empty" { continue }
+      let models = (report["models"] as! [[String: Any]]).map { ($0["name"] as! String, $0["verdict"] as! String) }
+      let found = Dictionary(uniqueKeysWithValues: models)
+      for (model, holds) in Self.expected(question: row[2], answer: row[3]) where found[model] != nil {
+        #expect(found[model] == (holds ? "holds" : "violated"), "\(row[0]): \(model)")
+      }
+    }
+  }
+
+  /// What an answer says about models; those that a history is not checked against do not count.
+  private static func expected(question: String, answer: String) -> [String: Bool] {
+    if question == "linearizable" {
+      return ["linearizable": answer == "true", "strict-serializable": answer == "true"]
+    }
+    guard question.hasPrefix("strongest") else { return ["serializable": false] }
+    let levels = [
+      ("read-committed", "strong-session-read-committed"), ("read-atomic", "strong-session-read-atomic"),
+      ("causal", "transactional-causal"),
+    ]
+    let strongest = levels.firstIndex { $0.0 == answer } ?? -1
+    return Dictionary(uniqueKeysWithValues: levels.enumerated().map { ($1.1, $0 <= strongest) })
+  }
+}

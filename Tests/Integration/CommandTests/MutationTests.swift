@@ -1,0 +1,157 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// `distcheck mutate` lists the changes that no property notices.
+@Suite(.timed) struct MutationTests {
+  /// - Parameter property: What is always true of the state.
+  private static func counter(_ property: String = "s.n <= 3", expectation: String = ".holds") -> String {
+    """
+    import DistCheck
+
+    struct Counter: Specification {
+      struct State: BitwiseCopyable {
+        var n = 0
+      }
+      var initial: Initial<State> { State() }
+      var actions: Actions<State> {
+        Action("Up") { s in
+          s.n < 3
+        } then: { s in
+          s.n += 1
+        }
+        Action("Reset") { s in
+          isLate(s)
+        } then: { s in
+          while s.n > 0 { s.n -= 1 }
+        }
+      }
+      func isLate(_ s: State) -> Bool { [3].contains { $0 == s.n } }
+      var properties: Properties<State> {
+        Always("bounded") { s in \(property) }
+      }
+      static var models: Models { Model("counter", Counter()).expects(\(expectation)) }
+    }
+
+    """
+  }
+
+  private static func run(_ source: String, _ arguments: String = "") async throws -> Outcome {
+    let workspace = try Workspace()
+    try workspace.write("counter.swift", source)
+    let outcome = try await workspace.shell("exec \"$distcheck\" mutate counter.swift \(arguments)")
+    #expect(try FileManager.default.contentsOfDirectory(atPath: workspace.folder.path) == ["counter.swift"])
+    return outcome
+  }
+
+  /// Several tests look at this run.
+  private static let plain = Task { try await run(counter()) }
+
+  @Test func showsWhatNoPropertyNotices() async throws {
+    let outcome = try await Self.plain.value
+    #expect(outcome.code == 0, "\(outcome.errors)")
+    #expect(
+      outcome.output.contains(
+        """
+            counter.swift:15, in Reset
+              − isLate(s)
+              + true
+              counter: as many states, and 3 more steps between them
+
+        """), "\(outcome.output)")
+    // One too many is what the property is there for.
+    #expect(!outcome.output.contains("+ s.n <= 3"))
+    #expect(outcome.output.contains(/\n\d+ mutants: \d+ noticed, .*\d+ unnoticed, \d+ not finished\n$/))
+  }
+
+  @Test func endlessMutantsAreGivenUp() async throws {
+    let outcome = try await Self.plain.value
+    let unfinished = try #require(outcome.output.split(separator: "did not come to its end").dropFirst().first)
+    #expect(unfinished.contains("− while s.n > 0 { s.n -= 1 }"), "\(outcome.output)")
+  }
+
+  @Test func functionsOfActionsAreChanged() async throws {
+    let outcome = try await Self.run(Self.counter(), "--json")
+    let report = try #require(
+      try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
+    let mutants = try #require(report["mutants"] as? [[String: Any]])
+    #expect(mutants.contains { $0["in"] as? String == "isLate" })
+    #expect(mutants.contains { $0["finding"] as? String == "violates \"bounded\"" })
+  }
+
+  @Test func onlyTheChosenLinesAreChanged() async throws {
+    let mutants =
+      try await Self.run(Self.counter(), "--json --line 10 --line 15").report?["mutants"] as? [[String: Any]]
+    #expect(Set(mutants?.compactMap { $0["line"] as? Int } ?? []) == [10, 15])
+    let refused = try await Self.run(Self.counter(), "--line 1")
+    #expect(refused.code == 64 && refused.errors.contains("--line 1: nothing is changed in that line"))
+  }
+
+  @Test(.needs(.deep)) func functionsOfPropertiesAreNot() async throws {
+    let outcome = try await Self.run(Self.counter("s.n <= 3 || isLate(s)"), "--json")
+    #expect(outcome.code == 0 && !outcome.output.contains("\"in\":\"isLate\""), "\(outcome.output)")
+  }
+
+  /// Both actions do the same. The compiler refuses 256 as a `UInt8`, and `next` has to keep its assignment.
+  @Test func shorthandParametersGetTheSameMutants() async throws {
+    let outcome = try await Self.run(
+      """
+      import DistCheck
+
+      struct Vote: Specification {
+        enum Nodes {}
+        typealias Node = ID<Nodes, 3>
+        struct State: BitwiseCopyable { var votes = Node.Set(); var won = false }
+        var initial: Initial<State> { State() }
+        var actions: Actions<State> {
+          Action("Vote", for: Node.self) { s, n in true } then: { s, n in
+            let next: Node
+            if UInt8(s.votes.count) != 255 { next = n } else { next = n }
+            s.votes.insert(next)
+          }
+          Action("Named", for: Node.self) { s, n in
+            s.votes.isMajority && !s.won && s.votes.contains { v in v == v } && s.votes.contains(n)
+          } then: { [self] s, n in s.won = mayStop(s) && n == n }
+          Action("Short", for: Node.self) {
+            $0.votes.isMajority && !$0.won && $0.votes.contains { $0 == $0 } && $0.votes.contains($1)
+          } then: { [self] in $0.won = mayStop($0) && $1 == $1 }
+        }
+        func mayStop(_ s: State) -> Bool { true }
+        static var models: Models { Model("vote", Vote()) }
+      }
+
+      """, "--json")
+    let report = try #require(outcome.report, "\(outcome.errors)")
+    let mutants = try #require(report["mutants"] as? [[String: Any]])
+    func verdicts(in action: String) -> [String?] {
+      mutants.filter { $0["in"] as? String == action }.map { $0["verdict"] as? String }
+    }
+    #expect(verdicts(in: "Short") == verdicts(in: "Named") && verdicts(in: "Short").count > 15)
+    #expect(outcome.output.contains("$0.votes.isMajorityWithOneMore") && !outcome.output.contains("shorthand"))
+    #expect(report["notCompiled"] as? Int == 1)
+  }
+
+  @Test func strictEndsWithOne() async throws {
+    #expect(try await Self.run(Self.counter(), "--strict").code == 1)
+  }
+
+  /// The property never returns, so no machine finishes the unchanged model in time.
+  @Test func stopsInTime() async throws {
+    let outcome = try await Self.run(Self.counter("!sequence(first: true) { $0 }.contains(false)"), "--timeout 1ms")
+    #expect(outcome.code == 20)
+    #expect(outcome.errors == "distcheck: counter.swift: stopped before any change was tried\n")
+  }
+
+  @Test func needsAModelThatHolds() async throws {
+    let failing = try await Self.run(Self.counter("s.n < 3", expectation: ".violates(\"bounded\")"))
+    #expect(failing.code == 64)
+    #expect(
+      failing.errors
+        == "distcheck: counter.swift: no model is expected to hold, and only such a model notices a change\n")
+    let wrong = try await Self.run(Self.counter("s.n < 3"))
+    #expect(wrong.code == 12)
+    #expect(
+      wrong.errors
+        == "distcheck: counter.swift: counter: violates \"bounded\", as it is written; correct that first\n")
+  }
+}

@@ -1,0 +1,330 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// `distcheck verify` on several files, on pipes, and on what a mapping or a log leaves open.
+@Suite(.timed) struct RealLogTests {
+  private let workspace: Workspace
+
+  /// One folder, so that the mapping is compiled once.
+  private static let sources = Result {
+    let folder = try Workspace()
+    try folder.write("lock.swift", specification)
+    try folder.write("map.swift", mapping)
+    return folder
+  }
+
+  private static let specification = """
+    import DistCheck
+
+    struct Lock<let nodes: Int>: Specification {
+      enum Nodes {}
+      typealias Node = ID<Nodes, nodes>
+      struct State: BitwiseCopyable {
+        var holder: Node?
+        var isOpen = Node.Map<Bool>(false)
+        var leaders = Node.Set()
+      }
+      var initial: Initial<State> { State() }
+      var actions: Actions<State> {
+        Action("Take", for: Node.self) { s, n in s.holder == nil } then: { s, n in s.holder = n }
+        Action("Give", for: Node.self) { s, n in s.holder == n } then: { s, n in s.holder = nil }
+        Action("Open", for: Node.self) { s, n in !s.isOpen[n] } then: { s, n in s.isOpen[n] = true }
+        Action("Close", for: Node.self) { s, n in s.isOpen[n] } then: { s, n in s.isOpen[n] = false }
+        Action("Lead", for: Node.self) { s, n in true } then: { s, n in s.leaders.insert(n) }
+      }
+      var properties: Properties<State> { Always("one leader") { s in s.leaders.count <= 1 } }
+      static var models: Models { Model("m", Lock<2>()) }
+    }
+    """
+
+  private static let mapping = """
+    import DistCheck
+
+    struct Map<let nodes: Int>: LogMapping {
+      typealias Spec = Lock<nodes>
+      var skew: Double?
+      var isPartial = false
+      var order: LogOrder { isPartial ? .partial(skew: skew) : .file }
+      static func sizes(_ log: LogPreview) throws -> [Int] { [max(5, try log.distinct { $0["node"] }.count)] }
+      mutating func begin(_ log: LogPreview) throws {
+        isPartial = log.configuration["skew"].isPresent
+        if isPartial { skew = try log.configuration["skew"].number }
+      }
+      mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
+        if line["t"].isPresent { event.time = try line["t"].number }
+        if line["sends"].isPresent { event.sends(try line["sends"].string) }
+        if line["receives"].isPresent { event.receives(try line["receives"].string) }
+        if line["clock"].isPresent {
+          event.clock = Dictionary(uniqueKeysWithValues: try line["clock"].parsed.fields.map { ($0, try $1.integer) })
+        }
+        if line["event"] == "Note" { return event.skip() }
+        event.is(try line["event"].string, try line["node"].as(Spec.Node.self))
+      }
+    }
+    """
+
+  init() throws { workspace = try Workspace() }
+
+  /// A line is an action, a node and further pairs of logfmt.
+  private func write(_ name: String, _ lines: [String]) throws {
+    let text = lines.map { $0.split(separator: " ") }.map {
+      (["event=\($0[0])", "node=\($0[1])"] + $0[2...]).joined(separator: " ")
+    }
+    try workspace.write(name, text.joined(separator: "\n") + "\n")
+  }
+
+  private func verify(
+    _ arguments: String, before: String = "", skew: Double? = nil, isOptimized: Bool = false
+  ) async throws -> Outcome {
+    let folder = try Self.sources.get().folder.path
+    let configuration = skew.map { "--config <(echo '{\"skew\": \($0)}') " } ?? ""
+    try workspace.write(
+      "run",
+      "\(before)\"$distcheck\" verify '\(folder)/lock.swift' --log '\(folder)/map.swift' \(configuration)\(arguments)")
+    return try await workspace.shell("bash run", environment: isOptimized ? Workspace.optimized : [:])
+  }
+
+  // MARK: Verdicts
+
+  @Test func aPropertyIsViolatedOverSeveralFiles() async throws {
+    try write("a", ["Open a", "Lead a", "Close a"])
+    try write("b", ["Lead b", "Open b"])
+    let outcome = try await verify("a b")
+    #expect(
+      outcome.code == 12 && outcome.output.contains(#/^a, b: violates "one leader" at (a:2|b:1)\n/#),
+      "\(outcome.output)")
+  }
+
+  /// Five files of 100 lines have 10^10 cuts.
+  @Test func aWrongLineAmongUnorderedFiles() async throws {
+    for node in 0..<5 {
+      try write(
+        "p\(node)", (0..<100).map { "\(($0 + (node == 3 && $0 == 40 ? 1 : 0)) % 2 == 0 ? "Open" : "Close") n\(node)" })
+    }
+    let outcome = try await verify("p? --max-states 4000")
+    #expect(outcome.code == 12 && outcome.output.contains(": rejected at p3:41\n"), "\(outcome.output)")
+    for part in ["order: 5 processes, ordered by nothing", "commuted in trials", "p0: has no more lines", "41 checked"]
+    {
+      #expect(outcome.output.contains(part), "\(part) in \(outcome.output)")
+    }
+  }
+
+  /// The other process is stuck first, but only because it waits for the lock.
+  @Test func theLineToBlame() async throws {
+    try write("a", ["Take a t=1", "Give c t=3.2", "Take a t=9", "Give a t=10"])
+    try write("b", ["Take b t=3", "Give b t=5"])
+    try write("c", ["Open c t=20"])
+    let outcome = try await verify("a b c --explain --html page.html", skew: 0.5)
+    #expect(outcome.code == 12 && outcome.output.contains(": rejected at a:2\n"), "\(outcome.output)\(outcome.errors)")
+    let parts = [
+      "ordered by times with a skew of 0.5", "It would fit as Give(a)",
+      "b:1 does not fit either: Take(b): not enabled", "c:1 waits for b:1", "Behaviours that fit:",
+    ]
+    for part in parts { #expect(outcome.output.contains(part), "\(part) in \(outcome.output)") }
+    let page = try workspace.contents(of: "page.html")
+    #expect(page.contains(#/<g class="blamed"><title>a:2:/#) && page.contains(#/<g class="stuck"><title>b:1:/#))
+  }
+
+  @Test func aSkewThatIsTooSmall() async throws {
+    try write("a", ["Take a t=1", "Open a t=4", "Give a t=5"])
+    try write("b", ["Take b t=3", "Give b t=3.1"])
+    let outcome = try await verify("a b", skew: 0.5)
+    #expect(outcome.code == 12 && outcome.output.contains("It would fit with a larger skew"), "\(outcome.output)")
+    #expect(try await verify("a b", skew: 2).code == 0)
+  }
+
+  /// Optimised, because a `begin` that calls functions with typed throws was once miscompiled.
+  @Test func whatAGuardHasRead() async throws {
+    try write("a", ["Take a t=1", "Take b t=2"])
+    let outcome = try await verify("a", skew: 0, isOptimized: true)
+    #expect(outcome.code == 12, "\(outcome.errors)")
+    #expect(outcome.output.contains("\n      s.holder == nil is false with holder: a\n"), "\(outcome.output)")
+    try write("b", ["Open a t=1", "Close b t=2"])
+    let other = try await verify("b", skew: 0, isOptimized: true)
+    #expect(other.output.contains("s.isOpen[n] is false with isOpen[b]: false\n"), "\(other.output)")
+  }
+
+  @Test func skippedLinesPassOnTheirMessages() async throws {
+    try write("a", ["Take a", "Note a sends=m1", "Note a receives=m2", "Give a"])
+    try write("b", ["Note b receives=m1", "Take b", "Give b", "Note b sends=m2"])
+    let outcome = try await verify("a b")
+    #expect(outcome.code == 12 && outcome.output.contains("rejected at b:2"), "\(outcome.output)")
+  }
+
+  @Test func theLimitCountsStatesAtATime() async throws {
+    for (start, node) in ["a", "b"].enumerated() {
+      try write(node, (0..<600).map { "\($0 % 2 == 0 ? "Take" : "Give") \(node) t=\($0 / 2 * 4 + $0 % 2 + 2 * start)" })
+    }
+    #expect(try await verify("a b --max-states 50", skew: 0.5).code == 0)
+  }
+
+  // MARK: Nothing is dropped silently
+
+  @Test(
+    arguments: [
+      (["Take a t=1"], ["Open b t=2"], 20, "the times order nothing, since the mapping has no skew"),
+      (["Take a receives=x"], ["Open b"], 20, "no line sends 1 of the messages that are received"),
+      (["Take a sends=x"], ["Open b"], 0, "no line receives 1 of the messages that are sent: x at a:1"),
+      (
+        [#"Give a clock={"a":2}"#, #"Take a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 0,
+        "first a:2; their clocks order them"
+      ),
+      ([#"Take a clock={"a":2}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 12, "rejected at a:2"),
+      (
+        [#"Take a clock={\"a\":1}"#, #"Take a clock={"a":3}"#], [#"Open b clock={"b":1}"#], 12,
+        "the clock of a jumps from 1 to 3 at a:2"
+      ),
+      (
+        [#"Take a clock={"a":1}"#], [#"Take b clock={"a":2,"b":1}"#], 12,
+        "the clock of a ends at 1, but b:1 knows of its event 2"
+      ),
+      ([#"Take a clock={"a":1}"#], [#"Take b clock={"A":1,"b":1}"#], 12, "processes that no other clock names: a, b"),
+      (
+        [#"Take a clock={"a":1}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 65,
+        "a is 1 in another line too"
+      ),
+      (
+        [#"Take a clock={"a":1,"z":1}"#], [#"Open b clock={"b":1}"#], 20,
+        "name no process with a line, and order nothing: z"
+      ),
+      (
+        ["Open 2"], ["Open 0"], 0,
+        #"Nodes is not declared interchangeable, and its names were numbered as they appear: "2" as 0"#
+      ),
+      (["Take a receives=x", "Give a sends=x"], ["Open b"], 65, "a:2: message x is sent here, but an earlier line"),
+      (["Take a receives=x", "Give a sends=y"], ["Open b receives=y sends=x"], 65, "the order is impossible"),
+      (
+        ["Take a", #"Give a x="open"#, "Open a"], ["Open b"], 65,
+        "a:2: it has fields that the mapping reads (event, node)"
+      ),
+      (["Take a"], ["Note b"], 65, "b: nothing was checked: the mapping skips all its 1 lines"),
+      (["Take a", "Give a node=b"], ["Open b"], 65, "a:2: node: the field occurs twice, with different values"),
+    ] as [([String], [String], Int32, String)])
+  func isSaid(first: [String], second: [String], code: Int32, text: String) async throws {
+    try write("a", first)
+    try write("b", second)
+    let outcome = try await verify("a b")
+    #expect(
+      outcome.code == code && (outcome.output + outcome.errors).contains(text), "\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test func onlyTheMappingSkips() async throws {
+    try workspace.write("a", "event=Take node=a\n\nstarting\nevent=Note node=a\n\nevent=Give node=a\n")
+    let output = try await verify("a").output
+    #expect(output.matches(of: #/(\d+) skipped/#).map(\.1) == ["1", "1"], "\(output)")
+  }
+
+  @Test func timeStepsBackWithinTheSkew() async throws {
+    try write("a", ["Take a t=1.2", "Give a t=1"])
+    #expect(try await verify("a", skew: 0.5).code == 0)
+    let outcome = try await verify("a", skew: 0.1)
+    #expect(outcome.code == 65 && outcome.errors.contains("a:2: time runs backwards by more than the skew"))
+  }
+
+  // MARK: Ways in
+
+  /// `sizes` reads all of the log before it is verified.
+  @Test(arguments: [
+    ("", "log"), ("", "< log"), ("gzip -c log | ", "-"), ("", "<(cat log)"), ("mkfifo p; cat log > p & ", "p"),
+    ("", "/dev/stdin < log"), ("cat log | ", "- <(echo event=Open node=c)"),
+  ])
+  func pipes(before: String, arguments: String) async throws {
+    // More than a pipe holds, and a last line that is cut off.
+    let padding = "note=" + String(repeating: "x", count: 1000)
+    try write("log", (0..<200).map { "\($0 % 2 == 0 || $0 == 191 ? "Take" : "Give") a \(padding)" })
+    let outcome = try await verify(arguments, before: "printf 'event=\"Gi' >> log; " + before)
+    #expect(
+      outcome.code == 12 && outcome.output.contains(#/: rejected at (line |standard input:)192\n/#),
+      "\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test func rotatedFiles() async throws {
+    try write("app.log.2", ["Take a"])
+    try write("app.log.1", ["Give a", "Take b"])
+    try write("app.log", ["Take a"])
+    let outcome = try await verify("app.log*", before: "gzip app.log.2; ")
+    #expect(
+      outcome.code == 12 && outcome.output.contains("rejected at app.log:1\n"), "\(outcome.output)\(outcome.errors)")
+    #expect(outcome.output.contains("app.log.2.gz, app.log.1, app.log are one rotated log, read in this order"))
+    #expect(try await verify("app.log* --separate").output.contains("order: 3 processes"))
+  }
+
+  /// The second file goes on within a line, or within a table. It ends with a second "Take".
+  @Test(arguments: [
+    (#"{"event":"Take","node":"a"}\#n{"event":"Ta"#, #"ke","node":"b"}"#), ("event,node\nTake,a\n", "Take,b"),
+  ])
+  func rotationInTheMidst(older: String, newer: String) async throws {
+    try workspace.write("app.log.1", older)
+    try workspace.write("app.log", newer + "\n")
+    let outcome = try await verify("app.log*")
+    #expect(
+      outcome.code == 12 && outcome.output.contains("rejected at app.log:1\n"), "\(outcome.output)\(outcome.errors)")
+    #expect(try await verify("app.log app.log").code == 64)
+  }
+
+  /// Each log has a second "Take" in a form that could pass for other text.
+  @Test(
+    arguments: [
+      ("event=Take node=a\nevent=Take node=b body: {\"a\":1}", 12),
+      ("event=Take node=a\npath=\"C:\\\" event=Take node=b x=\"y\"", 65),
+      ("event,node,t\nTake,a,1\nTake;b;2", 65), ("event,node,t\nTake,a,1\nTake", 65),
+      (String(repeating: #"12:00 got "{\"event\":\"Take\",\"node\":\"a\"}""#, count: 2), 12),
+      ("web | " + take + take, 65), ("[\(take)", 20), ("[\(take),\n\(take.dropLast()),\n\(take),\n\(take)]", 65),
+      (take + String(repeating: "\n File \"x\"", count: 1100) + "\n{ event: 'Take', node: 'b' }", 65),
+      (#"{"result":{"resourceSpans":[{"scopeSpans":[{"spans":[\#(takeRecord),\#(takeRecord)]}]}]}}"#, 12),
+      (jaeger(second: "Take", parent: 1), 12), (jaeger(second: "Give", parent: 1), 0),
+      (jaeger(second: "Give", parent: 7), 20),
+      ("{\"event\":\"Take\",\"node\":\"a\"}\n{'event': 'Take', 'node': 'b'}", 65),
+      (
+        "restarted\n" + String(repeating: #"{"log":"event=Take node=a\n","stream":"stdout","time":"1"}\#n"#, count: 2),
+        12
+      ),
+      (#"{"__CURSOR":"1","MESSAGE":"event=Take node=a"}\#n{"__CURSOR":"2","MESSAGE":null}"#, 65),
+      (#"{"resourceLogs":[{"instrumentationLibraryLogs":[{"logs":[\#(takeRecord),\#(takeRecord)]}]}]}"#, 12),
+      (#"{"resourceLogs":[{"scopeLogs":[{"logRecords":[\#(takeRecord)]},{"log_records":[\#(takeRecord)]}]}]}"#, 65),
+    ] as [(String, Int32)])
+  func noEventIsLost(log: String, code: Int32) async throws {
+    try workspace.write("app.log", log + "\n")
+    let outcome = try await verify("app.log")
+    #expect(outcome.code == code, "\(outcome.output)\(outcome.errors)")
+  }
+
+  /// The second span stands first.
+  private static func jaeger(second: String, parent: Int) -> String {
+    let spans = [(2, second, #"[{"traceID":"t","spanID":"\#(parent)"}]"#), (1, "Take", "null")].map {
+      #"{"traceID":"t","spanID":"\#($0)","operationName":"x","processID":"p","startTime":\#($0),"references":\#($2),"tags":[{"key":"event","value":"\#($1)"}]}"#
+    }
+    return
+      #"{\#n"data":[{"spans":[\#(spans.joined(separator: ",\n"))],"processes":{"p":{"serviceName":"s","tags":[{"key":"node","value":"a"}]}}}]}"#
+  }
+
+  @Test func aLogThatOutgrowsItsMemoryIsInconclusive() async throws {
+    try write("a", (0..<100_000).map { "\($0 % 2 == 0 ? "Take" : "Give") a" })
+    let outcome = try await verify("a --strategy depth --memory 16M -D nodes=5")
+    #expect(outcome.code == 20 && outcome.output.contains("see --memory"), "\(outcome)")
+  }
+
+  private static let take = #"{"event":"Take","node":"a"}"#
+  private static let takeRecord = #"{"body":{"stringValue":"{\"event\":\"Take\",\"node\":\"a\"}"}}"#
+
+  @Test func spansAreOrderedByTheirParents() async throws {
+    func service(_ name: String, _ spans: [(id: Int, parent: Int, event: String)]) -> String {
+      let spans = spans.map {
+        #"{"spanId":"\#($0.id)","parentSpanId":"\#($0.parent)","startTimeUnixNano":"\#($0.id)","attributes":["#
+          + #"{"key":"event","value":{"stringValue":"\#($0.event)"}},{"key":"node","value":{"stringValue":"\#(name)"}}]}"#
+      }
+      return
+        #"{"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"\#(name)"}}]},"#
+        + #""scopeSpans":[{"spans":[\#(spans.joined(separator: ","))]}]}]}"# + "\n"
+    }
+    for (parent, code) in [(0, 0), (2, 12)] as [(Int, Int32)] {
+      try workspace.write(
+        "spans", service("b", [(2, 1, "Take"), (3, 2, "Give")]) + service("a", [(1, 0, "Take"), (4, parent, "Give")]))
+      let outcome = try await verify("spans")
+      #expect(
+        outcome.code == code && outcome.output.contains("ordered by parent spans and links"),
+        "\(outcome.output)\(outcome.errors)")
+    }
+  }
+}

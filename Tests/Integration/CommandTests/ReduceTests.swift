@@ -1,0 +1,98 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Reduced searches of the specifications that there are, against full ones.
+@Suite(.timed) struct ReduceTests {
+  private static let specifications = Scale.first(
+    1, of: ["peterson", "ring-election", "bloom-filter", "dining-philosophers"])
+
+  private struct Result: Equatable {
+    var verdict: String
+    var properties: [String]
+  }
+
+  /// By model, what came of it, and how many states there were.
+  private func results(_ name: String, _ arguments: String = "") async throws -> [String: (result: Result, states: Int)]
+  {
+    let workspace = try Workspace()
+    let path = Checkout.root.appending(path: "Specs/\(name).swift").path
+    let run = try await workspace.shell(
+      "exec \"$distcheck\" '\(path)' --safety --json --no-self-check \(arguments)", environment: Workspace.optimized)
+    var results: [String: (Result, Int)] = [:]
+    for line in run.output.split(separator: "\n") {
+      guard let report = try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any],
+        let model = report["model"] as? String, let verdict = report["verdict"] as? String,
+        let states = report["distinctStates"] as? Int
+      else { continue }
+      #expect((report["reductions"] as? [String] ?? []).contains("partial-order") == arguments.contains("--reduce"))
+      let properties = (report["properties"] as? [[String: Any]] ?? []).compactMap { $0["verdict"] as? String }
+      // Of several things that are wrong, the shortest way can be to another one.
+      results[model] = (Result(verdict: verdict, properties: verdict == "holds" ? properties : []), states)
+    }
+    return results
+  }
+
+  @Test(arguments: specifications) func verdictsAreTheSame(name: String) async throws {
+    let (full, reduced) = (try await results(name), try await results(name, "--reduce --analyze-first"))
+    #expect(!full.isEmpty && full.count == reduced.count)
+    for (model, result) in full {
+      #expect(reduced[model]?.result == result.result, "\(name), \(model)")
+      if result.result.verdict == "holds" {
+        #expect(reduced[model]?.states ?? .max <= result.states, "\(name), \(model)")
+      }
+    }
+  }
+
+  @Test(.needs(.deep)) func aRingNeedsFewStates() async throws {
+    let reduced = try await results("ring-election", "--reduce --analyze-first --model 'five nodes'")
+    #expect(reduced["five nodes"]?.states ?? .max < 1_000)
+  }
+
+  /// The reduced search empties the queue before it is filled again. `AlwaysPossible` needs all states.
+  @Test func aFullQueueIsAnEvaluationError() async throws {
+    let workspace = try Workspace()
+    try workspace.write(
+      "pipe.swift",
+      """
+      import DistCheck
+
+      struct Pipe: Specification {
+        struct State: BitwiseCopyable {
+          var queue = Queue<1, Bool>()
+          var written: Bounded<0, 2> = 0
+          var read: Bounded<0, 2> = 0
+          var hasMore = false
+        }
+        var initial: Initial<State> { State() }
+        var actions: Actions<State> {
+          Action("Read") { s in !s.queue.isEmpty } then: { s in
+            _ = s.queue.dequeue()
+            s.read += 1
+          }
+          Action("Write") { s in s.written == 0 || s.written == 1 && s.hasMore } then: { s in
+            s.queue.enqueue(true)
+            s.written += 1
+          }
+          Action("Prepare") { s in s.written == 1 && !s.hasMore } then: { s in s.hasMore = true }
+        }
+        func mayStop(_ s: State) -> Bool { true }
+        var properties: Properties<State> { AlwaysPossible("all is read") { s in s.read == 2 } }
+        static var models: Models { Model("pipe", Pipe()) }
+      }
+
+      """)
+    let outcome = try await workspace.run("pipe.swift", "--reduce", "--analyze-first", "--threads", "1")
+    #expect(outcome.code == 75, "\(outcome.output)\(outcome.errors)")
+    #expect(outcome.output.contains(" is full (") && outcome.output.contains("4. Write\n"), "\(outcome.output)")
+  }
+
+  /// Only the compiled specification knows that it has temporal properties, so `OptionTests` cannot cover this.
+  @Test func temporalPropertiesAreRefused() async throws {
+    let reason = "a reduced search checks no temporal properties; add --safety"
+    let workspace = try Workspace()
+    let path = Checkout.root.appending(path: "Specs/ring-election.swift").path
+    let outcome = try await workspace.shell("exec \"$distcheck\" '\(path)' --reduce")
+    #expect(outcome.code == 64 && outcome.errors.contains(reason), "\(outcome.output)\(outcome.errors)")
+  }
+}

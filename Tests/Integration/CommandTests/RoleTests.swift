@@ -1,0 +1,241 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Programs, counters and scenarios with the other commands.
+@Suite(.timed) struct RoleTests {
+  private static let root = Checkout.root
+  let workspace = try! Workspace()
+
+  private static let lock = """
+    import DistCheck
+    struct Lock<let workers: Int>: Specification {
+      typealias Worker = ID<Workers, workers>
+      var waits = true
+      struct Locals: Variables { var coin = false, token = Counter() }
+      struct State: Variables {
+        var isLocked = false, epoch = Counter(), time = Bounded<0, 3>(0)
+        var worker = Worker.Processes<Locals>()
+        @Ghost var entries = 0
+      }
+      var actions: Actions<State> {
+        Role(\\.worker) {
+          Line("toss", for: Bool.self) { s, me, coin in me.coin = coin }
+          If({ me in me.coin }) {
+            Line("lock") { s, me in !s.isLocked || !waits } then: { s, me in
+              s.isLocked = true
+              s.epoch.makeLargest()
+              me.token = s.epoch
+              s.entries &+= 1
+            }
+            Line("unlock") { s, me in s.isLocked = false }
+          }
+        }
+        Action("Tick") { s in s.time < 3 } then: { s in s.time += 1 }
+      }
+      var properties: Properties<State> {
+        Always("alone") { s in s.worker.count(at: "unlock") <= 1 }
+        Sometimes("late") { s in s.time == 3 }
+      }
+      static var models: Models {
+        Model("careful", Lock<2>())
+        Model("hasty", Lock<2>(waits: false)).refutes("alone")
+        Scenario("inside", Lock<2>()) {
+          "toss(w0, true)"
+          "lock(w0)"
+        }
+        // pasted
+      }
+    }
+
+    """
+
+  init() throws { try workspace.write("lock.swift", Self.lock) }
+
+  @Test func aCounterexampleCanBePastedAsAScenario() async throws {
+    let printed = try await workspace.run(
+      "lock.swift", "--model", "careful", "-D", "waits=false", "--trace-format", "scenario")
+    #expect(printed.output.hasPrefix("Scenario(\"careful, step by step\", Lock<2>(waits: false)) {\n"))
+    try workspace.write("lock.swift", Self.lock.replacing("// pasted", with: printed.output))
+    let checked = try await workspace.run("lock.swift", "--verbose")
+    #expect(checked.output.contains("careful, step by step: violates \"alone\" (as expected)\n    a scenario, 4 steps"))
+    #expect(checked.code == 0)
+  }
+
+  @Test func aScenarioIsExportedUnlessThereIsACounterexample() async throws {
+    let alone = try await workspace.run(
+      "lock.swift", "--model", "inside", "--html", "page.html", "--trace-format", "mermaid")
+    #expect(alone.code == 0 && alone.output.contains("toss"), "\(alone.output)\(alone.errors)")
+    let page = try workspace.contents(of: "page.html")
+    #expect(page.contains("<h3>the scenario, 3 states</h3>") && !page.contains("<caption>Actions"))
+    let both = try await workspace.run(
+      "lock.swift", "--model", "inside", "--model", "hasty", "--trace-format", "scenario")
+    #expect(both.output.hasPrefix("Scenario(\"hasty"))
+  }
+
+  @Test func everyCommandCanBeginInTheMiddle() async throws {
+    let search = try await workspace.run("lock.swift", "--model", "hasty", "--from", "inside")
+    #expect(search.output.contains("hasty: violates \"alone\" from \"inside\" on"))
+    #expect(search.output.contains("2. toss(w1, true)") && !search.output.contains("4. "), "\(search.output)")
+    #expect(search.output.contains("replay: distcheck lock.swift --from inside --model hasty --replay "))
+    let replayed = try await workspace.run(
+      "lock.swift", "--from", "inside", "--model", "hasty", "--replay", try #require(search.token))
+    #expect(replayed.output.contains("violates \"alone\""), "\(replayed.errors)")
+    let printed = try await workspace.run(
+      "lock.swift", "--model", "hasty", "--from", "inside", "--trace-format", "scenario")
+    #expect(printed.output.contains("\"lock(w0)\"\n  \"toss(w1, true)\"\n  \"lock(w1)\"\n}\n.checking(\"alone\")\n"))
+
+    let token = try #require(try await workspace.run("lock.swift", "--model", "inside").token)
+    let fromToken = try await workspace.run("lock.swift", "--from", token)
+    #expect(fromToken.output.contains("careful: holds from \"\(token)\" on"), "\(fromToken.output)")
+
+    let walks = try await workspace.run(
+      "simulate", "lock.swift", "--model", "hasty", "--from", "inside", "--walks", "50")
+    #expect(walks.output.contains("worker.at: [w0: unlock, w1: toss]"), "\(walks.output)")
+    let explored = try await workspace.shell("echo q | \"$distcheck\" explore lock.swift --terminal --from inside")
+    #expect(explored.output.contains("unlock(w0)"), "\(explored.output)\(explored.errors)")
+
+    let refused = try await workspace.run("lock.swift", "--model", "careful", "-D", "workers=1", "--from", token)
+    #expect(refused.code == 64 && refused.errors.contains("nor a token of the model \"careful\""), "\(refused.errors)")
+  }
+
+  @Test func runsOfTicksAreFolded() async throws {
+    let arguments = "lock.swift --model careful --witness late"
+    #expect(
+      try await workspace.shell("\"$distcheck\" \(arguments)").output.contains("4. Tick × 3\n           time: 0 → 3\n"))
+    #expect(try await workspace.shell("\"$distcheck\" \(arguments) --lanes").output.contains("4. Tick × 3\n"))
+    #expect(try await workspace.shell("\"$distcheck\" \(arguments) --full").output.contains("3. Tick\n"))
+  }
+
+  @Test func itsOwnLogsAreAccepted() async throws {
+    let line = "\"$distcheck\" log lock.swift --seed 3 > run.ndjson && \"$distcheck\" verify lock.swift run.ndjson"
+    let outcome = try await workspace.shell(line)
+    #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
+    #expect(try workspace.contents(of: "run.ndjson").contains("toss"))
+  }
+
+  @Test(.needs(.z3)) func proofsAndReductionsSeeThePrograms() async throws {
+    let found = try await workspace.run("prove", "lock.swift", "--timeout", "1h")
+    #expect(found.code == 0, "\(found.output)\(found.errors)")
+    let lemmas = found.output.split(separator: "\n").filter { $0.contains("Inductive(") }
+    #expect(lemmas.contains { $0.contains(".isAt(\"unlock\")") }, "\(found.output)")
+    let reduced = try await workspace.run(
+      "lock.swift", "--reduce", "--analyze-first", "--verbose", environment: Workspace.optimized)
+    #expect(reduced.code == 0 && reduced.output.contains("left out of the search: entries"), "\(reduced.errors)")
+    let head = "var properties: Properties<State> {"
+    try workspace.write("lock.swift", Self.lock.replacing(head, with: ([head[...]] + lemmas).joined(separator: "\n")))
+    #expect(try await workspace.run("lock.swift", "--list").code == 0)
+  }
+
+  /// The server's address and `Mode` take no memory, and the index of a lost reply is a difference of two counts.
+  @Test(.needs(.z3)) func proofsSeeServices() async throws {
+    try workspace.write(
+      "service.swift",
+      """
+      import DistCheck
+      struct Lock<let workers: Int>: Specification {
+        typealias Worker = ID<Workers, workers>
+        enum Mode { case only }
+        struct Locals: Variables { var has = false }
+        struct State: Variables {
+          var owner: Worker?, mode = Mode.only
+          var worker = Worker.Processes<Locals>()
+          var server = Service<Worker, 2, Bool, Bool>(.unordered.losing)
+        }
+        var actions: Actions<State> {
+          Role(\\.worker) {
+            Call("acquire", to: \\.server, attempts: 1) { s, me in true } reply: { s, me, ok in me.has = ok }
+            If({ me in me.has }) { Line("use") { s, me in } }
+          }
+          Serve("grant", \\.server) { s, w, _ in
+            if s.owner == nil { s.owner = w }
+            return s.owner == w
+          }
+        }
+        var properties: Properties<State> { Always("alone") { s in s.worker.count(at: "use") <= 1 } }
+        static var models: Models { Model("two", Lock<2>()) }
+      }
+      """)
+    let outcome = try await workspace.run("prove", "service.swift", "--timeout", "1h", "--smt", "questions")
+    #expect(outcome.code == 0 && outcome.output.contains("proves \"alone\""), "\(outcome.output)\(outcome.errors)")
+    // An index without a bound makes twenty times as many terms.
+    #expect(try workspace.contents(of: "questions").count(where: \.isNewline) < 10_000)
+  }
+
+  /// By ranks, `b` falls from 2 to 1 when `a` overtakes it. No short search gets that far.
+  @Test(.needs(.z3)) func proofsSeeCountersBeforeTheyAreRenumbered() async throws {
+    try workspace.write(
+      "late.swift",
+      """
+      import DistCheck
+      struct Late: Specification {
+        struct State: Variables { var a = Counter(), b = Counter(), time: Bounded<0, 50_000> = 0 }
+        var actions: Actions<State> {
+          Action("Tick") { s in s.time < .max } then: { s in s.time += 1 }
+          Action("A") { s in s.time == .max } then: { s in s.a.makeLargest() }
+          Action("B") { s in s.time == .max } then: { s in s.b.makeLargest() }
+        }
+        var properties: Properties<State> {
+          Step("none falls") { s, t in s.a <= t.a && s.b <= t.b }
+          Step("the largest stays") { s, t in s.a <= s.b || s.a == t.a }
+        }
+        static var models: Models { Model("late", Late()) }
+      }
+      """)
+    let output = try await workspace.run("prove", "late.swift", "--no-inference", "--timeout", "1h").output
+    #expect(
+      output.contains("proved: \"none falls\"") && output.contains("cannot prove \"the largest stays\""), "\(output)"
+    )
+  }
+
+  @Test(.needs(.nightly)) func mutantsAreNamedAfterTheirLines() async throws {
+    let outcome = try await workspace.run("mutate", "lock.swift", "--json")
+    #expect(
+      outcome.output.contains("\"lock\"") && outcome.output.contains("!me.coin"), "\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test func theLanguageIsPrintedAsItIsWritten() async throws {
+    let page = try String(contentsOf: Self.root.appending(path: "Documentation/Language.md"), encoding: .utf8)
+    #expect(try await workspace.run("help", "language").output == page)
+  }
+
+  @Test(
+    .needs(.slow),
+    arguments: [
+      "table-commit", "applied-index", "stale-read", "late-reply", "lost-lease", "unfenced-read", "stale-plan",
+      "failed-write", "missed-delete", "duplicate-name",
+    ])
+  func anIncidentIsFoundAndMended(_ name: String) async throws {
+    let outcome = try await workspace.run(
+      Self.root.appending(path: "Examples/Incidents/\(name).swift").path, "--verbose")
+    #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
+    for verdict in ["bug: violates", "half a fix: violates", "fix: holds"] {
+      #expect(outcome.output.contains("  \(verdict)"))
+    }
+  }
+
+  @Test(
+    arguments: Scale.first(
+      2,
+      of: [
+        ("{ me in me.coin }", "{ s, me in me.coin }", "14: a condition without a name sees only the locals"),
+        ("struct Locals: Variables", "struct Locals", "8: write struct Locals: Variables"),
+        (
+          "{ s, me in s.isLocked = false }", "{ s in s.isLocked = false }",
+          "21: a closure of a program has the state and"
+        ),
+        ("me.coin = coin", "me.con = coin", "13: me has id and the fields of the locals"),
+        ("If({ me in me.coin })", "if me.coin", "14: s and me exist only in the closures"),
+        ("me.coin = coin", "s.worker[me.id].coin = coin", "13: only its own program changes the locals"),
+        (
+          "struct State: Variables", "struct State: BitwiseCopyable",
+          "2: a specification has State, actions and initial"
+        ),
+      ]))
+  func aMistakeGetsItsAdviceAndNoOtherErrors(right: String, wrong: String, advice: String) async throws {
+    try workspace.write("lock.swift", Self.lock.replacing(right, with: wrong))
+    let errors = try await workspace.run("lock.swift").errors
+    #expect(errors.contains("distcheck: lock.swift:\(advice)"), "\(errors)")
+    #expect(errors.matches(of: /(?m)^lock.swift:\d+:\d+: error/).count == 1, "\(errors)")
+  }
+}

@@ -1,0 +1,64 @@
+import TestSupport
+import Testing
+
+/// Wrappers around the real tools stand for toolchains that distcheck has never seen.
+@Suite(.timed) struct UntestedCompilerTests {
+  private let workspace = try! Workspace()
+
+  /// - Parameters:
+  ///   - swiftc: A line of shell that runs before the real compiler.
+  ///   - clang: A script, in which `$real` is the folder of the real tools.
+  private func install(swiftc: String = "", clang: String) async throws {
+    let real = try await workspace.shell(#"printf %s "$(dirname "$(realpath "$(command -v swiftc)")")""#).output
+    let head = "#!/bin/sh\nreal='\(real)'\n"
+    try workspace.write("bin/swiftc", head + swiftc + "\n" + #"exec "$real/swiftc" "$@""#, isExecutable: true)
+    try workspace.write("bin/clang", head + clang, isExecutable: true)
+    _ = try await workspace.shell("ln -s '\(real)/ld.lld' bin")
+    try workspace.write(
+      "grid.swift",
+      """
+      import DistCheck
+      struct Grid: Specification {
+        struct State: Variables { var count = ID<Nodes, 2>.Map<Bounded<0, 40>>(0) }
+        var actions: Actions<State> { Action("Up", for: ID<Nodes, 2>.self) { s, n in s.count[n] < 40 } then: { s, n in s.count[n] += 1 } }
+        var properties: Properties<State> { Always("sound") { s in s.count[0] != 31 || s.count[1] != 37 } }
+        static var models: Models { Model("grid", Grid()) }
+      }
+      """)
+  }
+
+  private func run(_ arguments: String = "grid.swift --tables always --no-self-check") async throws -> Outcome {
+    try await workspace.shell(
+      #"PATH=$PWD/bin:$PATH DISTCHECK_CACHE=$PWD/cache "$distcheck" \#(arguments)"#, environment: Workspace.optimized)
+  }
+
+  /// Its IR has another word for `load`.
+  @Test func anUnknownInstructionEndsTheTrace() async throws {
+    try await install(
+      clang: """
+        for last; do case $last in *.ll) sed -i 's/ = fetch / = load /' "$last" ;; esac; done
+        "$real/clang" "$@" || exit
+        case "$*" in *-emit-llvm*) sed -i 's/ = load / = fetch /' "$last" ;; esac
+        """)
+    let outcome = try await run()
+    #expect(outcome.code == 12 && outcome.errors.contains("the code of action Up cannot be traced"), "\(outcome)")
+    let doctor = try await run("doctor")
+    #expect(
+      doctor.code == 0 && doctor.output.contains(/– stages +tracing fails, so searches have no tables; this/),
+      "\(doctor)")
+  }
+
+  @Test func stagesThatFailAreLeftOut() async throws {
+    try await install(
+      swiftc: #"[ "$1" = --version ] && exec echo 'Swift version 9.1 (swift-9.1-RELEASE)'"#,
+      clang: "echo >> calls; exit 1")
+    let first = try await run()
+    let stages = first.errors.matches(of: /the stage "(\w+)" fails with this untested compiler/).map(\.1)
+    #expect(first.code == 12 && stages == ["inlining", "tracing"], "\(first)")
+    #expect(first.errors.contains("no tables were used: this build is not traced"))
+    let calls = try workspace.contents(of: "calls")
+    let second = try await run()
+    #expect(
+      try second.code == 12 && second.errors == first.errors && workspace.contents(of: "calls") == calls, "\(second)")
+  }
+}

@@ -1,0 +1,149 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Stored data opens: checkpoints that each release wrote in the midst of a search.
+@Suite(.timed, .serialized) struct CheckpointTests {
+  @Test(arguments: Release.all, ["in-memory", "spilled"])
+  func resumesToTheCountsOfAWholeSearch(release: Release, kind: String) async throws {
+    let workspace = try Workspace()
+    try await unpack(kind, of: release, in: workspace)
+    let outcome = try await release.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    let values = try PrintedJSON(outcome.output).values
+    // Two-phase commit with five resource managers, as TLC and Stateright count it.
+    #expect(values[".distinctStates"] == ["8832"])
+    #expect(values[".generatedStates"] == ["58146"])
+    #expect(values[".depth"] == ["17"])
+    #expect(values[".complete"] == ["true"])
+    #expect(values[".properties[].name"] == ["consistent", "aborts at once", "can commit", "deadlock"])
+    #expect(values[".properties[].verdict"] == ["holds", "holds", "holds", "holds"])
+    // Format 1 could lose findings, so its states are not trusted.
+    #expect(outcome.errorLines(containing: "searching again") == (release.checkpointFormat == 1 ? 1 : 0))
+  }
+
+  /// Releases can choose different representatives of orbits.
+  @Test(arguments: Array(Release.all.dropFirst()))
+  func resumesWithTheRepresentativesOfItsRelease(release: Release) async throws {
+    let workspace = try Workspace()
+    try await unpack("symmetric", of: release, in: workspace)
+    let outcome = try await release.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    // By Burnside's lemma: (40³ + 3 · 800 + 2 · 40) / 6.
+    #expect(try PrintedJSON(outcome.output).values[".distinctStates"] == ["11080"])
+  }
+
+  /// The stored states lack dead locals and a ghost field, and the checkpoint says which.
+  @Test func resumesASearchOfARole() async throws {
+    let workspace = try Workspace()
+    try await unpack("role", of: .third, in: workspace)
+    let outcome = try await Release.third.shell(
+      #"distcheck resume "$scratch/saved" --optimize never --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    let values = try PrintedJSON(outcome.output).values
+    // As that release counts them in a search that is not stopped.
+    #expect(values[".distinctStates"] == ["2268"])
+    #expect(values[".generatedStates"] == ["5941"])
+  }
+
+  /// The stored states have requests for which nobody waits any more.
+  @Test func resumesASearchOfQuorumCalls() async throws {
+    let workspace = try Workspace()
+    try await unpack("calls", of: .fourth, in: workspace)
+    let outcome = try await Release.fourth.shell(
+      #"distcheck resume "$scratch/saved" --optimize never --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
+    let values = try PrintedJSON(outcome.output).values
+    // As that release counts them in a search that is not stopped.
+    #expect(values[".distinctStates"] == ["653"])
+    #expect(values[".generatedStates"] == ["2189"])
+  }
+
+  /// These releases find no violation, since they lack the ends of connections, or the crash before a reply.
+  @Test(arguments: [("connections", Release.third), ("corrected", .fourth)])
+  func resumesASearchThatLeftStepsOut(kind: String, release: Release) async throws {
+    let workspace = try Workspace()
+    try await unpack(kind, of: release, in: workspace)
+    let outcome = try await release.shell(
+      #"distcheck resume "$scratch/saved" --optimize never"#, workspace)
+    #expect(outcome.code == 12, "\(outcome.output)\(outcome.errors)")
+  }
+
+  /// A later release may give these handlers more steps. It must then not trust the states that the checkpoint has explored.
+  ///
+  /// The results of aa9174d5 itself are wrong for the last three, so the reference is a new search with today's build.
+  @Test(
+    .needs(.slow),
+    arguments: ["concurrency", "late requests", "watch", "one step", "counter", "effect in the reply", "connections"])
+  func resumesASearchOfHandlersToTheResultOfANewSearch(model: String) async throws {
+    let workspace = try Workspace()
+    try await unpack(model.replacing(" ", with: "-"), of: .fifth, in: workspace)
+
+    let options = "--threads 1 --optimize never --json"
+    let resumed = try await Release.fifth.shell(#"distcheck resume "$scratch/saved" \#(options)"#, workspace)
+    let whole = try await Release.fifth.shell(
+      #"distcheck handlers.swift --model "$1" \#(options)"#, workspace, arguments: [model])
+    try #require([0, 12].contains(whole.code), "\(whole.output)\(whole.errors)")
+    try #require(resumed.code == whole.code, "\(resumed.output.prefix(1000))\(resumed.errors)")
+
+    // A violation ends a search within a level, so only a complete search has comparable counts.
+    let counts: [String] = whole.code == 0 ? [".distinctStates", ".generatedStates", ".depth"] : []
+    let found = try PrintedJSON(resumed.output).values
+    let expected = try PrintedJSON(whole.output).values
+    for path in [".model", ".verdict", ".properties[].verdict"] + counts {
+      #expect(expected[path] != nil && found[path] == expected[path], "\(path)")
+    }
+  }
+
+  /// Format 4, from three ranks of a commit before 4f62dfaa, and from one rank of that release.
+  @Test(arguments: ["Distributed", "Released/4f62dfaa/Checkpoints/distributed"])
+  func resumesADistributedSearchOnOneMachine(folder: String) async throws {
+    let workspace = try Workspace()
+    let unpacked = try await Release.second.shell(
+      """
+      set -e; umask 077; cd "../../../$1"; mkdir "$scratch/saved"
+      for file in *.gz; do gzip -dc $file > "$scratch/saved/${file%.gz}"; done
+      """, workspace, arguments: [folder])
+    try #require(unpacked.code == 0, "\(unpacked.errors)")
+    try relocate(format: 4, of: .second, in: workspace)
+    let outcome = try await Release.second.shell(#"distcheck resume "$scratch/saved" --json"#, workspace)
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    let values = try PrintedJSON(outcome.output).values
+    #expect(
+      [values[".distinctStates"], values[".generatedStates"], values[".depth"]] == [["8832"], ["58146"], ["17"]])
+  }
+
+  /// Puts a checkpoint into the folder `saved` of a workspace, and its spilled states into `disk`.
+  private func unpack(_ kind: String, of release: Release, in workspace: Workspace) async throws {
+    let unpacked = try await release.shell(
+      """
+      set -e; umask 077; cd "../Checkpoints/$1"; mkdir "$scratch/saved" "$scratch/disk"
+      gzip -dc checkpoint.gz > "$scratch/saved/checkpoint"
+      if [ "$1" = spilled ]; then for file in states items; do gzip -dc $file.gz > "$scratch/disk/$file"; done; fi
+      """, workspace, arguments: [kind])
+    try #require(unpacked.code == 0, "\(unpacked.errors)")
+    try relocate(format: release.checkpointFormat, of: release, in: workspace)
+  }
+
+  /// Has the checkpoint in `saved` name the files of this checkout.
+  private func relocate(format: UInt64, of release: Release, in workspace: Workspace) throws {
+    let file = workspace.folder.appending(path: "saved/checkpoint")
+    let written = try Data(contentsOf: file)
+    let checkpoint = StoredCheckpoint(written)
+    try #require(checkpoint.format == format)
+    try #require(checkpoint.data(replacing: [:]) == written)
+    let moved = checkpoint.data(replacing: [
+      "/var/tmp/distcheck-released/qualified.swift": release.files.appending(path: "qualified.swift").path,
+      "/var/tmp/distcheck-released/language.swift": release.files.appending(path: "language.swift").path,
+      "/var/tmp/distcheck-released/calls.swift": release.files.appending(path: "calls.swift").path,
+      "/var/tmp/distcheck-released/corrected.swift": release.files.appending(path: "corrected.swift").path,
+      "/var/tmp/distcheck-released/handlers.swift": release.files.appending(path: "handlers.swift").path,
+      "/var/tmp/distcheck-released/connections.swift": release.files.appending(path: "connections.swift").path,
+      "/var/tmp/distcheck-released/pointers.swift": release.folder.appending(
+        path: "Checkpoints/symmetric/pointers.swift"
+      ).path,
+      "/var/tmp/distcheck-released/disk": workspace.folder.appending(path: "disk").path,
+    ])
+    try moved.write(to: file)
+  }
+}

@@ -1,0 +1,43 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Nothing that a release has offered goes away. `Released/lists.py`, which has recorded the lists, compares them.
+@Suite(.timed, .needs(.python)) struct InterfaceTests {
+  private func compare(_ kind: String, of releases: [Release], build: URL = Release.build) async throws -> Outcome {
+    try await releases[0].shell(
+      #"python3 -B ../../lists.py compare "$@""#, Workspace(),
+      arguments: releases.map(\.folder.path) + [Release.root.path, build.path, "--kind", kind])
+  }
+
+  @Test(arguments: ["symbols", "options", "exit-codes"])
+  func nothingIsMissing(kind: String) async throws {
+    let outcome = try await compare(kind, of: Release.all)
+    #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
+  }
+
+  /// The first release had neither the explorer nor `distcheck serve`.
+  @Test(arguments: Array(Release.all.dropFirst()))
+  func noRouteIsMissing(release: Release) async throws {
+    let outcome = try await compare("routes", of: [release])
+    #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test func aModuleThatCannotBeReadIsAFailure() async throws {
+    let build = try Workspace()
+    let modules = Executable.modules.path
+    for name in try FileManager.default.contentsOfDirectory(atPath: modules) where name.hasSuffix(".swiftmodule") {
+      try build.write("Modules/\(name)", "no module")
+    }
+    let outcome = try await compare("symbols", of: [.first], build: build.folder)
+    withExtendedLifetime(build) {}
+    #expect(outcome.code != 0)
+    #expect(outcome.errors.contains("swift-symbolgraph-extract"))
+  }
+
+  /// The comparison notices what breaks a program, and only that.
+  @Test func rulesOfTheComparison() async throws {
+    let outcome = try await Release.first.shell("python3 -B ../../test_symbols.py", Workspace())
+    #expect(outcome.code == 0, "\(outcome.errors)")
+  }
+}

@@ -1,0 +1,50 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// A commit that counts as released, and the folder of `Released` that keeps what it offered and wrote.
+struct Release: Sendable, CustomTestStringConvertible {
+  let commit: String
+  let checkpointFormat: UInt64
+
+  static let first = Release(commit: "6ba4e50", checkpointFormat: 1)
+  static let second = Release(commit: "8f98dbf", checkpointFormat: 3)
+  static let third = Release(commit: "4f62dfaa", checkpointFormat: 3)
+  static let fourth = Release(commit: "c4f61c70", checkpointFormat: 3)
+  static let fifth: Release = Release(commit: "aa9174d5", checkpointFormat: 3)
+  static let all = [first, second, third, fourth, fifth]
+
+  static let root = Checkout.root
+  static let build = Executable.folder
+
+  var folder: URL { Self.root.appending(path: "Tests/PromiseTests/Released/\(commit)") }
+  /// Specifications, mappings, logs and histories.
+  var files: URL { folder.appending(path: "Files") }
+  var testDescription: String { commit }
+
+  func lines(of name: String) throws -> [String] {
+    try String(contentsOf: folder.appending(path: name), encoding: .utf8).split(separator: "\n").map(String.init)
+  }
+
+  /// Runs a line of the shell among the files of the release.
+  ///
+  /// In it `distcheck` is today's executable, and `$scratch` is the folder of the workspace.
+  func shell(_ line: String, _ workspace: Workspace, arguments: [String] = []) async throws -> Outcome {
+    let outcome = try await Outcome.of(
+      URL(fileURLWithPath: "/bin/sh"), ["-c", #"distcheck() { "$executable" "$@"; }; "# + line, "sh"] + arguments,
+      in: files,
+      environment: [
+        "executable": Executable.url.path, "scratch": workspace.folder.path,
+        "DISTCHECK_CACHE": Self.build.appending(path: "test-cache").path,
+        // The models are small, and an optimised build would be begun in vain.
+        "DISTCHECK_OPTIMIZE": Scale.isNightly ? nil : "never",
+      ])
+    withExtendedLifetime(workspace) {}
+    return outcome
+  }
+}
+
+extension Outcome {
+  /// How many lines of standard error contain a text.
+  func errorLines(containing text: String) -> Int { errors.split(separator: "\n").count { $0.contains(text) } }
+}

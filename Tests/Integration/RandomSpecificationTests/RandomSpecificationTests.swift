@@ -1,0 +1,86 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Random specifications, each explored by the executable in several ways and by an interpreter that shares nothing
+/// with it.
+///
+/// Variables of the environment say what is run:
+/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. Without it, the test takes the seeds that
+///   notice the faults of `Tests/Scripts/Mutation/seed-faults` (three of them outside CI), and more at a higher
+///   `Scale`;
+/// - `DISTCHECK_RANDOM_COUNT`: that many new specifications;
+/// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
+/// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
+///   run then. `Tests/Scripts/Comparisons/shrink` sets it;
+/// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets it.
+@Suite(.timed) struct RandomSpecificationTests {
+  private static func variable(_ name: String) -> Int? {
+    ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
+  }
+
+  private static let isShrinking = variable("SHRINK") != nil
+
+  private static let comparesFormulas = variable("FORMULAS") != nil
+
+  /// How many specifications are compiled together: more in a file cost less each.
+  private static let batchSize = 8
+
+  /// Each notices a fault of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in that folder says which.
+  private static let tellingSeeds = [3, 4, 8, 10, 14, 34, 55, 66, 77, 152]
+
+  @Test(.disabled(if: isShrinking)) func randomSpecificationsAreExploredRightly() async throws {
+    let first = Self.variable("SEED") ?? 1
+    let seconds = Self.variable("SECONDS")
+    let others = (first...).lazy.filter { !Self.tellingSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
+    let telling = Scale.isSmall ? Array(Self.tellingSeeds.prefix(3)) : Self.tellingSeeds
+    let seeds =
+      seconds.map { Seeds(first..., time: .seconds($0)) }
+      ?? Seeds(Self.variable("COUNT").map { Array(first..<first + $0) } ?? telling + others, time: nil)
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for _ in 0..<2 {
+        group.addTask {
+          let command = try Command()
+          while let batch = await seeds.next(Self.batchSize) {
+            let expected = batch.map { (seed: $0, expected: Expected(seed: $0)) }
+            var told: Set<Int> = []
+            let comparison = Comparison(command: command)
+            let differences =
+              try await Self.comparesFormulas
+              ? comparison.formulaDifferences(expected) : comparison.differences(expected)
+            for difference in differences
+            where told.insert(difference.seed).inserted {
+              print("differs: \(difference)")
+              Issue.record("\(difference)\n  Tests/Scripts/Comparisons/shrink \(difference.seed) makes it small")
+            }
+          }
+        }
+      }
+      try await group.waitForAll()
+    }
+    let count = await seeds.count
+    print("random specifications: \(count) seeds from \(first) on")
+    #expect(count > 0)
+  }
+
+  @Test(.needs(.z3), .disabled(if: isShrinking)) func formulasAgreeWithTheCompiledCode() async throws {
+    let batch = [8, 10].map { (seed: $0, expected: Expected(seed: $0)) }
+    let differences = try await Comparison(command: Command()).formulaDifferences(batch, mayRefuse: false)
+    #expect(differences.isEmpty)
+  }
+
+  @Test(.enabled(if: isShrinking)) func shrunk() async throws {
+    let seed = Self.variable("SHRINK") ?? 0
+    let command = try Command()
+    let comparison = Comparison(command: command)
+    let expected = Expected(seed: seed)
+    guard let difference = try await comparison.differences([(seed, expected)], stopsEarly: true).first else {
+      print("seed \(seed): nothing differs")
+      return
+    }
+    let deadline = ContinuousClock.now + .seconds(Self.variable("SECONDS") ?? 300)
+    let (smallest, same) = try await Shrinker(comparison: comparison, deadline: deadline).shrink(expected, difference)
+    print("// seed \(seed): \(difference)\n// small: \(same)\nimport DistCheck\n")
+    print(Renderer(smallest.specification).source())
+  }
+}
