@@ -19,7 +19,7 @@ extension Communicator {
     library path: String, _ own: Introduction, isInterrupted: @escaping () -> Bool = { false },
     abandon: @escaping Abandon
   ) throws(ClusterError) -> Communicator {
-    guard let patience else { throw ClusterError("DISTCHECK_MPI_PATIENCE: must be 1 to 86400 seconds", code: 64) }
+    guard let patience else { throw ClusterError("DISTCHECK_MPI_PATIENCE: must be from 1 to 86400 seconds", code: 64) }
     let library = try MPILibrary(path: path)
     let launch = Launch.current
 
@@ -27,7 +27,8 @@ extension Communicator {
     let limit = patience * 10
     let deadline = Deadline(limit, or: isInterrupted) {
       let message =
-        "not all ranks have joined within \(limit.components.seconds) s; distcheck doctor says whether a machine has MPI"
+        "not all ranks have joined within \(limit.components.seconds) s; "
+        + "run `distcheck doctor` on each machine to check that it has MPI"
       abandon(launch.rank > 0 || isInterrupted() ? nil : ClusterError(message))
     }
     let transport: MPITransport
@@ -41,8 +42,9 @@ extension Communicator {
       try transport.close()
       throw ClusterError(
         "the launcher has started \(launch.size.map { "\($0)" } ?? "several") ranks, but \(library.version) sees "
-          + "\(transport.size): they are of different MPIs; set DISTCHECK_MPI to the mpicc that belongs to the launcher"
-          + (getenv("SLURM_STEP_NUM_TASKS") == nil ? "" : ", or give srun --mpi=pmix or --mpi=pmi2")
+          + "\(transport.size): they come from different MPI implementations; "
+          + "set DISTCHECK_MPI to the mpicc that belongs to the launcher"
+          + (getenv("SLURM_STEP_NUM_TASKS") == nil ? "" : ", or pass --mpi=pmix or --mpi=pmi2 to srun")
       )
     }
     let world = Communicator(transport, patience: patience, abandon: abandon)

@@ -173,7 +173,7 @@ package final class Communicator {
     watcher?.join()
 
     let deadline = Deadline(.seconds(60)) { [abandon, rank] in
-      abandon(rank > 0 ? nil : ClusterError("MPI_Finalize does not return; the reports are whole all the same"))
+      abandon(rank > 0 ? nil : ClusterError("MPI_Finalize did not return, but the reports are complete"))
     }
     defer { deadline.cancel() }
     do { try transport.close() } catch { abandon(error) }
@@ -213,7 +213,7 @@ package final class Communicator {
         // If rank 0 is gone, all other ranks notice, but only rank 1 reports it.
         guard rank <= 1 else { abandon(nil) }
         lose(
-          ClusterError("rank \(other) has not answered for \(patience.components.seconds) s, so the search is given up")
+          ClusterError("rank \(other) has not answered for \(patience.components.seconds) s, so the search was aborted")
         )
       }
     }

@@ -43,7 +43,7 @@ package struct MPILibrary {
     let prefix = dlsym(library, "shim_MPI_Init_thread") != nil ? "shim_MPI_" : "MPI_"
     // The library of an older MPI has the same names, but other constants.
     guard prefix != "MPI_" || dlsym(library, "MPI_Abi_get_version") != nil && Self.isStandard(library) else {
-      throw ClusterError("\(path): has not the standard ABI of MPI; name the mpicc of this MPI instead")
+      throw ClusterError("\(path): does not use the standard MPI ABI; set DISTCHECK_MPI to its mpicc instead")
     }
 
     func function<Function>(_ name: String) throws(ClusterError) -> Function {

@@ -34,7 +34,7 @@ private struct JSONDecoder: Decoder, SingleValueDecodingContainer {
   func singleValueContainer() -> any SingleValueDecodingContainer { self }
 
   private func mismatch(_ type: Any.Type) -> DecodingError {
-    .typeMismatch(type, .init(codingPath: codingPath, debugDescription: "is another kind of value"))
+    .typeMismatch(type, .init(codingPath: codingPath, debugDescription: "has the wrong type"))
   }
 
   private func required<T>(_ value: T?) throws -> T {

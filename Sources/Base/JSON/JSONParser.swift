@@ -32,7 +32,7 @@ struct JSONParser<Grammar: JSONGrammar> {
   mutating func parse(into tokens: inout [Token]) throws(Failure) {
     try value(&tokens, level: 0)
     skipSpace()
-    if offset < bytes.count { throw failure("there is something behind the value") }
+    if offset < bytes.count { throw failure("unexpected text after the value") }
   }
 
   private func failure(_ reason: String) -> Failure { Failure(reason: reason, place: offset) }
@@ -53,7 +53,7 @@ struct JSONParser<Grammar: JSONGrammar> {
 
   private mutating func value(_ tokens: inout [Token], level: Int) throws(Failure) {
     skipSpace()
-    guard offset < bytes.count else { throw failure("it ends in the midst of a value") }
+    guard offset < bytes.count else { throw failure("the text ends in the middle of a value") }
     switch bytes[offset] {
     case UInt8(ascii: "{"): try object(&tokens, level)
     case UInt8(ascii: "["): try array(&tokens, level)
@@ -67,7 +67,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     case UInt8(ascii: "-") where isTolerant && bytes[offset...].starts(with: "-I".utf8):
       try word("-Infinity", .number, &tokens)
     case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): try number(&tokens)
-    default: throw failure("it is no JSON")
+    default: throw failure("invalid JSON syntax")
     }
   }
 
@@ -75,7 +75,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     // A report wraps the values of a log, so it may be deeper.
     let mostLevels = JSONText.mostLevels * (Grammar.isStrict ? 1 : 2)
     guard level < mostLevels else {
-      throw failure("it is nested more than \(mostLevels) deep")
+      throw failure("the value is nested more than \(mostLevels) levels deep")
     }
     tokens.append(Token(kind: kind, start: Int32(offset), end: 0, next: 0))
     offset += 1
@@ -94,7 +94,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     if current == UInt8(ascii: "}") { return close(index, &tokens) }
     while true {
       skipSpace()
-      guard current == UInt8(ascii: "\"") else { throw failure("the name of a field is missing") }
+      guard current == UInt8(ascii: "\"") else { throw failure("a field name is missing") }
       try string(&tokens)
       skipSpace()
       guard current == UInt8(ascii: ":") else { throw failure("a colon is missing") }
@@ -168,7 +168,7 @@ struct JSONParser<Grammar: JSONGrammar> {
   }
 
   private func ending(_ thing: String) -> String {
-    offset < bytes.count ? "a comma or the end of an \(thing) is missing" : "it ends in the midst of an \(thing)"
+    offset < bytes.count ? "expected a comma or the end of the \(thing)" : "the text ends in the middle of an \(thing)"
   }
 
   private mutating func word(
@@ -177,7 +177,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     let count = text.utf8CodeUnitCount
     guard offset + count <= bytes.count,
       text.withUTF8Buffer({ word in (0..<count).allSatisfy { bytes[offset + $0] == word[$0] } })
-    else { throw failure("it is no JSON") }
+    else { throw failure("invalid JSON syntax") }
     append(kind, offset, offset + count, &tokens)
     offset += count
   }
@@ -195,7 +195,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     if current == UInt8(ascii: "-") { offset += 1 }
     let first = offset
     try digits()
-    if bytes[first] == UInt8(ascii: "0") && offset > first + 1 { throw failure("a number begins with 0") }
+    if bytes[first] == UInt8(ascii: "0") && offset > first + 1 { throw failure("a number has a leading zero") }
     var kind = JSONText.Kind.integer
     if current == UInt8(ascii: ".") {
       offset += 1
@@ -215,7 +215,7 @@ struct JSONParser<Grammar: JSONGrammar> {
   private mutating func numeral(_ tokens: inout [Token]) throws(Failure) {
     let start = offset
     while "0123456789+-.eE".utf8.contains(current) { offset += 1 }
-    if offset == start { throw failure("it is no JSON") }
+    if offset == start { throw failure("invalid JSON syntax") }
     append(.number, start, offset, &tokens)
   }
 
@@ -252,7 +252,7 @@ struct JSONParser<Grammar: JSONGrammar> {
         try multibyte(byte)
       }
     }
-    throw failure("it ends in the midst of a string")
+    throw failure("the text ends in the middle of a string")
   }
 
   private mutating func escape() throws(Failure) {
@@ -264,23 +264,25 @@ struct JSONParser<Grammar: JSONGrammar> {
     case UInt8(ascii: "u"):
       offset += 1
       let unit = try hexadecimal()
-      if (0xDC00...0xDFFF).contains(unit) { throw failure("half of a surrogate pair stands alone") }
+      if (0xDC00...0xDFFF).contains(unit) { throw failure("a string has an unpaired surrogate") }
       guard (0xD800...0xDBFF).contains(unit) else { return }
       guard current == UInt8(ascii: "\\"), offset + 1 < bytes.count, bytes[offset + 1] == UInt8(ascii: "u") else {
-        throw failure("half of a surrogate pair stands alone")
+        throw failure("a string has an unpaired surrogate")
       }
       offset += 2
       guard (0xDC00...0xDFFF).contains(try hexadecimal()) else {
-        throw failure("half of a surrogate pair stands alone")
+        throw failure("a string has an unpaired surrogate")
       }
-    default: throw failure("there is no such escape")
+    default: throw failure("invalid escape sequence")
     }
   }
 
   private mutating func hexadecimal() throws(Failure) -> UInt32 {
     var unit: UInt32 = 0
     for _ in 0..<4 {
-      guard let digit = hexadecimalDigit(current) else { throw failure("a digit of an escape is missing") }
+      guard let digit = hexadecimalDigit(current) else {
+        throw failure("a Unicode escape needs four hexadecimal digits")
+      }
       unit = unit << 4 | digit
       offset += 1
     }
@@ -303,7 +305,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     case 0xF4: count = isContinuation(1, 0x80...0x8F) && isContinuation(2) && isContinuation(3) ? 4 : 0
     default: count = 0
     }
-    if count == 0 { throw failure("it is not valid UTF-8") }
+    if count == 0 { throw failure("the text is not valid UTF-8") }
     offset += count
   }
 }

@@ -13,16 +13,19 @@ public func unescaped(_ bytes: UnsafeRawBufferPointer) -> String {
   String(unsafeUninitializedCapacity: bytes.count) { plain in
     var offset = 0
     var count = 0
+
     func add(_ byte: UInt8) {
       plain[count] = byte
       count += 1
     }
+
     while offset < bytes.count {
       guard bytes[offset] == UInt8(ascii: "\\") else {
         add(bytes[offset])
         offset += 1
         continue
       }
+
       switch bytes[offset + 1] {
       case UInt8(ascii: "b"): add(8)
       case UInt8(ascii: "f"): add(12)

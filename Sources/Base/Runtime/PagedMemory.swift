@@ -46,7 +46,7 @@ package struct PagedMemory {
     release()
     let larger = PagedMemory(byteCount: wanted)
     guard let memory = larger ?? PagedMemory(byteCount: old) else {
-      fatalError("the operating system took memory back")
+      fatalError("out of memory: a block that was just released cannot be allocated again")
     }
     self = memory
     return larger != nil

@@ -32,7 +32,9 @@ package struct SystemThread {
         Unmanaged<Body>.fromOpaque(argument!).takeRetainedValue().run()
         return nil
       }, Unmanaged.passRetained(Body(body)).toOpaque())
-    guard code == 0, let made = thread as pthread_t? else { preconditionFailure("no thread can be made (\(code))") }
+    guard code == 0, let made = thread as pthread_t? else {
+      preconditionFailure("cannot create a thread (error \(code))")
+    }
     self.thread = made
   }
 

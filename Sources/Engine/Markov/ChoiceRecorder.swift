@@ -142,7 +142,10 @@ final class ChoiceRecorder {
     guard let differing else { return }
     place = (nil, differing)
     specificationFailure(
-      "it depends on which identity is which; remove that from `interchangeable`, or check without symmetry")
+      """
+      it is not symmetric: swapping identities changes its value; remove their type from `interchangeable`, or check \
+      without symmetry
+      """)
   }
 
   @inline(__always)

@@ -47,7 +47,7 @@ struct Column<Element: BitwiseCopyable> {
   @inline(never)
   private func grow(to capacity: Int) {
     guard let memory = realloc(header.pointee.elements, capacity * MemoryLayout<Element>.stride) else {
-      fatalError("the operating system has no more memory")
+      fatalError("out of memory")
     }
     header.pointee.elements = memory.assumingMemoryBound(to: Element.self)
     header.pointee.capacity = capacity

@@ -37,8 +37,11 @@ package final class MarkovSearch {
       // The representative of an orbit does not tell which process has had its turn.
       if system.actions.contains(where: { $0.fairness.scope != .action }) { system.isSymmetric = false }
     }
-    (whole, self.bounds, deadline) = (system, bounds, bounds.timeout.map { .now + $0 })
-    (self.threads, self.onProgress) = (threads ?? Machine.processors, onProgress)
+    whole = system
+    self.bounds = bounds
+    deadline = bounds.timeout.map { .now + $0 }
+    self.threads = threads ?? Machine.processors
+    self.onProgress = onProgress
     let pool = WorkerPool(count: self.threads)
     graph = Self.emptyGraph(of: system)
     while let failure = explore(pool) {
@@ -72,15 +75,21 @@ package final class MarkovSearch {
 
   /// - Returns: What has failed.
   private func explore(_ pool: WorkerPool) -> CheckResult.Fault? {
-    let (graph, states) = (graph, graph.states)
+    let graph = graph
+    let states = graph.states
     let recorders = (0..<pool.count).map { _ in ChoiceRecorder(graph.system, graph.parts) }
     let faults = UnsafeMutableBufferPointer<EvaluationError?>.allocate(capacity: pool.count)
     faults.initialize(repeating: nil)
     defer { faults.deinitialize().deallocate() }
+
     // Some states have thousands of successors, and what is recorded should stay in the cache.
-    var (share, levelEnd, depth, nextSample) = (1, states.count, 1, 0)
+    var share = 1
+    var levelEnd = states.count
+    var depth = 1
+    var nextSample = 0
     let start = ContinuousClock.now
     var lastProgress = start
+
     while graph.exploredCount < states.count {
       let first = graph.exploredCount
       if let onProgress, lastProgress + .milliseconds(500) < .now {
@@ -90,9 +99,14 @@ package final class MarkovSearch {
             distinctStates: states.count, generatedStates: graph.branches.count, depth: graph.level.depth,
             queued: states.count - first, elapsed: lastProgress - start, memory: MachineMemory.peak))
       }
-      if first == levelEnd { (levelEnd, depth) = (states.count, depth + 1) }
+
+      if first == levelEnd {
+        levelEnd = states.count
+        depth += 1
+      }
       stopReason = depth > bounds.maxDepth ?? .max ? .maxDepth : limit
       if stopReason != nil { return nil }
+
       let end = min(bounds.maxDepth == nil ? states.count : levelEnd, bounds.maxStates ?? .max)
       let count = min(end - first, share * pool.count)
       let workers = count < min(2 * share, 256) ? 1 : pool.count
@@ -111,6 +125,7 @@ package final class MarkovSearch {
           ce_current_draws().pointee.weights = nil
         }
       }
+
       for worker in 0..<workers {
         let recorder = recorders[worker]
         if let fault = faults[worker] {
@@ -118,11 +133,13 @@ package final class MarkovSearch {
         }
         if let (rated, plain) = graph.append(recorder) { return mixture(rated, plain) }
       }
+
       share = max(
         1,
         min(
           Self.statesAtOnce, 2 * share,
           8 * Self.statesAtOnce * recorders[0].rows.count / (recorders[0].weights.count + 1)))
+
       while whole.isSymmetric && nextSample < graph.exploredCount {
         if let fault = asymmetry(at: nextSample, recorders[0]) { return fault }
         nextSample += 1 + nextSample / 64
@@ -142,8 +159,8 @@ package final class MarkovSearch {
 
   private func mixture(_ rated: Int, _ plain: Int) -> CheckResult.Fault {
     let message =
-      "it has no rate, and is enabled together with \(whole.actions[rated].name), which has one; "
-      + "give it a rate, or let their guards exclude each other"
+      "it has no rate, but is enabled at the same time as \(whole.actions[rated].name), which has one; "
+      + "give it a rate, or make their guards mutually exclusive"
     return failure(
       EvaluationError(message: message, frames: [], isTrap: false), at: (plain, nil), in: graph.exploredCount)
   }
@@ -168,7 +185,8 @@ package final class MarkovSearch {
     // An evaluation error in an image is an asymmetry too, since the state itself had none.
     guard differs ?? true else { return nil }
     let message =
-      "a weight, a rate or a quantity depends on which identity is which; remove it from `interchangeable`, or check without symmetry"
+      "a weight, a rate or a quantity is not symmetric: swapping identities changes its value; "
+      + "remove their type from `interchangeable`, or check without symmetry"
     return CheckResult.Fault(fault: EvaluationError(message: message, frames: [], isTrap: false), place: "symmetry")
   }
 
@@ -176,7 +194,8 @@ package final class MarkovSearch {
   private func signature(of packed: [UInt64], _ recorder: ChoiceRecorder) -> [Double] {
     recorder.removeAll()
     recorder.record(packed)
-    let (width, steps) = (packed.count, graph.parts.stepAmounts.count)
+    let width = packed.count
+    let steps = graph.parts.stepAmounts.count
     var branch = 0
     let instances = recorder.instances.all.map { instance in
       var sum = 0.0

@@ -48,7 +48,7 @@ package final class ScriptRun {
   /// A one-line explanation of why the script was not followed to its end.
   package var failure: String {
     if let obstacle { return (["it is false that \(obstacle.claim)"] + obstacle.reasons).joined(separator: "; ") }
-    return fault.map { "\($0.place): \($0.fault.message)" } ?? "it was not followed to its end"
+    return fault.map { "\($0.place): \($0.fault.message)" } ?? "the scenario did not run to its end"
   }
 
   private func follow(_ script: Script) {

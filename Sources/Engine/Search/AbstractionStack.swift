@@ -99,7 +99,7 @@ struct AbstractionStack {
   }
 
   private var noExecution: CheckResult.Fault {
-    let flaw = whole.abstractView?.flaw("what the search has found is no execution of the specification")
+    let flaw = whole.abstractView?.flaw("the trace that the search found is not an execution of the specification")
     return CheckResult.Fault(
       fault: EvaluationError(message: flaw?.message ?? "", frames: [], isTrap: false), place: flaw?.place ?? "")
   }

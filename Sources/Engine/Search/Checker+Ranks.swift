@@ -94,7 +94,7 @@ extension Checker {
 
     let identities = world.allGather(system.checkpointIdentity)
     if let other = identities.firstIndex(where: { $0 != identities[0] }) {
-      throw FileError("rank \(other)", reason: "has other constants or initial states than rank 0", isRefusal: true)
+      throw FileError("rank \(other)", reason: "has different constants or initial states from rank 0", isRefusal: true)
     }
 
     guard let folder = options.checkpoint?.folder else { return files }

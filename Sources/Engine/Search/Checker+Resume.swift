@@ -21,7 +21,8 @@ extension Checker {
     let notes = try reader.readNotes()
     if world != nil && !reader.isDistributed {
       throw FileError(
-        folder, reason: "the checkpoint was not written with --distributed; resume it without", isRefusal: true)
+        folder, reason: "the checkpoint was not written with --distributed; resume it without that option",
+        isRefusal: true)
     }
 
     // The checkpoint says which late requests its search has dropped.
@@ -58,7 +59,8 @@ extension Checker {
     var checker = self
     checker.system.isRefinedOnly = identity != system.checkpointIdentity
     guard identity == checker.system.checkpointIdentity else {
-      throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
+      throw FileError(
+        reader.path, reason: "the checkpoint was written for a different specification or different constants")
     }
 
     // The checkpoint decides how states are stored, and the plan has to know that.

@@ -317,6 +317,7 @@ struct CheckingWalker {
       selection.count &+= 1
       if random.below(selection.count) != 0 { return }
     }
+
     selection.choice = choice
     chosen.update(from: successor, count: words)
   }

@@ -49,8 +49,8 @@ final class Shortening {
 
     cutLoops(&run)
     leaveOutSteps(&run)
-    takeShortCuts(&run)
-    if let shortest = shortCut(from: 0, on: run, budget: work) { run = shortest }
+    takeShortcuts(&run)
+    if let shortest = shortcut(from: 0, on: run, budget: work) { run = shortest }
 
     var shorter = Execution(
       goal: execution.goal, path: Path(initial: run.initial, choices: run.steps.map(\.choice)), last: run.last)
@@ -153,10 +153,10 @@ final class Shortening {
 
   // MARK: Short cuts
 
-  private func takeShortCuts(_ run: inout Run) {
+  private func takeShortcuts(_ run: inout Run) {
     var position = 0
     while position + 1 < run.states.count && work > Self.budget / 2 && !shouldStop {
-      if let shorter = shortCut(from: position, on: run, budget: Self.windowBudget) {
+      if let shorter = shortcut(from: position, on: run, budget: Self.windowBudget) {
         run = shorter
       } else {
         position += 1
@@ -166,7 +166,7 @@ final class Shortening {
 
   /// Searches from one state of the run for the goal or for a later state of the run, and takes the short cut that
   /// saves the most steps.
-  private func shortCut(from position: Int, on run: Run, budget: Int) -> Run? {
+  private func shortcut(from position: Int, on run: Run, budget: Int) -> Run? {
     let later = lastPositions(in: run)
     let graph = NumberedGraph(words: packing.width, initial: [packing.pack(run.states[position])])
     var best: (saving: Int, node: Int, joins: Int)?

@@ -102,7 +102,7 @@ extension Execution {
     do {
       return try Trace(path.appending(last), of: system, failing: failing)
     } catch {
-      preconditionFailure("a walk does not survive its replay: \(error)")
+      preconditionFailure("a walk cannot be replayed: \(error)")
     }
   }
 }

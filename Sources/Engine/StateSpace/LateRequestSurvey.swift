@@ -13,6 +13,7 @@ struct LateRequestSurvey {
 
   func advice(on states: StateSet) -> [String] {
     guard !services.isEmpty, states.count > 0 else { return [] }
+
     var names: Set<String> = []
     var most = 0
     func withoutLateRequests(_ whole: [UInt64]) -> [UInt64] {
@@ -29,19 +30,21 @@ struct LateRequestSurvey {
         system.renumber?(state)
       }
     }
+
     let rests: Set<UInt64> = Set(
       (0..<states.count).lazy.map { withoutLateRequests(states.state($0)).reduce(1) { mix($0, $1) } })
     // They pile up late in a run, far beyond the first states of a search.
     for state in walkedStates { _ = withoutLateRequests(state) }
+
     let tenths = (states.count * 10 + rests.count / 2) / rests.count
     guard most >= 2 || tenths >= 15 else { return [] }
     let cost =
       tenths >= 15
-      ? "multiply the states by \(tenths / 10).\(tenths % 10)"
-      : "pile up, \(most) or more at once, and each can double the states"
+      ? "multiply the number of states by \(tenths / 10).\(tenths % 10)"
+      : "pile up, \(most) or more at once, and each can double the number of states"
     return [
-      "late requests of \(names.sorted().joined(separator: ", ")) \(cost): make fewer calls that end before all replies, "
-        + "or see Calls.md for those that a search can drop"
+      "late requests to \(names.sorted().joined(separator: ", ")) \(cost): make fewer calls that return before all "
+        + "replies arrive, or see Calls.md for when a search can drop late requests"
     ]
   }
 

@@ -93,6 +93,7 @@ struct Permuter {
       let operation = program + index
       let offset = Int(operation.pointee.offset)
       let next = Int(operation.pointee.end)
+
       switch operation.pointee.code {
       case .identity:
         let value = source.load(fromByteOffset: offset, as: UInt8.self)
@@ -138,6 +139,7 @@ struct Permuter {
         }
       case .plain: break
       }
+
       index = next
     }
   }
@@ -150,6 +152,7 @@ struct Permuter {
     let count = Int(operation.pointee.count)
     let stride = Int(operation.pointee.stride)
     let size = Int(operation.pointee.size)
+
     switch size {
     case 0: return
     case 1:
@@ -170,6 +173,7 @@ struct Permuter {
     default:
       for k in 0..<count { (target + Int(images[k]) &* stride).copyMemory(from: source + k &* stride, byteCount: size) }
     }
+
     if next == index &+ 1 { return }
     for k in 0..<count { run(index &+ 1, next, source + k &* stride, target + Int(images[k]) &* stride) }
   }

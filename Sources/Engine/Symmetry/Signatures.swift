@@ -181,6 +181,7 @@ private struct SignatureWalk {
       let field = address + Int(operation.pointee.offset)
       let base = Int(operation.pointee.base)
       let salt = operation.pointee.salt
+
       switch operation.pointee.code {
       case .plain: break
       case .identity:
@@ -231,6 +232,7 @@ private struct SignatureWalk {
           distribute(middle, next, value, mix(own, salt))
         }
       }
+
       index = next
     }
   }

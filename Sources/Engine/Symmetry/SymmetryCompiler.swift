@@ -53,6 +53,7 @@ struct SymmetryCompiler {
       }
       return
     }
+
     if let identity = domain.layout.identity {
       var operation = makeOperation(.map, identity, at: offset)
       operation.stride = Int32(value.stride)

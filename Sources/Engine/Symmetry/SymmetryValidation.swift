@@ -23,7 +23,7 @@ private struct SymmetryValidation {
         guard let broken else { continue }
         let example = domain.layout.value(at: value)
         let pair = "\(broken.kind.name) \(broken.first) and \(broken.first + 1)"
-        return (domain.layout.typeName, "\(example) is no value of it any more when \(pair) are exchanged")
+        return (domain.layout.typeName, "swapping \(pair) turns \(example) into an invalid value")
       }
     }
     return nil

@@ -23,7 +23,8 @@ struct CounterSets {
       let part = partition.atoms[Int(partition.taints[site.offset]) - 1].part
       sites.append((part, kinds.firstIndex(of: site.layout.feature)!, site))
     }
-    (kindCount, width) = (kinds.count, Int(CE_COUNTER_BITS) / max(1, kinds.count))
+    kindCount = kinds.count
+    width = Int(CE_COUNTER_BITS) / max(1, kinds.count)
     guard width > Self.freshCount else { return nil }
   }
 
@@ -36,7 +37,8 @@ struct CounterSets {
   func set(of part: Int, in state: UnsafeRawPointer) -> UInt32? {
     var set: UInt32 = 0
     for (owner, kind, site) in sites where owner == part && site.tests?.allSatisfy({ $0.passes(state) }) ?? true {
-      let (value, ranks) = (Int(state.load(fromByteOffset: site.offset, as: UInt8.self)), width - Self.freshCount)
+      let value = Int(state.load(fromByteOffset: site.offset, as: UInt8.self))
+      let ranks = width - Self.freshCount
       guard value <= ranks || (0..<Self.freshCount).contains(value - firstFreshCounter) else { return nil }
       if value > 0 { set |= 1 << (kind * width + (value <= ranks ? value - 1 : ranks + value - firstFreshCounter)) }
     }

@@ -79,9 +79,13 @@ final class PartNumbers {
     _ thresholds: TableThresholds
   ) throws(OutOfMemory) {
     self.counterSets = counterSets
-    (self.partition, self.thresholds, self.projectionCount) = (partition, thresholds, projectionCount)
-    (partCount, splitLists) = (partition.owners.count, partition.splitLists)
-    (words, stateWords) = (partition.significantBits.count, system.packing.stateWords)
+    self.partition = partition
+    self.thresholds = thresholds
+    self.projectionCount = projectionCount
+    partCount = partition.owners.count
+    splitLists = partition.splitLists
+    words = partition.significantBits.count
+    stateWords = system.packing.stateWords
     example = system.initialStates[0] + Array(repeating: 0, count: words - stateWords)
 
     // For states of up to 56 bits, the store's keys are no wider than a packed state.
@@ -97,7 +101,8 @@ final class PartNumbers {
       }
     }
 
-    (parts, values) = (.allocate(capacity: partCount), .allocate(capacity: partCount))
+    parts = .allocate(capacity: partCount)
+    values = .allocate(capacity: partCount)
     shares = .filled(with: nil, count: projectionCount * partCount)
     freeBits = .allocate(capacity: projectionCount)
 
@@ -244,7 +249,8 @@ final class PartNumbers {
     }
 
     guard let group = orbits[part].group else { return number }
-    var (value, image) = (example, example)
+    var value = example
+    var image = example
     write(number, of: part, to: &value)
     composeLists(in: &value)
     func note(image index: Int, _ target: Int, _ other: Int) {
@@ -346,7 +352,8 @@ final class PartNumbers {
 
     var state = example
     for part in 0..<partCount {
-      let (index, bits) = (projection * partCount + part, partition.bits(of: part, where: atoms.contains))
+      let index = projection * partCount + part
+      let bits = partition.bits(of: part, where: atoms.contains)
       if let old = shares[index]?.values {
         byteCount.subtract(old.count * old.bytesPerValue, ordering: .relaxed)
         old.deallocate()
@@ -371,5 +378,8 @@ extension ce_numbers {
   mutating func insert(bit: Int) { if bit < 64 { low |= 1 << bit } else { high |= 1 << (bit - 64) } }
 
   @inline(__always)
-  package mutating func formUnion(_ other: ce_numbers) { (low, high) = (low | other.low, high | other.high) }
+  package mutating func formUnion(_ other: ce_numbers) {
+    low |= other.low
+    high |= other.high
+  }
 }

@@ -73,7 +73,8 @@ final class Partition {
     significantBits = bits.withUnsafeBytes { Array($0.bindMemory(to: UInt64.self)) }
 
     let used = bits.indices.filter { bits[$0] != 0 }.map { places.bytes[$0] }
-    let (all, fields) = (used.compactMap(\.owner).withoutRepetitions, used.map(\.field).withoutRepetitions)
+    let all = used.compactMap(\.owner).withoutRepetitions
+    let fields = used.map(\.field).withoutRepetitions
     let owners = all.filter(\.isIdentity) + all.filter { !$0.isIdentity }
     let atomOfByte = bits.indices.map { byte -> Atom? in
       guard bits[byte] != 0 else { return nil }
@@ -84,7 +85,9 @@ final class Partition {
     }
 
     let atoms = atomOfByte.compactMap { $0 }.withoutRepetitions
-    (self.owners, self.atoms, totals) = (owners, atoms, fields.firstIndex(of: Places.totals))
+    self.owners = owners
+    self.atoms = atoms
+    totals = fields.firstIndex(of: Places.totals)
     taints = atomOfByte.map { $0.map { UInt8(clamping: atoms.firstIndex(of: $0)! + 1) } ?? 0 }
     for k in lists.indices { lists[k].split.firstAtom = atoms.firstIndex { $0.element == lists[k].split.counts } ?? 0 }
     splitLists = .copy(of: lists)
@@ -174,7 +177,8 @@ private struct Places {
       }
       assign(offset, size, nil, "list \(offset)")
 
-      let (elements, first) = (known[offset, default: []].sorted(), bytes.count)
+      let elements = known[offset, default: []].sorted()
+      let first = bytes.count
       for var element in elements {
         var survey = ElementSurvey()
         survey.visit(list.element, at: &element)

@@ -18,7 +18,8 @@ struct RowBuilder {
   private let outcomes = UnsafeMutablePointer<UInt64>.allocate(capacity: mostWords)
   private let steps = UnsafeMutablePointer<ce_step>.allocate(capacity: capacity)
   private let deferred = UnsafeMutablePointer<(instances: Instances, dimension: Int)>.allocate(capacity: capacity)
-  private var (outcomeWords, deferredCount) = (0, 0)
+  private var outcomeWords = 0
+  private var deferredCount = 0
   /// A bit for the dimension of each edge.
   private var edges: UInt64 = 0
   /// A bit for each dimension on the path to the row.
@@ -46,7 +47,12 @@ struct RowBuilder {
   }
 
   mutating func begin(known: UInt64) {
-    (self.known, header, outcomeWords, deferredCount, edges, isUnfit) = (known, ce_pattern(), 0, 0, 0, false)
+    self.known = known
+    header = ce_pattern()
+    outcomeWords = 0
+    deferredCount = 0
+    edges = 0
+    isUnfit = false
   }
 
   mutating func discard() { isUnfit = true }
@@ -94,7 +100,8 @@ struct RowBuilder {
   /// - Returns: The row; nil if the tables have no room.
   mutating func write(to tables: TransitionTables) -> Row? {
     header.edgeCount = UInt32(edges.nonzeroBitCount)
-    let (edgeCount, stepWords) = (Int(header.edgeCount), Int(header.stepCount) &* MemoryLayout<ce_step>.size / 8)
+    let edgeCount = Int(header.edgeCount)
+    let stepWords = Int(header.stepCount) &* MemoryLayout<ce_step>.size / 8
     guard let pattern = share(describe(tables.shared), tables),
       let body = Self.take(edgeCount &+ stepWords, from: &free.bodies, tables)
     else { return nil }
@@ -161,7 +168,8 @@ struct RowBuilder {
   /// Finds or adds a shared pattern that equals `pattern`, and returns its offset. Few rows have a new pattern, so
   /// patterns stay in the processor's cache.
   private mutating func share(_ count: Int, _ tables: TransitionTables) -> Int? {
-    let (rows, tallyCount) = (tables.shared.pointee.rows!, tables.shared.pointee.tallyCount)
+    let rows = tables.shared.pointee.rows!
+    let tallyCount = tables.shared.pointee.tallyCount
     let tag = RowTag(hashOfPattern: hash(pattern, width: count)).word
     let found = Int(ce_find_row(tables.shared, tag))
     if found != 0 && equal(rows + found, pattern, width: count) { return found }

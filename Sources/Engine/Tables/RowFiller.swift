@@ -54,13 +54,18 @@ struct RowFiller {
   private var result: UInt64 = 0
 
   init(_ tables: TransitionTables, _ tracer: Tracer, _ descent: UnsafeMutablePointer<ce_descent>) {
-    (self.tables, numbers, self.tracer, self.descent) = (tables, tables.numbers, tracer, descent)
+    self.tables = tables
+    numbers = tables.numbers
+    self.tracer = tracer
+    self.descent = descent
     let system = tables.code.system
-    (renumber, mayStop) = (system.renumber, Closure(of: system.mayStop))
+    renumber = system.renumber
+    mayStop = Closure(of: system.mayStop)
     packing = renumber == nil ? system.packing : Packing(CounterSets.widened(system.layout))
     significantBits = memory.copy(of: tables.partition.significantBits)
     atoms = memory.copy(of: tables.partition.atoms)
-    (dimensionsOfByte, partCount) = (tables.dimensionsOfByte, numbers.partCount)
+    dimensionsOfByte = tables.dimensionsOfByte
+    partCount = numbers.partCount
     let kinds = tables.partition.owners.map(\.kind)
     siblings = memory.copy(
       of: kinds.map { kind in kinds.indices.reduce(0) { $0 | (kind != nil && kinds[$1] == kind ? 1 << $1 : 0) } })
@@ -90,7 +95,8 @@ struct RowFiller {
   /// Evaluates the properties that have no projection, once the successors have depth labels. Returns false if the compiled
   /// code has to explore the block.
   static func evaluateDirectly(_ filler: UnsafeMutablePointer<RowFiller>) -> Bool {
-    let (descent, tables) = (filler.pointee.descent, filler.pointee.tables)
+    let descent = filler.pointee.descent
+    let tables = filler.pointee.tables
     let steps = tables.directPredicates & .max << tables.code.firstStepProperty
     for step in 0..<descent.pointee.stepCount
     where tables.directPredicates != steps && descent.pointee.labels[step] == 0 {
@@ -116,7 +122,8 @@ struct RowFiller {
 
   private static func perform(_ task: Task, _ context: UnsafeMutableRawPointer?, _ source: Int) -> UInt64 {
     let filler = context!.assumingMemoryBound(to: RowFiller.self)
-    (filler.pointee.task, filler.pointee.source) = (task, source)
+    filler.pointee.task = task
+    filler.pointee.source = source
     let isDone = filler.pointee.tracer.withStates(filler) { context, trace in
       let filler = context!.assumingMemoryBound(to: RowFiller.self)
       filler.pointee.tracer.begin(trace!)
@@ -145,7 +152,8 @@ struct RowFiller {
     for part in 0..<partCount {
       let number = ce_extract_number(numbered, numbers.parts[part].bits)
       guard stateNumbers[part] != number else { continue }
-      (stateNumbers[part], isChanged) = (number, true)
+      stateNumbers[part] = number
+      isChanged = true
       numbers.write(Int(truncatingIfNeeded: number), of: part, to: state)
     }
     if isChanged { numbers.composeLists(in: state) }
@@ -179,7 +187,8 @@ struct RowFiller {
   /// Recomputes the successor of an outcome. Returns false if the specification turns out to be nondeterministic.
   private mutating func take(_ offset: UInt32) -> Bool {
     let outcome = descent.pointee.outcome(at: offset)
-    let (action, ordinal) = (Int(outcome.action), Int(outcome.ordinal))
+    let action = Int(outcome.action)
+    let ordinal = Int(outcome.ordinal)
     guard tracer.run(action, from: ordinal, to: ordinal &+ 1, isTraced: false).ordinal != nil else { return false }
     packing.clearUnusedPayloads(tracer.successor)
     return true
@@ -291,7 +300,8 @@ struct RowFiller {
 
   /// Adds instances to the row, either as outcomes or on its edges.
   private mutating func run(_ instances: Instances, _ known: UInt64, _ tables: TransitionTables) -> Bool {
-    let (action, limit) = (instances.action, instances.isOpen ? Int.max : instances.first &+ 1)
+    let action = instances.action
+    let limit = instances.isOpen ? Int.max : instances.first &+ 1
     var first = instances.first
     while first >= 0 {
       tracer.know(known)
@@ -339,7 +349,8 @@ struct RowFiller {
   /// instance that reads one field of several identities gets a projection of that field, because the same combination
   /// of their parts seldom recurs.
   private mutating func dimension(for atom: Int, of instance: Instances, _ run: Tracer.Run, _ known: UInt64) -> Int {
-    let (part, field) = (atoms[atom].part, atoms[atom].field)
+    let part = atoms[atom].part
+    let field = atoms[atom].field
     guard part >= 0 else {
       // The instance uses a split list as a whole.
       row.discard()
@@ -371,7 +382,8 @@ struct RowFiller {
   /// A bit for each dimension in which the successor may differ from the source.
   private var changedDimensions: UInt64 {
     var changed: UInt64 = 0
-    let (source, successor) = (tracer.source, tracer.successor)
+    let source = tracer.source
+    let successor = tracer.successor
     for word in 0..<tracer.words {
       var difference = (source[word] ^ successor[word]) & significantBits[word]
       while difference != 0 {
@@ -388,7 +400,8 @@ struct RowFiller {
   private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64, _ tables: TransitionTables) -> Bool
   {
     packing.clearUnusedPayloads(tracer.successor)
-    let (numbers, questions) = (tables.numbers, row.questions)
+    let numbers = tables.numbers
+    let questions = row.questions
     let asked = changed &>> partCount.word & (descent.pointee.tables.pointee.askedPredicates | 1)
     for projection in asked.bits { questions[projection] = ce_question() }
 

@@ -37,7 +37,8 @@ struct SplitList {
 
   /// Writes the list that the counts describe.
   func compose(in state: UnsafeMutableRawPointer) {
-    let (bytes, list) = (state.assumingMemoryBound(to: UInt8.self), state + split.offset)
+    let bytes = state.assumingMemoryBound(to: UInt8.self)
+    let list = state + split.offset
     list.initializeMemory(as: UInt8.self, repeating: 0, count: split.size)
     var length = 0
     for index in 0..<split.elementCount {
@@ -52,7 +53,8 @@ struct SplitList {
 
   /// Adds the list's elements to the counts and the totals. Reports the elements that are not known, or not in order.
   func count(in state: UnsafeMutableRawPointer, unknown: (UInt64) -> Void) {
-    let (bytes, mask) = (state.assumingMemoryBound(to: UInt8.self), UInt64.max &>> (64 &- 8 &* split.elementSize))
+    let bytes = state.assumingMemoryBound(to: UInt8.self)
+    let mask = UInt64.max &>> (64 &- 8 &* split.elementSize)
     var index = 0
     for slot in 0..<Int(bytes[split.offset &+ split.size &- 2]) {
       let element = state.loadUnaligned(fromByteOffset: split.offset &+ slot &* split.stride, as: UInt64.self) & mask

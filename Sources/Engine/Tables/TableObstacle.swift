@@ -6,11 +6,12 @@ package struct TableObstacle: Error {
 
   package init(_ text: String) { self.text = text }
 
-  package static let noRoom: Self = Self("they lack memory, or numbers for the values of the state")
-  static let noTwins: Self = Self("this build is not traced; distcheck doctor says whether the optimised build can be")
-  static let tooLarge: Self = Self("the state, the actions or the properties exceed their limits")
+  package static let noRoom: Self = Self("there is not enough memory, or the state has too many different values")
+  static let notInstrumented: Self = Self(
+    "this build is not instrumented; run `distcheck doctor` to see whether an optimised build can be")
+  static let tooLarge: Self = Self("the state, the actions or the properties are too large to be cached")
 
   static func untraceable(_ part: SpecificationPart, in system: TransitionSystem) -> Self {
-    Self("the code of \(part.name(in: system)) cannot be traced")
+    Self("the code of \(part.name(in: system)) cannot be instrumented")
   }
 }

@@ -47,7 +47,10 @@ package final class TableWorker {
     }
 
     let system = tables.code.system
-    (self.tables, numbers, packing, self.lists) = (tables, tables.numbers, system.packing, lists)
+    self.tables = tables
+    numbers = tables.numbers
+    packing = system.packing
+    self.lists = lists
     symmetry = system.symmetry
     canonicalizer = symmetry.map { Canonicalizer($0) }
     scratch = .filled(with: 0, count: tracer.words)
@@ -61,18 +64,26 @@ package final class TableWorker {
     }
 
     let tallyCount = tables.shared.pointee.tallyCount
-    let (actions, recordWords) = (
-      tallyCount * Int(CE_TALLIED_ACTIONS), tallyCount * ce_tally.words + Int(CE_MOST_DIMENSIONS)
-    )
+    let actions = tallyCount * Int(CE_TALLIED_ACTIONS)
+    let recordWords = tallyCount * ce_tally.words + Int(CE_MOST_DIMENSIONS)
     var made = ce_descent()
     made.constraintAnswers = list(constraintAnswers.count)
-    (made.tables, made.shortBits) = (UnsafePointer(tables.shared), 1 << tables.directBits - 1)
-    (made.sources, made.records) = (list(Int(CE_DESCENT_SOURCES)), list((Int(CE_DESCENT_BATCH) + 1) * recordWords))
-    (made.progress, made.enabled, made.taken, made.deeper) = (
-      list(actions), list(actions), list(actions), list(actions)
-    )
-    (made.edges, made.stepItems, made.scratch, made.listed) = (list(items), list(items), list(items), list(items))
-    (made.successors, made.steps, made.keys, made.labels) = (list(items), list(items), list(items), list(items))
+    made.tables = UnsafePointer(tables.shared)
+    made.shortBits = 1 << tables.directBits - 1
+    made.sources = list(Int(CE_DESCENT_SOURCES))
+    made.records = list((Int(CE_DESCENT_BATCH) + 1) * recordWords)
+    made.progress = list(actions)
+    made.enabled = list(actions)
+    made.taken = list(actions)
+    made.deeper = list(actions)
+    made.edges = list(items)
+    made.stepItems = list(items)
+    made.scratch = list(items)
+    made.listed = list(items)
+    made.successors = list(items)
+    made.steps = list(items)
+    made.keys = list(items)
+    made.labels = list(items)
     for (index, action) in system.actions.enumerated() where !action.isCrash { made.progress[index] = .max }
 
     descent.initialize(to: made)
@@ -96,7 +107,8 @@ package final class TableWorker {
     let bits = shrinking ? Self.leastMemoBits : descent.pointee.memo.bits
     free(descent.pointee.memo.slots)
     let slots = calloc(1 << bits, MemoryLayout<ce_slot>.size)!.assumingMemoryBound(to: ce_slot.self)
-    (descent.pointee.memo, occasions) = (ce_memo(slots: slots, bits: bits, count: 0, mostSlots: 0), (0, 0))
+    descent.pointee.memo = ce_memo(slots: slots, bits: bits, count: 0, mostSlots: 0)
+    occasions = (0, 0)
     filler.pointee.evaluations.update(repeating: 0)
     lists.clear(constraintAnswers)
   }
@@ -205,7 +217,8 @@ package final class TableWorker {
 
   private func begin(isExploring: Bool) -> Bool {
     filler.pointee.beginDescent(isExploring: isExploring)
-    (descent.pointee.memo.mostSlots, descent.pointee.isMisjudged) = (tables.mostMemoSlots, false)
+    descent.pointee.memo.mostSlots = tables.mostMemoSlots
+    descent.pointee.isMisjudged = false
     return isReliable
   }
 

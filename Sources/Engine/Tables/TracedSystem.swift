@@ -38,7 +38,7 @@ final class TracedSystem {
   /// - Parameter goals: The indices of the goals that have no witness yet.
   /// - Throws: `TableObstacle` if an action or a predicate has no instrumented copy.
   init(_ system: TransitionSystem, goals: [Int], isTracedByHand: Bool) throws(TableObstacle) {
-    guard isTracedByHand || ce_has_twins() else { throw .noTwins }
+    guard isTracedByHand || ce_has_twins() else { throw .notInstrumented }
 
     let checks = PropertyChecks(system)
     var predicates: [Predicate] = []
@@ -70,7 +70,8 @@ final class TracedSystem {
     }
     for step in steps { try add(step.holds, step.index) }
 
-    (self.system, self.wrappers) = (system, wrappers)
+    self.system = system
+    self.wrappers = wrappers
     self.predicates = .copy(of: predicates)
     firstStepProperty = predicates.count - checks.steps.count
     actions = .copy(
@@ -90,7 +91,8 @@ final class TracedSystem {
 
   /// The bytes that each action changes in some states.
   func writes(in states: [[UInt64]]) -> [Set<Int>] {
-    let (scan, packing) = (SuccessorScan(system), system.packing)
+    let scan = SuccessorScan(system)
+    let packing = system.packing
     defer { scan.deallocate() }
     let changes = UnsafeMutableBufferPointer.copy(
       of: Array(repeating: 0 as UInt64, count: actions.count * packing.stateWords))
@@ -107,7 +109,8 @@ final class TracedSystem {
     }
 
     packing.clearPadding(changes.baseAddress!, count: actions.count)
-    let (bytes, size) = (UnsafeRawBufferPointer(changes), 8 * packing.stateWords)
+    let bytes = UnsafeRawBufferPointer(changes)
+    let size = 8 * packing.stateWords
     return actions.indices.map { action in Set((0..<size).filter { bytes[action * size + $0] != 0 }) }
   }
 
@@ -132,7 +135,8 @@ final class TracedSystem {
     // The budget has to see the first fault of each kind.
     let isUnlimited = limits.allowsAnyNumber(of: action.fault) && limits.allowsAnyNumber(of: action.secondFault)
     if isUnlimited && action.fault.map(limits.hasHappened) ?? true {
-      (twin.fault, twin.isFaulty) = (nil, nil)
+      twin.fault = nil
+      twin.isFaulty = nil
     } else if let plain = action.isFaulty, !action.isFaultyByOrdinal {
       if let isFaulty = Closure(ofInstance: plain).twin {
         twin.isFaulty = { isFaulty.call($0.word, $1.word) & 1 == 1 }
@@ -143,7 +147,9 @@ final class TracedSystem {
       }
     }
 
-    let (offset, count, unlimited) = (system.layout.size - limits.counterCount, limits.counterCount, twin)
+    let offset = system.layout.size - limits.counterCount
+    let count = limits.counterCount
+    let unlimited = twin
     let limited = limits.limiting(twin, offset: offset)
     guard twin.fault != nil else {
       twin.expand = limited

@@ -44,12 +44,16 @@ struct Tracer {
     self.memory = memory
     words = tables.partition.significantBits.count
     source = memory.base.assumingMemoryBound(to: UInt64.self)
-    (actions, predicates, dimensionsOfByte) = (tables.code.actions, tables.code.predicates, tables.dimensionsOfByte)
+    actions = tables.code.actions
+    predicates = tables.code.predicates
+    dimensionsOfByte = tables.dimensionsOfByte
     atoms = .copy(of: tables.partition.taints)
     recent = .allocate(capacity: Self.recentCount * (words + 1))
     let splits = UnsafeMutableBufferPointer.copy(of: tables.partition.splitLists.map(\.split))
-    (setting.splits, setting.splitCount) = (UnsafePointer(splits.baseAddress), splits.count)
-    (setting.taints, setting.size) = (taints, 8 * words)
+    setting.splits = UnsafePointer(splits.baseAddress)
+    setting.splitCount = splits.count
+    setting.taints = taints
+    setting.size = 8 * words
     forgetTaints()
   }
 
@@ -74,7 +78,8 @@ struct Tracer {
   }
 
   mutating func begin(_ trace: UnsafeMutablePointer<ce_trace>) {
-    (self.trace, source) = (trace, UnsafeMutablePointer(bitPattern: trace.pointee.source)!)
+    self.trace = trace
+    source = UnsafeMutablePointer(bitPattern: trace.pointee.source)!
   }
 
   func load(_ state: UnsafePointer<UInt64>) {
@@ -153,7 +158,8 @@ struct Tracer {
   mutating func evaluate(_ predicate: Int, isStep: Bool, isTraced: Bool = true) -> (holds: Bool, unknownAtom: Int?) {
     running = actions.count &+ predicate
     let function = isTraced ? predicates[predicate].holds.twin : predicates[predicate].holds.plain
-    let (before, after) = (UnsafeRawPointer(source).word, UnsafeRawPointer(successor).word)
+    let before = UnsafeRawPointer(source).word
+    let after = UnsafeRawPointer(successor).word
     return (evaluating { function.call(isStep ? before : after, after) } & 1 == 1, takeAtom())
   }
 }

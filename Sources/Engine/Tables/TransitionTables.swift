@@ -119,9 +119,17 @@ package final class TransitionTables {
       return nil
     }
 
-    (self.code, self.partition, self.numbers, self.thresholds) = (code, partition, numbers, thresholds)
-    (self.rows, self.index, mostWords, workerCount) = (rows, index, mostBytes / 8, workers)
-    (projections, self.elements, self.writes) = (code.predicates.map { _ in [] }, elements, writes)
+    self.code = code
+    self.partition = partition
+    self.numbers = numbers
+    self.thresholds = thresholds
+    self.rows = rows
+    self.index = index
+    mostWords = mostBytes / 8
+    workerCount = workers
+    projections = code.predicates.map { _ in [] }
+    self.elements = elements
+    self.writes = writes
     self.directCode = directCode
     dimensionsOfByte = .copy(of: partition.taints.map { _ in 0 })
 
@@ -256,7 +264,8 @@ package final class TransitionTables {
     }
 
     do throws(OutOfMemory) {
-      let (changesProjections, wasOutdated) = (!wishes.isEmpty || wastefulPredicates != 0, isOutdated)
+      let changesProjections = !wishes.isEmpty || wastefulPredicates != 0
+      let wasOutdated = isOutdated
       if changesProjections { try grant(wishes) }
       if changesProjections || wasOutdated || isFull { return clear() }
       if needsMaintenance { try enlargeIndex(pool) }
@@ -307,7 +316,8 @@ package final class TransitionTables {
   }
 
   private func grant(_ wishes: Set<Wish>) throws(OutOfMemory) {
-    let (before, first) = (projections, code.predicates.count)
+    let before = projections
+    let first = code.predicates.count
     var direct = wastefulPredicates
     for wish in wishes {
       switch wish {
@@ -386,7 +396,8 @@ package final class TransitionTables {
     while slots < (slots < 1 << 17 ? 6 : 4) * entryCount.load(ordering: .relaxed) { slots *= 2 }
     guard let larger = PagedMemory(byteCount: slots * MemoryLayout<ce_slot>.size) else { throw OutOfMemory() }
 
-    let (old, oldSlots) = (index, indexSlots)
+    let old = index
+    let oldSlots = indexSlots
     defer { old.release() }
     index = larger
     useIndex()

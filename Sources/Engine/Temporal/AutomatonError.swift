@@ -10,12 +10,12 @@ public enum AutomatonError: Error, Hashable, CustomStringConvertible {
     switch self {
     case .atom: "the formula has more than 64 predicates"
     case .marks: "the formula has more than 64 different eventualities"
-    case .states: "the automaton of the formula has more than \(FormulaExpansion.mostStates) states"
+    case .states: "the formula's automaton has more than \(FormulaExpansion.mostStates) states"
     case .size:
-      "the automaton of the formula has more than \(FormulaExpansion.mostTransitionsInAll) transitions; "
-        + "check its parts as properties of their own"
+      "the formula's automaton has more than \(FormulaExpansion.mostTransitionsInAll) transitions; "
+        + "split the formula into several properties"
     case .transitions:
-      "the automaton of the formula has a state with more than \(FormulaExpansion.mostTransitions) transitions"
+      "the formula's automaton has a state with more than \(FormulaExpansion.mostTransitions) transitions"
     }
   }
 }

@@ -1,7 +1,7 @@
 extension BuchiAutomaton {
   /// Whether the automaton accepts the word that begins with `stem` and repeats `loop` forever.
   public func accepts(stem: [UInt64], loop: [UInt64]) -> Bool {
-    precondition(!loop.isEmpty, "a lasso has a loop")
+    precondition(!loop.isEmpty, "a lasso must have a loop")
     let word = stem + loop
     var starts: [Int] = []
     for position in entersAnywhere ? word.indices : 0..<1 {

@@ -77,6 +77,7 @@ struct FormulaExpansion {
 
   private mutating func expansion(_ formula: FormulaTable.ID) throws(AutomatonError) -> [Term] {
     if let known = expansions[formula] { return known }
+
     var terms: [Term]
     switch table.nodes[formula] {
     case .constant(let value): terms = value ? [Term()] : []
@@ -103,6 +104,7 @@ struct FormulaExpansion {
       try add([Term(next: [formula])], to: &terms)
       terms = try product(terms, try expansion(right))
     }
+
     expansions[formula] = terms
     return terms
   }

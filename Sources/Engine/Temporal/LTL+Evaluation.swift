@@ -9,7 +9,7 @@ extension LTL {
   ///   - loop: The letters of the loop. There must be at least one.
   /// - Complexity: The size of the formula times the length of the lasso.
   public func holds(stem: [UInt64], loop: [UInt64]) -> Bool {
-    precondition(!loop.isEmpty, "a lasso has a loop")
+    precondition(!loop.isEmpty, "a lasso must have a loop")
     return values(on: stem + loop, restart: stem.count)[0]
   }
 
@@ -21,7 +21,7 @@ extension LTL {
     case .not(let formula): !formula.value(letter)
     case .and(let left, let right): left.value(letter) && right.value(letter)
     case .or(let left, let right): left.value(letter) || right.value(letter)
-    case .next, .until, .release: preconditionFailure("a temporal operator")
+    case .next, .until, .release: preconditionFailure("unexpected temporal operator")
     }
   }
 

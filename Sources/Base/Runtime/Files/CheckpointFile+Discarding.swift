@@ -10,7 +10,7 @@ package struct CheckpointHead {
   /// - Throws: `FileError` if there is no checkpoint, or if it is torn or not in the current format.
   package init(folder: String) throws(FileError) {
     var reader = try CheckpointReader(folder: folder)
-    if reader.isOfFirstFormat { throw FileError(reader.path, reason: "the checkpoint is of format 1") }
+    if reader.isOfFirstFormat { throw FileError(reader.path, reason: "the checkpoint is in the older format 1") }
     notes = try reader.readNotes()
     isDistributed = reader.isDistributed
     _ = try reader.readWords()  // the identity of the system

@@ -53,7 +53,7 @@ package enum CheckpointFile {
   package static func refuseOthers(in folder: String) throws(FileError) {
     for path in [path(in: folder), newPath(in: folder)] where isOurs(path) == false {
       throw FileError(
-        path, reason: "exists already, and is not a checkpoint; remove it, or choose another folder", isRefusal: true)
+        path, reason: "already exists and is not a checkpoint; remove it, or choose another folder", isRefusal: true)
     }
   }
 }
@@ -153,19 +153,19 @@ package struct CheckpointReader {
         reason: errno == ENOENT || errno == ENOTDIR
           ? "there is no checkpoint here" : String(cString: strerror(errno)))
     }
-    guard status.st_mode & S_IFMT == S_IFREG else { throw FileError(path, reason: "is no checkpoint") }
+    guard status.st_mode & S_IFMT == S_IFREG else { throw FileError(path, reason: "is not a checkpoint") }
     let words = Int(status.st_size) / 8
     guard status.st_size % 8 == 0, words > 2 + CheckpointSeal.words else {
-      throw FileError(path, reason: "the checkpoint is torn")
+      throw FileError(path, reason: "the checkpoint is incomplete or damaged")
     }
-    guard CheckpointFile.isOurs(path) == true else { throw FileError(path, reason: "is no checkpoint") }
+    guard CheckpointFile.isOurs(path) == true else { throw FileError(path, reason: "is not a checkpoint") }
 
     file = try WordFile(opening: path, count: words)
     let format = try file.firstWords(2)[1]
     isOfFirstFormat = format == 1
     isDistributed = format == CheckpointFile.distributedFormat
     guard format == CheckpointFile.format || isOfFirstFormat || isDistributed else {
-      throw FileError(path, reason: "the checkpoint is of another version of distcheck (format \(format))")
+      throw FileError(path, reason: "the checkpoint was written by another version of distcheck (format \(format))")
     }
 
     var seal = CheckpointSeal()
@@ -178,7 +178,7 @@ package struct CheckpointReader {
       }
     }
     guard last[...] == [seal.second, seal.first].suffix(sealWords) else {
-      throw FileError(path, reason: "the checkpoint is torn: its checksum is wrong")
+      throw FileError(path, reason: "the checkpoint is incomplete or damaged: its checksum is wrong")
     }
     next = 2
   }
@@ -227,15 +227,15 @@ package struct CheckpointReader {
   }
 
   package mutating func readText() throws(FileError) -> String {
-    let count = try readNumber("the length of a text")
-    guard count / 8 <= rest else { throw damaged("the length of a text is \(count)") }
+    let count = try readNumber("the length of a string")
+    guard count / 8 <= rest else { throw damaged("the length of a string is \(count)") }
     var bytes: [UInt8] = []
     while bytes.count < count {
       let word = try read()
       for k in 0..<min(8, count - bytes.count) { bytes.append(UInt8(truncatingIfNeeded: word >> UInt64(8 * k))) }
     }
     guard let text = String(validating: bytes, as: UTF8.self), !text.utf8.contains(0) else {
-      throw damaged("a text is none")
+      throw damaged("it contains an invalid string")
     }
     return text
   }
@@ -249,7 +249,7 @@ package struct CheckpointReader {
 
   /// Checks that the whole checkpoint has been read.
   package func finish() throws(FileError) {
-    if rest != 0 { throw damaged("it does not end where it should") }
+    if rest != 0 { throw damaged("it has extra data at the end") }
   }
 }
 

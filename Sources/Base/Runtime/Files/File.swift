@@ -52,7 +52,7 @@ public enum Folder {
     }
     var status = stat()
     guard stat(path, &status) == 0 else { throw FileError(path) }
-    guard status.st_mode & S_IFMT == S_IFDIR else { throw FileError(path, reason: "is no folder") }
+    guard status.st_mode & S_IFMT == S_IFDIR else { throw FileError(path, reason: "is not a folder") }
     guard access(path, W_OK) == 0 else { throw FileError(path) }
   }
 }

@@ -39,7 +39,7 @@ package final class FolderLock {
 
     guard let taken else {
       throw FileError(
-        folder, reason: "another search is going on here\(Self.holder(path).map { ", process \($0)" } ?? "")",
+        folder, reason: "another search is using this folder\(Self.holder(path).map { " (process \($0))" } ?? "")",
         isRefusal: true)
     }
     descriptor = taken
@@ -57,13 +57,13 @@ package final class FolderLock {
   private static func open(_ path: String) throws(FileError) -> Int32 {
     let descriptor = openFile(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else {
-      throw errno == ELOOP ? FileError(path, reason: "is a link", isRefusal: true) : FileError(path)
+      throw errno == ELOOP ? FileError(path, reason: "is a symbolic link", isRefusal: true) : FileError(path)
     }
     var status = stat()
     fstat(descriptor, &status)
     guard status.st_mode & S_IFMT == S_IFREG, status.st_size == 0 || text(descriptor).hasPrefix(signature) else {
       close(descriptor)
-      throw FileError(path, reason: "is none of distcheck's files", isRefusal: true)
+      throw FileError(path, reason: "was not created by distcheck", isRefusal: true)
     }
     return descriptor
   }

@@ -46,7 +46,7 @@ package final class WordFile {
     guard descriptor >= 0 else {
       throw errno == EEXIST
         ? FileError(
-          path, reason: "exists already, and is not of this search; remove it, or choose another folder",
+          path, reason: "already exists and does not belong to this search; remove it, or choose another folder",
           isRefusal: true)
         : FileError(path)
     }
@@ -80,20 +80,22 @@ package final class WordFile {
     self.count = count
     headerBytes = header == nil ? 0 : Header.words * 8
     descriptor = openFile(path, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0)
-    guard descriptor >= 0 else { throw errno == ELOOP ? FileError(path, reason: "is a link") : FileError(path) }
+    guard descriptor >= 0 else {
+      throw errno == ELOOP ? FileError(path, reason: "is a symbolic link") : FileError(path)
+    }
 
     var status = stat()
     guard fstat(descriptor, &status) == 0 else { throw FileError(path) }
-    guard status.st_mode & S_IFMT == S_IFREG else { throw FileError(path, reason: "is no file") }
+    guard status.st_mode & S_IFMT == S_IFREG else { throw FileError(path, reason: "is not a regular file") }
     let size = Int(status.st_size)
     let wanted = headerBytes + count * 8
     guard size >= wanted else {
-      throw FileError(path, reason: "is shorter than it was: \(size) bytes instead of \(wanted)")
+      throw FileError(path, reason: "has been truncated: it has \(size) bytes instead of \(wanted)")
     }
     guard let header else { return }
     let words = try firstWords(Header.words)
     guard words[0] == Header.magic, words[1] == header.search else {
-      throw FileError(path, reason: "is of another search, or of none")
+      throw FileError(path, reason: "does not belong to this search")
     }
   }
 
@@ -212,7 +214,7 @@ package final class WordFile {
   private func readBlock(_ block: Int, into words: UnsafeMutableBufferPointer<UInt64>) throws(FileError) {
     try readBytes(at: headerBytes + block * Self.blockWords * 8, into: words)
     guard Self.sum(UnsafeBufferPointer(words)) == expectedSum(block) else {
-      throw FileError(path, reason: "is not what was written to it: something else has changed it, or the disk has")
+      throw FileError(path, reason: "has changed since it was written; another program or a disk error has damaged it")
     }
   }
 

@@ -57,7 +57,9 @@ package struct EnumMetadata {
       let payload = _getTypeByMangledNameInContext(
         mangled.assumingMemoryBound(to: UInt8.self), UInt(mangledLength(mangled)), genericContext: descriptor,
         genericArguments: genericArguments)
-      guard let payload else { throw OpaqueCase(name: name, reason: "Swift does not tell the type of its payload") }
+      guard let payload else {
+        throw OpaqueCase(name: name, reason: "the type of this case's payload cannot be determined")
+      }
       cases.append((name, payload))
     }
     self.cases = cases

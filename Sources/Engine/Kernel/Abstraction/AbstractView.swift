@@ -74,12 +74,12 @@ package struct AbstractView {
       let changes = Value.changes(from: system.layout.value(at: state), to: system.layout.value(at: image))
       let texts = changes.prefix(3).map { change in
         if case .replaced(let before, let after) = change.kind {
-          "\(change.path) is \(before) or \(after)"
+          "\(change.path) is \(before) in one and \(after) in the other"
         } else {
           "\(change.path) differs"
         }
       }
-      return flaw("\(part) tells them apart where \(texts.joined(separator: ", "))")
+      return flaw("\(part) tells them apart (\(texts.joined(separator: "; ")))")
     }
     return nil
   }

@@ -40,7 +40,7 @@ package final class DeadValueCheck {
       let image = state.changed(by: removal.remove)
       guard image != state else { continue }
       let isAlike = unlessFailing { [self, state] in behaveAlike(state, image, removal) } ?? true
-      guard isAlike else { return "\(removal.subject) is not dead" }
+      guard isAlike else { return "\(removal.subject) is still in use" }
       state = image
     }
     return nil

@@ -185,7 +185,10 @@ extension ActionTable {
   package func refuseRatedDuplication(_ ordinal: Int, in state: UnsafeRawPointer) {
     guard let outcomes, outcomes.isDuplication(ordinal, in: state) else { return }
     specificationFailure(
-      "it has a rate, but nothing says how often its transport duplicates; use one that does not, and send the copy by a draw"
+      """
+      it has a rate, but its transport duplicates messages with an unknown probability; use a transport that does \
+      not duplicate, and use a random draw to send the copy
+      """
     )
   }
 

@@ -20,7 +20,7 @@ public struct Fraction: BitwiseCopyable, Sendable {
 
   @inlinable @inline(__always)
   public init(_ numerator: Int, _ denominator: Int) {
-    if denominator == 0 { specificationFailure("% is divided by 0", numerator) }
+    if denominator == 0 { specificationFailure("cannot divide % by 0", numerator) }
     let divisor = Self.gcd(numerator, denominator) * denominator.signum()
     self.numerator = numerator / divisor
     self.denominator = denominator / divisor

@@ -6,11 +6,11 @@ import DistCheckRuntime
 package final class EvaluationLimit {
   private let control: UnsafeMutablePointer<SearchControl> = .copying([SearchControl()])
   private let watchdog: Watchdog
-  private let workedFor: UInt64
+  private let previousWatchdog: UInt64
 
   package init(_ limit: Duration) {
     watchdog = Watchdog(control, deadline: .now + limit)
-    workedFor = ce_work_for(watchdog.identity)
+    previousWatchdog = ce_work_for(watchdog.identity)
   }
 
   /// Whether time has run out.
@@ -18,7 +18,7 @@ package final class EvaluationLimit {
 
   /// Ends the limit. Call this once, on the thread that created it.
   package func end() {
-    _ = ce_work_for(workedFor)
+    _ = ce_work_for(previousWatchdog)
     watchdog.end()
     control.deallocate()
   }

@@ -152,6 +152,7 @@ struct ClearingCompiler {
       // The bytes after the enum are kept.
       var result = ce_blank_case(mask: .max, absent: 0, last: .max, width: 1)
       var widths: Set<UInt8> = []
+
       for instruction in body.program {
         let relativeOffset = Int(instruction.offset) - offset
         let shift = UInt64(8 * relativeOffset)
@@ -177,6 +178,7 @@ struct ClearingCompiler {
         default: return nil
         }
       }
+
       guard widths.count <= 1 else { return nil }
       result.width = Int32(widths.first ?? 1)
       return result

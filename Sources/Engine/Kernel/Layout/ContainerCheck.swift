@@ -65,9 +65,9 @@ private struct ContainerCheck {
         guard let areEqual = list.areEqual, areEqual(first.address, second.address) != isSame else { continue }
         let reason =
           isSame
-          ? "is not equal to itself, says the == of \(list.element.typeName)"
-          : "and \(second.value) are equal by the == of \(list.element.typeName), but not field by field, which is "
-            + "how containers compare; leave == to Swift"
+          ? "is not equal to itself according to the == of \(list.element.typeName)"
+          : "and \(second.value) are equal according to the == of \(list.element.typeName), but containers compare "
+            + "elements field by field; remove the custom == and let Swift synthesise it"
         return Flaw(place: "state", message: "\(path()): \(first.value) \(reason)")
       }
     }

@@ -38,7 +38,9 @@ package struct Sieve: Sendable {
     package var wire: Int
 
     package init(action: Int, ordinal: Int, wire: Int) {
-      (self.action, self.ordinal, self.wire) = (action, ordinal, wire)
+      self.action = action
+      self.ordinal = ordinal
+      self.wire = wire
     }
   }
 
@@ -71,8 +73,12 @@ extension Sieve {
       let gates = try? file.read(ce_gate.self), let actions = try? file.read(Action.self),
       let skips = try? file.read(Skip.self)
     else { return nil }
-    (inputWords, wireCount, isForeign) = (head[0], head[1], head[2])
-    (self.gates, self.actions, self.skips) = (gates, actions, skips)
+    inputWords = head[0]
+    wireCount = head[1]
+    isForeign = head[2]
+    self.gates = gates
+    self.actions = actions
+    self.skips = skips
     guard checksum(behaviour()) == head[3] else {
       // Delete the file, so that the next search builds a new one.
       unlink(path)

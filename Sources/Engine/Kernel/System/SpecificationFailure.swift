@@ -122,8 +122,8 @@ extension EvaluationError {
     case CE_TRAP: message = "arithmetic overflow, index out of range or failed precondition"
     case CE_MEMORY: message = "invalid memory access"
     case CE_ARITHMETIC: message = "arithmetic error"
-    case CE_ENDLESS: message = "it did not come to its end"
-    case CE_STACK: message = "stack exhausted (endless recursion?)"
+    case CE_ENDLESS: message = "it did not terminate"
+    case CE_STACK: message = "stack overflow (infinite recursion?)"
     default: message = "aborted"
     }
     frames = withUnsafeBytes(of: fault.frames) { bytes in

@@ -22,7 +22,7 @@ extension Counterfactuals {
       if simple == nil && idle.contains(thread.offset) { return nil }
       let condition = simple ?? condition(for: thread, by: plainParts, triesPairs: true)
       return "\(thread.threadName) waits at \"\(line(of: thread))\""
-        + (condition.map { ", and could go on if \($0)" } ?? "")
+        + (condition.map { ", and could continue if \($0)" } ?? "")
     } + servers
   }
 

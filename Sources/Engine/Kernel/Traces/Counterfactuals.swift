@@ -131,7 +131,7 @@ final class Counterfactuals {
 
   /// Describes a decisive part, such as `phase[rm0] = aborted`. For a collection, names only the elements whose removal
   /// would make the property true: `msgs contains vote(a0), vote(a1)`. For a set that is too small, names the few
-  /// elements whose addition would make it true: `votes lacks n1`.
+  /// elements whose addition would make it true: `votes does not contain n1`.
   func text(of index: Int, against property: String, _ holds: @escaping (UnsafeRawPointer) -> Bool) -> String {
     let part = parts[index]
     if part.isProgramCounter { return position(of: part, assertion: property) }
@@ -143,7 +143,9 @@ final class Counterfactuals {
     let needed = (0..<count).filter { isTrue([(part, part.layout.removing($0, from: own))], holds) }
     let lacking = (needed.isEmpty ? part.layout.additions(to: own) : []).filter { isTrue([(part, $0)], holds) }
       .flatMap { Value.difference(self.value($0, of: part).elements, value.elements) }
-    if (1...3).contains(lacking.count) { return "\(part.path) lacks \(Self.list(lacking))" }
+    if (1...3).contains(lacking.count) {
+      return value.elements.isEmpty ? "\(part.path) is empty" : "\(part.path) does not contain \(Self.list(lacking))"
+    }
     if needed.isEmpty || needed.count == count { return "\(part.path) = \(value)" }
     return "\(part.path) contains \(Self.list(needed.map { value.elements[$0] }))"
   }
@@ -184,7 +186,7 @@ final class Counterfactuals {
     }
     reasons = threads + reasons
     if reasons.isEmpty || others.isEmpty { return reasons }
-    return reasons + ["--why-not NAME says what keeps \(others.joined(separator: ", ")) from happening"]
+    return reasons + ["use --why-not NAME to see what blocks \(others.joined(separator: ", "))"]
   }
 
   /// Describes values that would enable an action, such as `phase[rm0] were working`. Changes as few parts as possible,

@@ -9,6 +9,7 @@ struct FirstLayout {
 
   init(_ current: Layout) {
     layout = current
+
     switch current.kind {
     case .integer, .ordinal, .subset: alignment = max(1, current.size)
     case .enumeration(var enumeration):
@@ -40,7 +41,10 @@ struct FirstLayout {
         + (0..<list.capacity).flatMap {
           first.moves(from: list.offset(of: $0), to: alignment + $0 * first.layout.stride)
         }
-      (list.countOffset, list.elementsOffset, list.element) = (0, alignment, first.layout)
+
+      list.countOffset = 0
+      list.elementsOffset = alignment
+      list.element = first.layout
       finish(.list(list), size: alignment + list.capacity * first.layout.stride)
     }
   }
@@ -65,20 +69,24 @@ struct FirstLayout {
     let firsts = fields.map { FirstLayout($0.layout) }
     alignment = firsts.map(\.alignment).max() ?? 1
     guard firsts.contains(where: { $0.moves != nil }) else { return }
-    var (arranged, size) = (fields, 0)
+    var arranged = fields
+    var size = 0
     moves = []
     for index in fields.indices.sorted(by: { fields[$0].offset < fields[$1].offset }) {
       let first = firsts[index]
       let offset = Self.roundedUp(size, to: first.alignment)
       moves? += first.moves(from: fields[index].offset, to: offset)
-      (arranged[index].offset, arranged[index].layout) = (offset, first.layout)
+      arranged[index].offset = offset
+      arranged[index].layout = first.layout
       size = offset + first.layout.size
     }
     finish(kind(arranged), size: size)
   }
 
   private mutating func finish(_ kind: Layout.Kind, size: Int) {
-    (layout.kind, layout.size, layout.stride) = (kind, size, Self.roundedUp(size, to: alignment))
+    layout.kind = kind
+    layout.size = size
+    layout.stride = Self.roundedUp(size, to: alignment)
   }
 
   private static func roundedUp(_ size: Int, to alignment: Int) -> Int {

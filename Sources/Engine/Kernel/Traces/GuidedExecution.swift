@@ -146,7 +146,7 @@ public struct GuidedExecution {
     let pattern = TitlePattern(text)
     let actions = system.actions.indices.filter { system.actions[$0].names.contains(where: pattern.concerns) }
     guard !actions.isEmpty else {
-      return ["there is no such action; there are \(system.actionNames.joined(separator: ", "))"]
+      return ["there is no such action; the actions are \(system.actionNames.joined(separator: ", "))"]
     }
 
     var reasons: [String] = []
@@ -162,12 +162,12 @@ public struct GuidedExecution {
     }
 
     if let budget = system.faultLimits?.budget, actions.contains(where: { system.actions[$0].fault != nil }) {
-      reasons.append("it can be a fault, and the model is checked \(budget.phrase)")
+      reasons.append("this step can be a fault, and the model is checked \(budget.phrase)")
     }
     let steps = steps(atMost: 1_000)
     let alike = steps.filter { pattern.concerns($0.action) }
     let titles = (alike.isEmpty ? steps : alike).map(\.title)
-    let more = titles.count > 8 ? " and \(titles.count - 8) others" : ""
+    let more = titles.count > 8 ? " and \(titles.count - 8) more" : ""
     return reasons + [
       titles.isEmpty ? "no step is enabled" : "enabled instead: \(titles.prefix(8).joined(separator: "; "))\(more)"
     ]

@@ -182,6 +182,7 @@ package struct InteractionFinder {
   /// Records the messages that were added and removed, and the processes whose entries have changed.
   private func compare(_ part: Part, _ exchange: inout Exchange, _ owners: inout [String]) {
     guard part.before != part.after else { return }
+
     switch (part.layout.kind, part.before, part.after) {
     case (.hidden(_, let shown), _, _):
       // The messages of a network get the offset of the network.

@@ -39,7 +39,8 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
     if let loop { append(loop) }
 
     var text: [UInt8] = []
-    var (buffer, filled) = (0, 0)
+    var buffer = 0
+    var filled = 0
     for byte in bytes {
       buffer = buffer << 8 | Int(byte)
       filled += 8
@@ -61,7 +62,8 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
   /// Parses a token. Returns nil if the text is not a valid token.
   public init?(_ text: String) {
     var bytes: [UInt8] = []
-    var (buffer, filled) = (0, 0)
+    var buffer = 0
+    var filled = 0
     for character in text.utf8 {
       guard let digit = Self.digits.firstIndex(of: character) else { return nil }
       buffer = buffer << 5 | digit
@@ -77,14 +79,16 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
     fingerprint = (0..<4).reduce(0) { $0 | UInt32(bytes[$1]) << ($1 * 8) }
 
     var numbers: [Int] = []
-    var (number, shift) = (0, 0)
+    var number = 0
+    var shift = 0
     for byte in bytes.dropFirst(4) {
       guard shift < 56 else { return nil }
       number |= Int(byte & 127) << shift
       shift += 7
       if byte < 128 {
         numbers.append(number)
-        (number, shift) = (0, 0)
+        number = 0
+        shift = 0
       }
     }
 

@@ -10,7 +10,7 @@ extension ConditionCompiler {
     let other = Result { () throws(Mistake) in try expression(syntax) }
     if case .success(let other) = other, other.shape.isComparable(to: shape) {
       if written != nil, case .name(let name) = syntax, case .oneOf = shape.unwrapped {
-        throw Mistake(reason: "\(name) is a field and a value; write s.\(name) or .\(name)")
+        throw Mistake(reason: "\(name) is both a field and a value; write s.\(name) or .\(name)")
       }
       if let written, case .unknown = shape { return written }
       return { Self.areEqual(other.value($0), $1) }
@@ -128,7 +128,7 @@ extension ConditionCompiler {
   func occurrence(of syntax: ConditionSyntax, in shape: Shape) throws(Mistake) -> Pattern {
     guard let occurs = occurrences(of: syntax, in: shape) else {
       _ = try pattern(syntax, shape.element ?? shape)
-      throw Mistake(reason: "\(syntax) cannot occur there")
+      throw Mistake(reason: "\(syntax) can never occur in that part of the state")
     }
     return occurs
   }
@@ -186,7 +186,7 @@ extension Shape {
     case .record, .packet: "a value with the fields \(list(fields.map(\.name)))"
     case .collection: "a collection such as [a, b]"
     case .map: "a map with the same keys"
-    case .text, .unknown, .optional: "a text in quotes"
+    case .text, .unknown, .optional: "a quoted string"
     }
   }
 }

@@ -21,7 +21,7 @@ struct ConditionCompiler {
     let condition = try expression(syntax)
     switch condition.shape.unwrapped {
     case .boolean, .unknown: return { condition.value($0) == .boolean(true) }
-    default: throw Mistake(reason: "\(syntax) is neither true nor false; compare it with ==, !=, <, <=, > or >=")
+    default: throw Mistake(reason: "\(syntax) is not a Boolean condition; compare it with ==, !=, <, <=, > or >=")
     }
   }
 
@@ -43,7 +43,7 @@ struct ConditionCompiler {
       let test = try test(operand)
       return boolean { !test($0) }
     case .binary(let left, let sign, let right): return try binary(left, sign, right)
-    default: throw Mistake(reason: "\(syntax) is not understood here; compare a field with it")
+    default: throw Mistake(reason: "\(syntax) cannot be used on its own; compare it with a field")
     }
   }
 
@@ -73,7 +73,7 @@ struct ConditionCompiler {
     }
 
     guard let element = base.shape.element else {
-      let others = fields.isEmpty ? "" : "; there are \(fields.prefix(20).map(\.name).joined(separator: ", "))"
+      let others = fields.isEmpty ? "" : "; the fields are \(fields.prefix(20).map(\.name).joined(separator: ", "))"
       throw Mistake(reason: "there is no field \"\(name)\"\(syntax.map { " in \($0)" } ?? "")\(others)")
     }
 
@@ -92,8 +92,8 @@ struct ConditionCompiler {
   private func unknown(_ name: String, of syntax: ConditionSyntax?) -> Mistake {
     Mistake(
       reason:
-        "\(syntax.map { "\($0)." } ?? "")\(name) is not understood; a collection has count, isEmpty, contains and "
-        + "allSatisfy here, and a list has first and last")
+        "\(syntax.map { "\($0)." } ?? "")\(name) is not supported; a condition can use count, isEmpty, contains and "
+        + "allSatisfy on a collection, and also first and last on a list")
   }
 
   /// An expression over the elements of a collection. It is `nil` if the collection is.
@@ -115,7 +115,7 @@ struct ConditionCompiler {
       }
       return chained(base, shape) { scopes, values in values[safely: keys.firstIndex { matches(scopes, $0) } ?? -1] }
     case .collection(let shape, .sequence(let first?)):
-      if case .integer(let index) = key, index < first { throw Mistake(reason: "\(syntax) counts from \(first)") }
+      if case .integer(let index) = key, index < first { throw Mistake(reason: "\(syntax) is indexed from \(first)") }
       let position = try number(key)
       return chained(base, shape) { scopes, values in
         values[safely: position(scopes).flatMap { Int(exactly: max(-1, $0) - Int128(first)) } ?? -1]
@@ -129,8 +129,8 @@ struct ConditionCompiler {
   {
     guard let element = base.shape.element else {
       let fields = base.shape.fields.map(\.name).joined(separator: ", ")
-      throw Mistake(
-        reason: "\(syntax).\(name) is not understood; compare \(fields.isEmpty ? "it" : "its fields: \(fields)")")
+      let alternative = fields.isEmpty ? "the value itself" : "its fields: \(fields)"
+      throw Mistake(reason: "\(syntax).\(name) is not supported; compare \(alternative)")
     }
 
     let matches: Pattern
@@ -217,7 +217,8 @@ struct ConditionCompiler {
     }
   }
 
-  static let counterMistake = Mistake(reason: "a search renumbers counters, so compare a counter only with another one")
+  static let counterMistake = Mistake(
+    reason: "a counter can only be compared with another counter, because the search renumbers counters")
 }
 
 extension ConditionSyntax {

@@ -78,7 +78,7 @@ struct ConditionParser {
     guard let first = rest.first else { return nil }
 
     if first == "\"" || first == "`" {
-      guard let end = rest.dropFirst().firstIndex(of: first) else { throw Mistake(reason: "a \(first) is not closed") }
+      guard let end = rest.dropFirst().firstIndex(of: first) else { throw Mistake(reason: "missing closing \(first)") }
       defer { rest = rest[end...].dropFirst() }
       return .quoted(String(rest[..<end].dropFirst()))
     }
@@ -89,7 +89,7 @@ struct ConditionParser {
     }
 
     let word = rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "$" }
-    if word.isEmpty { throw Mistake(reason: first == "=" ? "compare with ==" : "\"\(first)\" is not understood") }
+    if word.isEmpty { throw Mistake(reason: first == "=" ? "use == to compare" : "unexpected character \"\(first)\"") }
     rest = rest[word.endIndex...]
     return first.isNumber
       ? Int(word.filter { $0 != "_" }).map { .integer($0) } ?? .word(String(word)) : .word(String(word))
@@ -136,7 +136,7 @@ struct ConditionParser {
     var syntax = try primary()
     while true {
       if tokens.first == .sign("?"), ![.sign("."), .sign("[")].contains(tokens.dropFirst().first) {
-        throw Mistake(reason: "?: is not understood; write && and ||")
+        throw Mistake(reason: "the ?: operator is not supported; use && and || instead")
       }
       if take("?") || take("!") { continue }
       if take(".") {

@@ -31,10 +31,10 @@ extension BreadthFirstSearch {
     guard spiller?.failure == nil, !isAnyWorkerBusy, workerStates.allSatisfy({ !$0.pointee.hasOmitted }),
       settleNextLevel()
     else {
-      throw spiller?.failure ?? FileError(folder, reason: "a bound was reached in the midst of a state's successors")
+      throw spiller?.failure ?? FileError(folder, reason: "the search reached a bound while it was expanding a state")
     }
     guard counters.generatedStates >= system.initialStates.count else {
-      throw FileError(folder, reason: "some initial states were not stored yet")
+      throw FileError(folder, reason: "some initial states had not been stored yet")
     }
   }
 

@@ -8,7 +8,8 @@ extension BreadthFirstSearch {
   ///
   /// The last of these levels is explored but not finished. `endLevel` handles whatever happened in it.
   func passNarrowLevels() {
-    let (expander, workerState) = (expanders[0], workerStates[0])
+    let expander = expanders[0]
+    let workerState = workerStates[0]
     let most = min(thresholds.narrowLevel, thresholds.sources)
     guard depth > DepthLabel.exact, depth % Self.levelsAtOnce != 0, var level = frontier.onlyRun, level.count <= most,
       keeps(depth), spiller == nil, workers[0].samples.sums == nil, !plan.isOn(.partialOrder), next.isEmpty,
@@ -16,7 +17,8 @@ extension BreadthFirstSearch {
     else { return }
 
     let lastDepth = min(depth | (Self.levelsAtOnce - 1), (bounds.maxDepth ?? .max) - 1)
-    let (findingCount, nextPeriodicCheck) = (workerState.pointee.findings.count, liveness?.nextPeriodicCheck ?? .max)
+    let findingCount = workerState.pointee.findings.count
+    let nextPeriodicCheck = liveness?.nextPeriodicCheck ?? .max
     var stored = storedStates
     frontier = Frontier()
 

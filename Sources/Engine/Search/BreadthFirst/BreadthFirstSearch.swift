@@ -301,7 +301,10 @@ final class BreadthFirstSearch<Store: StateStore> {
 
       workPerState = (workTime - before) / max(1, blocks.states)
       tableSupervisor?.endLevel()
-      if needsMigration { (frontier.runs, frontier.segment) = (frontier.segment + frontier.runs, []) }
+      if needsMigration {
+        frontier.runs = frontier.segment + frontier.runs
+        frontier.segment = []
+      }
       if isStopped || needsMigration { return }
       if !isFrontierKept { arena.recycle(segment) }
       frontier.segment = []
@@ -414,7 +417,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     switch self {
     case let search as BreadthFirstSearch<CompactStore>: LivenessRound.check(search, liveness, isFinal, mostVisits)
     case let search as BreadthFirstSearch<FullStore>: LivenessRound.check(search, liveness, isFinal, mostVisits)
-    default: preconditionFailure("the plan has temporal properties checked in a store that does not number its states")
+    default: preconditionFailure("temporal properties need a store that numbers its states")
     }
   }
 

@@ -103,7 +103,7 @@ final class LivenessRound<Store: NumberedStore> {
         Findings.FailedEvaluation(
           part: .property(property.index), at: .state(state, depth: depth(of: state), nil), fault: fault))
     }
-    if isFinal && !liveness.seeksLassosOnly { takeBackWithoutBehaviour() }
+    if isFinal && !liveness.seeksLassosOnly { retractIfNoFairBehaviour() }
   }
 
   private var flawInShortcuts: (Flaw, [UInt64])? {
@@ -211,7 +211,7 @@ final class LivenessRound<Store: NumberedStore> {
   ///
   /// One search for a fair behaviour serves all properties. It stops at the first behaviour that it finds, so it visits
   /// every state only if there is none.
-  private func takeBackWithoutBehaviour() {
+  private func retractIfNoFairBehaviour() {
     guard search.counters.statesOutsideConstraint > 0, liveness.isAnythingHeld, !liveness.isViolated else { return }
     // Every behaviour violates the property `false`.
     guard let automaton = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))

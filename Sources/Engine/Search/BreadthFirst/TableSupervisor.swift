@@ -69,7 +69,7 @@ final class TableSupervisor {
       search.system, goals: search.goals.map(\.index), sample: sampleOfLevel, workers: search.pool.count,
       mostBytes: rowBytes, trial.thresholds)
     guard adopt(tables) else {
-      if search.isStopped { throw TableObstacle("the search was stopped before they began") }
+      if search.isStopped { throw TableObstacle("the search was stopped before the transition cache was turned on") }
       guard trial.thresholds.use == .auto else { throw .noRoom }
       return endAttempt()
     }
@@ -204,7 +204,9 @@ final class TableSupervisor {
     }
     guard let conversion else {
       throw FileError(
-        checkpoint.folder, reason: "there is no memory to convert the states; use more --memory, or --tables never")
+        checkpoint.folder,
+        reason: "there is not enough memory to convert the states for a checkpoint; "
+          + "raise --memory, or use --tables never")
     }
 
     trial.noteConversion(taking: .now - start, every: checkpoint.interval)

@@ -30,12 +30,14 @@ final class CheckpointLoader<Store: SavedStore> {
     var counters = try reader.readCounters(of: system, mostStates: most)
     let witnesses = try reader.readWitnesses(of: system, depth: depth)
     let nextPeriodicCheck = try reader.readNumber()
-    guard !hasLiveness || nextPeriodicCheck > 0 else { throw reader.damaged("the next look at temporal properties") }
-    counters.isAcyclicSoFar = try reader.readNumber("whether every step led on", atMost: 1) == 1
+    guard !hasLiveness || nextPeriodicCheck > 0 else {
+      throw reader.damaged("the time of the next liveness check is missing")
+    }
+    counters.isAcyclicSoFar = try reader.readNumber("the flag for an acyclic graph", atMost: 1) == 1
 
     try store.restore(from: &reader)
     guard store.newEntryCount + (spill?.states.count ?? 0) == counters.storedStates else {
-      throw reader.damaged("it does not hold \(counters.storedStates) states")
+      throw reader.damaged("it does not contain the expected \(counters.storedStates) states")
     }
 
     let frontier = try readLevel(from: &reader, depth: depth)
@@ -68,19 +70,21 @@ final class CheckpointLoader<Store: SavedStore> {
   private func readLevel(
     from reader: inout CheckpointReader, depth: Int, _ cursor: inout FrontierCursor
   ) throws(FileError) -> Frontier {
-    for _ in 0..<(try reader.readCount("the number of states of a level")) {
-      guard cursor.ensureRoom(arena) else { throw FileError(reader.path, reason: "there is no memory for it") }
+    for _ in 0..<(try reader.readCount("the number of states in a level")) {
+      guard cursor.ensureRoom(arena) else {
+        throw FileError(reader.path, reason: "there is not enough memory to load it")
+      }
       let entry = try reader.read()
-      guard mayBe(entry: entry, ofDepth: depth) else { throw reader.damaged("a state of a level is \(entry)") }
+      guard mayBe(entry: entry, ofDepth: depth) else { throw reader.damaged("a level has the invalid state \(entry)") }
       cursor.address.pointee = entry
       cursor.commit()
     }
 
     var frontier = Frontier(runs: cursor.runs)
     let onDisk = spill?.frontier.count ?? 0
-    for _ in 0..<(try reader.readCount("the number of parts of a level on disk", words: 2)) {
-      let first = try reader.readNumber("the place of a part of a level", atMost: onDisk)
-      let count = try reader.readNumber("the size of a part of a level", atMost: onDisk - first)
+    for _ in 0..<(try reader.readCount("the number of spilled runs", words: 2)) {
+      let first = try reader.readNumber("the offset of a spilled run", atMost: onDisk)
+      let count = try reader.readNumber("the size of a spilled run", atMost: onDisk - first)
       frontier.spilled.append(SpilledRun(first: first, count: count))
     }
     return frontier
@@ -107,13 +111,13 @@ extension CheckpointReader {
     counters.elapsed = .microseconds(try readNumber("the time", atMost: 1 << 52))
     for _ in system.actions {
       var action = ActionCoverage()
-      action.taken = try readNumber("how often an action was taken", atMost: counters.generatedStates)
-      action.enabled = try readNumber("how often an action was enabled", atMost: action.taken)
-      action.newStates = try readNumber("how often an action led deeper", atMost: action.taken)
+      action.taken = try readNumber("the number of times an action was taken", atMost: counters.generatedStates)
+      action.enabled = try readNumber("the number of times an action was enabled", atMost: action.taken)
+      action.newStates = try readNumber("the number of new states of an action", atMost: action.taken)
       counters.coverage.append(action)
     }
     guard counters.coverage.reduce(system.initialStates.count, { $0 &+ $1.taken }) == counters.generatedStates else {
-      throw damaged("it does not say how states were generated")
+      throw damaged("its counts of generated states do not add up")
     }
     return counters
   }

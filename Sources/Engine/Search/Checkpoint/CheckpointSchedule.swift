@@ -21,7 +21,7 @@ final class CheckpointSchedule {
     lock = try FolderLock(options.folder, for: .checkpoint)
     try CheckpointFile.refuseOthers(in: options.folder)
     if !resumes && CheckpointFile.isOurs(CheckpointFile.path(in: options.folder)) == true {
-      throw FileError(options.folder, reason: "contains a checkpoint already", isRefusal: true)
+      throw FileError(options.folder, reason: "already contains a checkpoint", isRefusal: true)
     }
     next = ContinuousClock.now + options.interval
   }

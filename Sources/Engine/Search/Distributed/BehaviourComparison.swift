@@ -57,7 +57,8 @@ final class BehaviourComparison {
     let part = StateEvaluation.name(of: sums.indices.last { all[0][$0] != all[other][$0] }!, in: system)
     return FileError(
       "rank \(other)",
-      reason: "\(part) behaves differently than on rank 0, at depth \(search.depth); it may read a variable or a file",
+      reason: "\(part) behaves differently than on rank 0, at depth \(search.depth); "
+        + "check whether it reads an environment variable or a file",
       isRefusal: true)
   }
 

@@ -52,9 +52,10 @@ extension CheckpointManifest {
     var reader = try CheckpointReader(folder: folder)
     let notes = try reader.readNotes()
     guard try reader.readWords() == system.checkpointIdentity else {
-      throw FileError(reader.path, reason: "the checkpoint belongs to another specification, or to other constants")
+      throw FileError(
+        reader.path, reason: "the checkpoint was written for a different specification or different constants")
     }
-    guard try reader.openSpill(orIn: nil) == nil else { throw reader.damaged("it names spilled files") }
+    guard try reader.openSpill(orIn: nil) == nil else { throw reader.damaged("it refers to spilled files") }
 
     levels = try reader.readNumber("the number of levels", atMost: 1 << 48)
     var counters = try reader.readCounters(of: system, mostStates: 1 << 56)
@@ -66,7 +67,8 @@ extension CheckpointManifest {
 
     parts = []
     for _ in 0..<(try reader.readCount("the number of parts", words: 5)) {
-      let (run, rank) = (try reader.read(), try reader.readNumber("a rank", atMost: 1 << 24))
+      let run = try reader.read()
+      let rank = try reader.readNumber("a rank", atMost: 1 << 24)
       let size = try reader.readNumber("the number of ranks", atMost: 1 << 24)
       parts.append(
         Part(

@@ -41,13 +41,15 @@ final class CheckpointRestoration {
   /// Opens the parts that may contain this rank's states, and reads them once to verify their checksums.
   init(folder: String, _ system: TransitionSystem, _ ownership: Ownership) throws(FileError) {
     manifest = try CheckpointManifest(folder: folder, system)
-    (self.folder, self.ownership, width) = (folder, ownership, system.packing.width)
+    self.folder = folder
+    self.ownership = ownership
+    width = system.packing.width
     for part in manifest.parts where part.ownership.overlaps(ownership) {
       let file = try WordFile(
         opening: "\(folder)/\(part.name)", header: WordFile.Header(search: part.run), count: part.words)
       try file.learn()
       guard file.checksum == part.checksum else {
-        throw FileError(file.path, reason: "is not what it was: its checksum is wrong")
+        throw FileError(file.path, reason: "has changed since it was written: its checksum is wrong")
       }
       cursors.append(Cursor(file))
     }
@@ -83,7 +85,8 @@ final class CheckpointRestoration {
       guard UInt64(level)...UInt64(manifest.levels) ~= head[0], head[1] > 0, head[1] <= cursor.wordsLeft / width else {
         throw damaged("a part has \(head[1]) states of level \(head[0])")
       }
-      (cursor.level, cursor.statesLeft) = (Int(head[0]), Int(head[1]))
+      cursor.level = Int(head[0])
+      cursor.statesLeft = Int(head[1])
     }
     return cursor.statesLeft > 0 && cursor.level == level
   }

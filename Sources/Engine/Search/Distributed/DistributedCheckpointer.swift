@@ -35,9 +35,13 @@ final class DistributedCheckpointer {
     _ world: Communicator, folder: String, _ schedule: CheckpointSchedule?, _ system: TransitionSystem,
     resumed: CheckpointManifest?
   ) throws(FileError) {
-    (self.world, self.schedule, width) = (world, schedule, system.packing.width)
+    self.world = world
+    self.schedule = schedule
+    width = system.packing.width
     identity = system.checkpointIdentity
-    (earlierParts, levels, isWritten) = (resumed?.parts ?? [], resumed?.levels ?? 0, resumed != nil)
+    earlierParts = resumed?.parts ?? []
+    levels = resumed?.levels ?? 0
+    isWritten = resumed != nil
 
     if world.rank == 0 { CheckpointFile.removeParts(in: folder, except: earlierParts.map(\.name)) }
     let run = world.broadcast([.random(in: .min ... .max)])[0]
@@ -60,7 +64,8 @@ final class DistributedCheckpointer {
       throw error
     }
 
-    (self.run, file) = (run, made!)
+    self.run = run
+    file = made!
   }
 
   var isDue: Bool { schedule?.isDue ?? false }
@@ -73,7 +78,8 @@ final class DistributedCheckpointer {
     _ totals: CheckpointTotals, _ pool: WorkerPool,
     forEachState: (_ part: Int, _ body: (UnsafePointer<UInt64>) -> Void) -> Void
   ) {
-    (levels, self.totals) = (levels + 1, totals)
+    levels += 1
+    self.totals = totals
     pool.run { part in
       var states: [UInt64] = []
       forEachState(part) { state in
@@ -114,6 +120,7 @@ final class DistributedCheckpointer {
       schedule?.write { options throws(FileError) in try manifest.write(options, identity: identity) }
       if let failure = schedule?.failure { throw failure }
     }
-    (self.totals, isWritten) = (nil, true)
+    self.totals = nil
+    isWritten = true
   }
 }

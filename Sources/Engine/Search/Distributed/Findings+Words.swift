@@ -31,7 +31,8 @@ extension Findings {
 
 extension Position {
   fileprivate init(_ reader: inout WordReader) {
-    let (state, depth) = (reader.words(), reader.number())
+    let state = reader.words()
+    let depth = reader.number()
     let choice = reader.optional { Path.Choice(action: $0.number(), ordinal: $0.number()) }
     self = choice.map { .transition(from: state, depth: depth, $0, nil) } ?? .state(state, depth: depth, nil)
   }
@@ -50,7 +51,8 @@ extension Position {
 
 extension Findings.FailedEvaluation {
   fileprivate init(_ reader: inout WordReader) {
-    let (kind, index) = (reader.number(), reader.number())
+    let kind = reader.number()
+    let index = reader.number()
     self.init(
       part: [.action(index), .property(index), .constraint, .mayStop][kind], at: Position(&reader),
       fault: EvaluationError(message: reader.text(), frames: reader.words(), isTrap: reader.flag()))
@@ -77,7 +79,8 @@ extension Findings.FailedEvaluation {
   mutating func reproduce(in system: TransitionSystem) {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
-    let (state, choice) = (system.packing.unpack(at.source.state), at.choice)
+    let state = system.packing.unpack(at.source.state)
+    let choice = at.choice
 
     do {
       try catchingEvaluationErrors { [part] in

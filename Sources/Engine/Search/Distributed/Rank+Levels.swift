@@ -84,7 +84,7 @@ extension Rank {
     }
     if !search.hasFinalFinding { saveLevel(search, total) }
     search.setGoals()
-    return goesOn(search, after: total)
+    return shouldContinue(search, after: total)
   }
 
   /// Exchanges the summaries of a level, and adopts the combined findings. This is a collective operation.
@@ -101,7 +101,7 @@ extension Rank {
     return total
   }
 
-  private func goesOn(_ search: BreadthFirstSearch<some StateStore>, after total: LevelSummary) -> Bool {
+  private func shouldContinue(_ search: BreadthFirstSearch<some StateStore>, after total: LevelSummary) -> Bool {
     guard total.hasNextLevel, !search.hasFinalFinding else {
       search.isExplored = true
       return false
@@ -195,7 +195,7 @@ extension Rank {
     let saved = restoration.manifest.totals
     let hasNextLevel = self.total!.hasNextLevel
     if self.total!.counters.storedStates != saved.counters.storedStates {
-      diskFailure = restoration.damaged("it does not hold \(saved.counters.storedStates) states")
+      diskFailure = restoration.damaged("it does not contain the expected \(saved.counters.storedStates) states")
       search.control.pointee.request(.disk)
       return false
     }
@@ -211,6 +211,6 @@ extension Rank {
     var total = exchangeSummaries(search)
     total.hasNextLevel = hasNextLevel
     search.setGoals()
-    return total.stopReason == nil && goesOn(search, after: total)
+    return total.stopReason == nil && shouldContinue(search, after: total)
   }
 }

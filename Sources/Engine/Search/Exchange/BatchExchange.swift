@@ -48,7 +48,8 @@ final class BatchExchange {
   private(set) var largestInbox = 0
 
   init(_ world: Communicator, workers: Int, credits: Int, _ control: UnsafeMutablePointer<SearchControl>) {
-    (self.world, self.control) = (world, control)
+    self.world = world
+    self.control = control
     peers = Array(repeating: Peer(credits: credits), count: world.size)
     answers = Array(repeating: [], count: workers)
   }

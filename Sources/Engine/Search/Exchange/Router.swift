@@ -49,7 +49,10 @@ final class Router {
   private var free: [UnsafeMutablePointer<Batch>] = []
 
   init(_ exchange: BatchExchange, worker: Int, _ ownership: Ownership, width: Int, _ thresholds: SearchThresholds) {
-    (self.exchange, self.worker, self.ownership, self.width) = (exchange, worker, ownership, width)
+    self.exchange = exchange
+    self.worker = worker
+    self.ownership = ownership
+    self.width = width
     capacity = thresholds.batchStates(width: width)
     stepCapacity = 4 * capacity
     let entries = max(1, thresholds.sentCacheBytes / 8 / (width + 2))
@@ -74,7 +77,10 @@ final class Router {
   ///
   /// - Parameter depth: The depth of the source states. Initial states are not sent, because every rank has them all.
   func route(_ block: SuccessorBlock, count: Int, depth: Int, coverage: UnsafeMutablePointer<ActionCoverage>) {
-    let (width, ownership, cache, cacheMask) = (width, ownership, cache, cacheMask)
+    let width = width
+    let ownership = ownership
+    let cache = cache
+    let cacheMask = cacheMask
     // `block.keys` and `block.unknown` can serve as scratch space until the block is looked up.
     var remoteCount = 0
     for k in 0..<count {
@@ -97,7 +103,8 @@ final class Router {
     // would say.
     let oldestAnswer = UInt64(depth < DepthLabel.exact ? 1 : depth)
     for k in remote {
-      let (state, action) = (block.packed + k &* width, block.runs[Int(block.runOf[k])].action)
+      let state = block.packed + k &* width
+      let action = block.runs[Int(block.runOf[k])].action
       let entry = cache + Int(block.keys[k] & cacheMask) &* (width &+ 2)
       if entry[0] != 0 && equal(entry + 2, state, width: width) {
         if entry[1] < Answer.earlierLevel {
@@ -130,8 +137,13 @@ final class Router {
     let batch = open[owner] ?? beginBatch(for: owner)
     let index = batch.pointee.count
     let copy = batch.pointee.words + BatchExchange.headerWords + index &* width
-    for word in 0..<width { (copy[word], entry[2 &+ word]) = (state[word], state[word]) }
-    (entry[0], entry[1]) = (UInt64(UInt(bitPattern: batch)), UInt64(truncatingIfNeeded: index))
+    for word in 0..<width {
+      let value = state[word]
+      copy[word] = value
+      entry[2 &+ word] = value
+    }
+    entry[0] = UInt64(UInt(bitPattern: batch))
+    entry[1] = UInt64(truncatingIfNeeded: index)
     batch.pointee.entries[index] = UInt32(truncatingIfNeeded: hash & cacheMask)
     batch.pointee.count &+= 1
     note(action, to: index, in: batch)
@@ -153,7 +165,8 @@ final class Router {
     }
 
     let batch = free.removeLast()
-    (batch.pointee.count, batch.pointee.stepCount) = (0, 0)
+    batch.pointee.count = 0
+    batch.pointee.stepCount = 0
     open[owner] = batch
     return batch
   }
@@ -186,7 +199,8 @@ final class Router {
       for state in 0..<batch.pointee.count {
         let entry = cache + Int(batch.pointee.entries[state]) &* (width &+ 2)
         guard entry[0] == UInt(bitPattern: batch), entry[1] == state else { continue }
-        (entry[0], entry[1]) = (UInt64(truncatingIfNeeded: depth), Answer.earlierLevel &+ bit(state))
+        entry[0] = UInt64(truncatingIfNeeded: depth)
+        entry[1] = Answer.earlierLevel &+ bit(state)
       }
     }
     free.append(batch)

@@ -33,14 +33,14 @@ struct ErrorRecovery: WorkerFeature {
     }
 
     switch workerState.pointee.site {
-    case .none: preconditionFailure("a fault outside the specification: \(fault.message)")
+    case .none: preconditionFailure("an evaluation error outside the specification: \(fault.message)")
     case .choosing:
       // All steps of this source state will be taken instead, which finds the one that fails.
       workerState.pointee.site = .none
       workerState.pointee.source += 1
     case .expanding: recoverExpanding(fault, sieved)
     case .flushing:
-      precondition(!state.pointee.isCareful, "a fault outside the specification: \(fault.message)")
+      precondition(!state.pointee.isCareful, "an evaluation error outside the specification: \(fault.message)")
       state.pointee.isCareful = true
     case .stopping:
       workerState.pointee.findings.note(

@@ -9,16 +9,20 @@ extension Expander {
   ///
   /// - Returns: The number of new states. Their duplicates are listed as repeats.
   func lookUpKeys(_ label: UInt64) -> Int {
-    let (block, labels) = (block, block.labels)
+    let block = block
+    let labels = block.labels
     let newCount = findNewKeys(count: workerState.pointee.count)
     // Count the successors at the next depth. Each run first gets the running total, and then its own share.
-    var (deeper, before) = (0, 0)
+    var deeper = 0
+    var before = 0
     for k in 0..<workerState.pointee.count {
       deeper &+= UInt64(labels[k]) == label ? 1 : 0
       block.runs[Int(block.runOf[k])].deeper = deeper
     }
     for run in 0..<workerState.pointee.runCount {
-      (block.runs[run].deeper, before) = (block.runs[run].deeper &- before, block.runs[run].deeper)
+      let total = block.runs[run].deeper
+      block.runs[run].deeper = total &- before
+      before = total
     }
     return newCount
   }
@@ -26,7 +30,9 @@ extension Expander {
   /// Finds the depth label of each key in the block, and lists the keys that have none as new states.
   @inline(__always)
   func findNewKeys(count: Int) -> Int {
-    let (block, recent, labels) = (block, recent, block.labels)
+    let block = block
+    let recent = recent
+    let labels = block.labels
     let (listed, repeatCount) = recent.sort(block, count: count)
     let unknownCount = dropRemote(block.unknown, count: listed)
     probe.pointee.findUnknown(block, count: unknownCount)
@@ -45,7 +51,8 @@ extension Expander {
 
     var newRepeats = 0
     for index in 0..<repeatCount {
-      let (position, first) = (block.repeats[index].place, Int(block.repeats[index].first))
+      let position = block.repeats[index].place
+      let first = Int(block.repeats[index].first)
       let found = labels[first]
       labels[Int(position)] = found
       block.repeats[newRepeats] = ce_repeat(place: position, first: UInt32(bitPattern: block.numbers[first]))
@@ -74,13 +81,16 @@ extension Expander {
 
   /// Looks up the successors in a store that compares whole states. Returns the number of new states.
   func lookUpStates(_ excluded: UnsafeMutablePointer<Bool>?, _ label: UInt64) -> Int {
-    let (width, packed, keys) = (packing.width, block.packed, block.keys)
+    let width = packing.width
+    let packed = block.packed
+    let keys = block.keys
     let probe = probe.pointee
     let stateDistance = SuccessorBlock.slotDistance / 2
     for k in 0..<SuccessorBlock.slotDistance { probe.prefetch(key: keys[k]) }
     for k in 0..<stateDistance { probe.prefetchState(key: keys[k]) }
 
-    var (newCount, k) = (0, 0)
+    var newCount = 0
+    var k = 0
     for run in 0..<workerState.pointee.runCount {
       let end = block.runs[run].end
       var deeper = 0

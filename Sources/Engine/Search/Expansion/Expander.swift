@@ -152,7 +152,8 @@ final class Expander<Store: StateStore> {
         var buffer = SuccessorBuffer(
           next: UnsafeMutableRawPointer(block.successors + count &* words), room: block.capacity &- count,
           stride: words &* 8, ordinals: block.ordinals + count)
-        let (state, first) = (block.sources + source &* words, workerState.pointee.ordinal)
+        let state = block.sources + source &* words
+        let first = workerState.pointee.ordinal
         var next = -1
         ce_enter()
         if let sieved {
@@ -288,7 +289,9 @@ final class Expander<Store: StateStore> {
 
   /// Inserts the new states that the constraint admits.
   private func insert(_ newCount: Int, claimed: Int, label: UInt64) {
-    let (width, packed, keys) = (packing.width, block.packed, block.keys)
+    let width = packing.width
+    let packed = block.packed
+    let keys = block.keys
     let probe = probe.pointee
     let isBounded = control.pointee.maxStates != UInt64.max
     var inserted = 0
@@ -382,11 +385,14 @@ final class Expander<Store: StateStore> {
   }
 
   private func packDifferences(omitted: UnsafeMutablePointer<Bool>?) {
-    let (words, width) = (packing.stateWords, packing.width)
+    let words = packing.stateWords
+    let width = packing.width
     var k = 0
     for run in 0..<workerState.pointee.runCount {
-      let (source, count) = (block.runs[run].source, block.runs[run].end &- k)
-      let (states, packed) = (block.successors + k &* words, block.packed + k &* width)
+      let source = block.runs[run].source
+      let count = block.runs[run].end &- k
+      let states = block.successors + k &* words
+      let packed = block.packed + k &* width
       if source < 0 {
         packing.pack(states, into: packed, count: count)
       } else {

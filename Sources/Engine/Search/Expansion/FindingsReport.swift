@@ -22,7 +22,10 @@ struct FindingsReport {
     // An evaluation error replaces the violations only if its path is shorter than all of theirs.
     let length = (violated.compactMap { findings.properties[$0]?.length } + [deadlock?.length].compactMap { $0 }).min()
     let evaluationError = findings.evaluationError.flatMap { $0.at.length < length ?? Int.max ? $0 : nil }
-    if evaluationError != nil { (violated, deadlock) = ([], nil) }
+    if evaluationError != nil {
+      violated = []
+      deadlock = nil
+    }
 
     // A flaw makes all other findings meaningless.
     if let (flaw, position) = findings.flaw { return refuse(flaw, at: position, in: &result) }
@@ -77,7 +80,7 @@ struct FindingsReport {
     } catch .stopped {
       return nil
     } catch {
-      preconditionFailure("a path does not survive its replay: \(error)")
+      preconditionFailure("a path cannot be replayed: \(error)")
     }
   }
 
@@ -145,8 +148,8 @@ struct FindingsReport {
     system.isSymmetric
       ? Flaw(
         place: "symmetry",
-        message: "what was found of representatives is no execution, so the specification is not symmetric; "
-          + "remove a kind from `interchangeable`, or check without symmetry")
+        message: "the trace found under symmetry is not a real execution, so the specification is not symmetric; "
+          + "remove an identity type from `interchangeable`, or check without symmetry")
       : DeterminismCheck.reasonForNoExecution(system)
   }
 
@@ -180,7 +183,7 @@ struct FindingsReport {
     if flaw.namesState, let position, case .state(let state, let depth, _) = position {
       message += " (depth \(depth), \(system.text(state)))"
     }
-    result.isEngineFault = flaw.place == Flaw.otherWhenRestored.place
+    result.isEngineFault = flaw.place == Flaw.restoredIncorrectly.place
     result.fault = CheckResult.Fault(
       fault: EvaluationError(message: message, frames: [], isTrap: false), place: flaw.place,
       trace: trace ?? position.flatMap { paths([$0])[0] }.flatMap { try? Trace($0, of: system) },
@@ -210,7 +213,8 @@ struct FindingsReport {
   /// from a representative. With counters or a view, the property retakes all steps, so the error may come from any
   /// step or from its action.
   private func locate(inStepProperty index: Int, _ path: Path) -> CheckResult.Fault? {
-    let (property, before) = (system.properties[index], path.dropLast())
+    let property = system.properties[index]
+    let before = path.dropLast()
     guard case .step(let holds) = property.writtenPredicate ?? property.predicate, let state = trace(before)?.lastState
     else { return nil }
 

@@ -57,7 +57,7 @@ final class TabledExpansion: WorkerFeature {
     guard let keys = expander.probe.pointee.partKeys else { return }
     let count = sourceCount
     keys.load(sources, count: count)
-    guard goesOn(after: keys.worker.explore(), keys, expander) else { return }
+    guard shouldContinue(after: keys.worker.explore(), keys, expander) else { return }
 
     let descent = keys.worker.descent
     let label = DepthLabel.label(depth: workerState.pointee.depth &+ 1)
@@ -76,7 +76,7 @@ final class TabledExpansion: WorkerFeature {
     keys.makeKeys()
     if keys.tables.hasDirectPredicates {
       keys.table.find(descent.pointee.keys, count: claim, labels: descent.pointee.labels)
-      guard goesOn(after: keys.worker.checkDirectly(), keys, expander) else { return }
+      guard shouldContinue(after: keys.worker.checkDirectly(), keys, expander) else { return }
     }
 
     for (property, var state) in keys.worker.findings {
@@ -129,9 +129,9 @@ final class TabledExpansion: WorkerFeature {
     }
   }
 
-  private func goesOn(after outcome: TableWorker.Outcome, _ keys: PartKeys, _ expander: Expander<some StateStore>)
-    -> Bool
-  {
+  private func shouldContinue(
+    after outcome: TableWorker.Outcome, _ keys: PartKeys, _ expander: Expander<some StateStore>
+  ) -> Bool {
     if keys.tables.needsMaintenance { ce_store(&control.pointee.rendezvous, 1) }
     if control.pointee.isLeft {
       sourceCount = 0

@@ -58,7 +58,7 @@ struct CycleShortcuts {
       if let partComponents, let keys = compiled.probe.partKeys,
         !partComponents.admits(from: keys.state(inSlot: number), to: keys.state(inSlot: target))
       {
-        return .tablesDisagree(about: "the steps that lie on cycles")
+        return .tablesDisagree(about: "which steps are part of a cycle")
       }
     }
     return nil

@@ -136,7 +136,7 @@ struct LassoCheck {
   {
     let names = instances.filter { $0.condition < 0 && assumption.actions.contains($0.choice.action) }
       .map { system.actions[$0.choice.action].name }.withoutRepetitions
-    return names.isEmpty ? nil : "\(names.joined(separator: ", ")) can happen, but need not"
+    return names.isEmpty ? nil : "\(names.joined(separator: ", ")) can happen, but fairness does not require it"
   }
 
   /// Describes the assumptions that are satisfied trivially, because none of their steps is enabled anywhere on the

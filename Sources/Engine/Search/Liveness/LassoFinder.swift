@@ -351,7 +351,7 @@ final class LassoFinder<Store: NumberedStore> {
       }
       index += 1
     }
-    preconditionFailure("a component that is fair has no fair loop")
+    preconditionFailure("a fair component has no fair loop")
   }
 
   /// The edges that led to a visit, followed by `last`.
@@ -391,6 +391,6 @@ final class LassoFinder<Store: NumberedStore> {
     while !expansion.isDone {
       for k in 0..<expansion.advance() where expansion.numbers[k] == target.number { return expansion.step(k) }
     }
-    preconditionFailure("a step of the product is not there any more")
+    preconditionFailure("a step of the product graph no longer exists")
   }
 }

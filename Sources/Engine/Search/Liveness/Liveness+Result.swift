@@ -42,7 +42,7 @@ extension Liveness {
     } catch .stopped {
       return nil
     } catch {
-      preconditionFailure("a lasso does not survive its replay: \(error)")
+      preconditionFailure("a lasso cannot be replayed: \(error)")
     }
   }
 }

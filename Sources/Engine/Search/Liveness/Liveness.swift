@@ -104,11 +104,11 @@ struct LivenessOutcome {
   enum Obstacle: String, Error {
     case unwanted = "only safety was asked for"
     case disk = "temporal properties are checked only while all states are in memory"
-    case memory = "there was not enough memory to check it"
+    case memory = "there was not enough memory"
     case symmetry =
       """
-      the fair instances of an action do not follow their arguments when identities are exchanged; check it without \
-      symmetry
+      an action's fairness is not symmetric: swapping identities does not map its fair instances to each other; \
+      check without symmetry
       """
     case stopped = "the search was stopped first"
     case noBehaviour = "every fair behaviour leaves the state constraint"

@@ -127,7 +127,7 @@ final class DeterminismCheck {
     guard difference(from: first) != nil else { return nil }
     evaluation.evaluate(raw)
     if evaluation.isUnfinished { return nil }
-    return difference(from: first) == nil ? .otherWhenRestored : nil
+    return difference(from: first) == nil ? .restoredIncorrectly : nil
   }
 
   /// The first successor with a bit that is not stored, which is usually padding.

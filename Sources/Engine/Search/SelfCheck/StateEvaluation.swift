@@ -58,7 +58,8 @@ final class StateEvaluation {
 
   /// The name of a part for reports, such as `action Up` or `property "calm"`.
   static func name(of part: Int, in system: TransitionSystem) -> String {
-    let (actions, properties) = (system.actions.count, system.properties.count)
+    let actions = system.actions.count
+    let properties = system.properties.count
     let named: SpecificationPart =
       switch part {
       case ..<actions: .action(part)
@@ -117,7 +118,9 @@ final class StateEvaluation {
   }
 
   private func evaluatePart(_ state: [UInt64], _ found: ((UnsafePointer<UInt64>) -> Void)?) {
-    let (workerState, part, actions) = (workerState, workerState.pointee.part, system.actions.count)
+    let workerState = workerState
+    let part = workerState.pointee.part
+    let actions = system.actions.count
     func forEachStep(_ value: (UnsafePointer<UInt64>) -> UInt64) {
       scan.forEachSuccessor(of: state) { _, successor in
         workerState.pointee.hash = mix(workerState.pointee.hash &+ 1, value(successor))
@@ -126,7 +129,8 @@ final class StateEvaluation {
     }
 
     if part < actions {
-      let (packed, packing) = (packed, packing)
+      let packed = packed
+      let packing = packing
       scan.forEachSuccessor(of: state, action: part) { choice, successor in
         packing.pack(successor, into: packed)
         let step = mix(hash(packed, width: packing.width), UInt64(choice.ordinal))

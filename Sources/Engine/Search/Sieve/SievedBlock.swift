@@ -13,8 +13,11 @@ struct SievedBlock {
   private var wires: UnsafeMutablePointer<UInt64> { memory.assumingMemoryBound(to: UInt64.self) }
 
   init(_ sieve: Sieve) {
-    (gates, actions, skips) = (.copy(of: sieve.gates), .copy(of: sieve.actions), .copy(of: sieve.skips))
-    (inputWords, isForeign) = (sieve.inputWords, sieve.isForeign)
+    gates = .copy(of: sieve.gates)
+    actions = .copy(of: sieve.actions)
+    skips = .copy(of: sieve.skips)
+    inputWords = sieve.inputWords
+    isForeign = sieve.isForeign
     memory = .allocate(byteCount: sieve.wireCount * CE_WIRE_WORDS * 8, alignment: 64)
     memory.initializeMemory(as: UInt64.self, repeating: 0, count: sieve.wireCount * CE_WIRE_WORDS)
   }
@@ -77,7 +80,8 @@ struct SievedBlock {
   /// The next range of consecutive instances to run. The range is empty if there are no more.
   @inline(__always)
   func instances(of action: Int, in source: Int, from ordinal: Int) -> Range<Int> {
-    let (bits, groups) = (word(of: source, in: actions[action].runs), actions[action].groupCount)
+    let bits = word(of: source, in: actions[action].runs)
+    let groups = actions[action].groupCount
     let first = Self.first(from: ordinal, wordCount: groups) { bits[$0 &* 64 &* CE_WIRE_WORDS] }
     let end = Self.first(from: first, wordCount: groups) { ~bits[$0 &* 64 &* CE_WIRE_WORDS] }
     return Range(uncheckedBounds: (first, end))
@@ -86,11 +90,13 @@ struct SievedBlock {
   /// The index of the first set bit at or after `position`, or the total number of bits if there is none.
   @inline(__always)
   private static func first(from position: Int, wordCount: Int, _ bits: (_ word: Int) -> UInt64) -> Int {
-    var (word, mask) = (position &>> 6, UInt64.max &<< UInt64(truncatingIfNeeded: position))
+    var word = position &>> 6
+    var mask = UInt64.max &<< UInt64(truncatingIfNeeded: position)
     while word < wordCount {
       let rest = bits(word) & mask
       if rest != 0 { return word &* 64 &+ rest.trailingZeroBitCount }
-      (word, mask) = (word &+ 1, .max)
+      word &+= 1
+      mask = .max
     }
     return wordCount &* 64
   }

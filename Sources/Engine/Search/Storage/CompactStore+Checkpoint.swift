@@ -16,14 +16,14 @@ extension CompactStore: SavedStore {
   func restore(from reader: inout CheckpointReader) throws(FileError) {
     var splitPoints: [Int] = []
     for word in try reader.readWords() {
-      guard word < UInt64(bits) else { throw reader.damaged("a cut of trees is at \(word)") }
+      guard word < UInt64(bits) else { throw reader.damaged("\(word) is not a valid split point") }
       splitPoints.append(Int(word))
     }
     guard
       splitPoints == shapeSplitPoints
         || TreeShape.isShape(splitPoints, width: width, bits: bits) && !shapeSplitPoints.isEmpty
     else {
-      throw reader.damaged("the cuts of trees are \(splitPoints)")
+      throw reader.damaged("the split points \(splitPoints) are not valid")
     }
     do throws(OutOfMemory) { try adopt(splitPoints: splitPoints) } catch { throw noMemory(reader) }
 
@@ -39,7 +39,7 @@ extension CompactStore: SavedStore {
         let id = try reader.readNumber("the number of a node", atMost: (1 << NodeTable.idBits) - 2)
         let value = try reader.read()
         guard seen.insert(id), nodes.probe(worker: 0).find(value) == NodeTable.Probe.none else {
-          throw reader.damaged("node \(id) is there twice")
+          throw reader.damaged("node \(id) occurs twice")
         }
         nodes.restore(id, value)
       }
@@ -55,14 +55,14 @@ extension CompactStore: SavedStore {
       let label = entry >> 56
       let key = entry & (1 << 56 &- 1)
       guard label != 0, check?.isState(key) ?? (key >> UInt64(bits) == 0) else {
-        throw reader.damaged("a state is \(entry)")
+        throw reader.damaged("\(entry) is not a valid state")
       }
-      guard table.insert(key, label: label) == 0 else { throw reader.damaged("a state is there twice") }
+      guard table.insert(key, label: label) == 0 else { throw reader.damaged("a state occurs twice") }
     }
   }
 
   private func noMemory(_ reader: CheckpointReader) -> FileError {
-    FileError(reader.path, reason: "the operating system gives no memory for what it holds")
+    FileError(reader.path, reason: "there is not enough memory to load it")
   }
 }
 

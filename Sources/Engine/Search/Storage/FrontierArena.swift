@@ -61,7 +61,9 @@ final class FrontierArena {
     var runs: [FrontierRun] = []
     for done in stride(from: 0, to: run.count, by: entriesPerChunk) {
       let count = min(entriesPerChunk, run.count - done)
-      guard let chunk = takeChunk() else { throw FileError(file.path, reason: "no memory to read it back") }
+      guard let chunk = takeChunk() else {
+        throw FileError(file.path, reason: "there is not enough memory to read it back")
+      }
       try file.read(at: run.first + done, into: UnsafeMutableBufferPointer(start: chunk, count: count))
       runs.append(FrontierRun(entries: chunk, count: count, depth: depth))
     }
@@ -82,7 +84,7 @@ final class FrontierArena {
       assert(!free.contains((run.entries - base) * 8 / chunkBytes), "a run lies in a free chunk")
       end = run.entries + run.count * entryWords
     }
-    assert((end - base) * 8 <= chunks.used * chunkBytes, "a run lies behind the last chunk")
+    assert((end - base) * 8 <= chunks.used * chunkBytes, "a run extends past the last chunk")
   }
 
   /// Frees the chunks of runs whose entries are no longer needed.
@@ -155,7 +157,7 @@ struct FrontierCursor {
   /// Keeps the entries that were written at `address`.
   @inline(__always)
   mutating func commit(_ entries: Int = 1) {
-    assert(entries <= room, "entries were written behind a chunk")
+    assert(entries <= room, "entries were written past the end of a chunk")
     address += entries &* entryWords
     room &-= entries
     count &+= entries

@@ -39,7 +39,8 @@ final class PartComponents {
   @inline(__always)
   func mayLieOnCycle(from source: ce_numbers, to successor: ce_numbers) -> Bool {
     for (bits, components) in parts {
-      let (from, to) = (ce_extract_number(source, bits), ce_extract_number(successor, bits))
+      let from = ce_extract_number(source, bits)
+      let to = ce_extract_number(successor, bits)
       if from != to && components[Int(from)] != components[Int(to)] { return false }
     }
     return true

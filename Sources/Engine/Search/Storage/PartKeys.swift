@@ -21,8 +21,12 @@ struct PartKeys {
   private let directLimit: UInt64
 
   init(_ tables: TransitionTables, worker: Int, nodes: NodeTable.Probe?, table: KeyTable) {
-    (self.tables, self.worker, self.nodes, self.table) = (tables, tables.workers[worker], nodes, table)
-    (halves, directLimit) = (tables.halves, 1 << tables.directBits)
+    self.tables = tables
+    self.worker = tables.workers[worker]
+    self.nodes = nodes
+    self.table = table
+    halves = tables.halves
+    directLimit = 1 << tables.directBits
   }
 
   @inline(__always)
@@ -33,7 +37,8 @@ struct PartKeys {
   @inline(__always)
   func key(of state: ce_numbers, adds: Bool) -> UInt64 {
     guard !isDirect(state), let nodes else { return state.low }
-    let (first, second) = (ce_extract_number(state, halves.pointee.0), ce_extract_number(state, halves.pointee.1))
+    let first = ce_extract_number(state, halves.pointee.0)
+    let second = ce_extract_number(state, halves.pointee.1)
     return key(ofHalves: first, second, nodes, adds: adds)
   }
 
@@ -45,7 +50,8 @@ struct PartKeys {
       if id == NodeTable.Probe.none { id = nodes.findAndRemember(half) }
       return id == NodeTable.Probe.none && adds ? nodes.id(half) : id
     }
-    let (left, right) = (id(first), id(second))
+    let left = id(first)
+    let right = id(second)
     guard left | right != NodeTable.Probe.none else { return CompactProbe.noKey }
     return Self.halvedFlag | UInt64(left) &<< Self.nodeBits | UInt64(right)
   }
@@ -58,12 +64,14 @@ struct PartKeys {
   func makeKeys() {
     let descent = worker.descent
     guard let nodes, descent.pointee.hasLongSuccessor else { return }
-    let (states, count) = (descent.pointee.successors!, descent.pointee.stepCount)
+    let states = descent.pointee.successors!
+    let count = descent.pointee.stepCount
 
     // Process the states in groups, so that their cache misses overlap.
     let group = 64
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 4 * group) { memory in
-      let (all, missed) = (memory.baseAddress!, memory.baseAddress! + 2 * group)
+      let all = memory.baseAddress!
+      let missed = memory.baseAddress! + 2 * group
       for first in stride(from: 0, to: count, by: group) {
         let size = min(group, count - first)
         ce_extract_halves(states + first, size, halves.pointee.0, halves.pointee.1, all)
@@ -136,12 +144,14 @@ struct PartKeys {
       table.prefetch(key)
       var index = count
       while index > 0, (actions[index - 1], ordinals[index - 1]) > (Int32(outcome.action), outcome.ordinal) {
-        (actions[index], ordinals[index], slots[index]) = (actions[index - 1], ordinals[index - 1], slots[index - 1])
+        actions[index] = actions[index - 1]
+        ordinals[index] = ordinals[index - 1]
+        slots[index] = slots[index - 1]
         index &-= 1
       }
-      (actions[index], ordinals[index], slots[index]) = (
-        Int32(outcome.action), outcome.ordinal, Int(truncatingIfNeeded: key)
-      )
+      actions[index] = Int32(outcome.action)
+      ordinals[index] = outcome.ordinal
+      slots[index] = Int(truncatingIfNeeded: key)
       count &+= 1
     }
 

@@ -73,7 +73,7 @@ final class Spill {
     for (file, checksum) in [(states, note.states.checksum), (frontier, note.frontier.checksum)] {
       try file.learn()
       guard file.checksum == checksum else {
-        throw FileError(file.path, reason: "is not what it was: its checksum is wrong")
+        throw FileError(file.path, reason: "has changed since it was written: its checksum is wrong")
       }
     }
     try states.cut()

@@ -35,25 +35,33 @@ struct DistributedViolation {
       return nil
     }
 
-    (self.product, self.core, self.start, stem) = (product, core, start, signposts.path(from: start))
-    let (world, end) = (product.graph.rounds.world, ReversedProduct.place(of: stem.end))
+    self.product = product
+    self.core = core
+    self.start = start
+    stem = signposts.path(from: start)
+    let world = product.graph.rounds.world
+    let end = ReversedProduct.place(of: stem.end)
     stops = world.sum(end.rank == world.rank && mayStop(end.node) ? 1 : 0) > 0
   }
 
   /// - Returns: Nil if the lasso is not an execution of the specification.
   func lasso(_ automaton: ProductAutomaton, _ conditions: FairnessConditions) throws(LivenessOutcome.Obstacle) -> Lasso?
   {
-    var (strides, point, loop) = (stem.strides, stem.end, [Signposts.Stride]())
+    var strides = stem.strides
+    var point = stem.end
+    var loop: [Signposts.Stride] = []
     // A node of the core leads to a fair cycle, but need not lie on one. A failed attempt ends in a later component.
     while !stops, try !close(&loop, at: point) {
       strides += loop
       point = loop.last?.target ?? point
       let onward = try pathToCycle(from: point)
       strides += onward
-      (point, loop) = (onward.last?.target ?? point, [])
+      point = onward.last?.target ?? point
+      loop = []
     }
 
-    let (graph, states) = (product.graph, states(at: [start] + (strides + loop).map(\.target)))
+    let graph = product.graph
+    let states = states(at: [start] + (strides + loop).map(\.target))
     let steps = (strides + loop).enumerated().map { index, stride in
       NumberedLasso.Step(
         action: stride.choice.action, ordinal: stride.choice.ordinal, number: index + 1, letter: stride.letter)
@@ -73,12 +81,13 @@ struct DistributedViolation {
     var marks = ~UInt64(0) >> UInt64(64 - product.automaton.markCount)
     // The conditions that the loop has yet to take: weak ones that were enabled in every state so far, and strong ones
     // that were enabled in some state.
-    var (weak, strong, taken) = (
-      Set(core.strengths.indices.filter { core.strengths[$0] == .weak }), Set<Int>(), Set<Int>()
-    )
+    var weak = Set(core.strengths.indices.filter { core.strengths[$0] == .weak })
+    var strong = Set<Int>()
+    var taken = Set<Int>()
 
     while true {
-      let (point, isFair) = (loop.last?.target ?? start, marks == 0 && weak.isEmpty && strong.isEmpty)
+      let point = loop.last?.target ?? start
+      let isFair = marks == 0 && weak.isEmpty && strong.isEmpty
       if isFair && point == start && !loop.isEmpty { return true }
       let isTaken = graph.labels.map { weak.contains($0.condition) || strong.contains($0.condition) }
       let isDisabled = graph.valuations.map { $0.enabled.count { weak.contains($0) } < weak.count }
@@ -104,7 +113,8 @@ struct DistributedViolation {
   private func pathToCycle(from address: UInt64) throws(LivenessOutcome.Obstacle) -> [Signposts.Stride] {
     let signposts = Signposts(product)
     _ = try signposts.search(from: address, within: core) { _, _ in true }
-    var (strides, lengths) = ([Signposts.Stride](), [address: 0])
+    var strides: [Signposts.Stride] = []
+    var lengths = [address: 0]
     while true {
       strides += signposts.path(from: strides.last?.target ?? address).strides
       if let length = lengths.updateValue(strides.count, forKey: strides.last!.target) {
@@ -114,7 +124,8 @@ struct DistributedViolation {
   }
 
   private func states(at addresses: [UInt64]) -> [[UInt64]] {
-    let (world, places) = (product.graph.rounds.world, addresses.map(ReversedProduct.place))
+    let world = product.graph.rounds.world
+    let places = addresses.map(ReversedProduct.place)
     var writer = WordWriter()
     for place in places where place.rank == world.rank {
       writer.put(product.graph.packedState(place.node / product.span))

@@ -31,7 +31,8 @@ final class FairCore {
     try remove { degrees[$0] == 0 }
 
     let assumed = strengths.indices.filter { strengths[$0] != nil }
-    var (before, count) = (0, size)
+    var before = 0
+    var count = size
     while count != before && count > 0 {
       for first in stride(from: 0, to: markCount + assumed.count, by: 64) {
         var bits = [UInt64](repeating: 0, count: strengths.count)
@@ -40,7 +41,8 @@ final class FairCore {
         }
         try removeUnfair(marks: first == 0 ? ~0 >> UInt64(64 - markCount) : 0, bits: bits)
       }
-      (before, count) = (count, size)
+      before = count
+      count = size
     }
   }
 

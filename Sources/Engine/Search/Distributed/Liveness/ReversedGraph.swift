@@ -39,7 +39,8 @@ final class ReversedGraph {
   private var steps: [(target: UInt32, edge: Edge)] = []
 
   init(_ system: TransitionSystem, _ rounds: Rounds) {
-    (self.system, self.rounds) = (system, rounds)
+    self.system = system
+    self.rounds = rounds
     states = StateSet(words: system.packing.width)
     conditions = FairnessConditions(system)
   }
@@ -63,7 +64,8 @@ final class ReversedGraph {
     let recorders = (0..<pool.count).map { StepRecorder(system, automata, ownership, worker: $0, of: pool.count) }
     addInitialStates(ownership)
 
-    var (explored, depth) = (0, 1)
+    var explored = 0
+    var depth = 1
     var errors = [Findings.FailedEvaluation?](repeating: nil, count: pool.count)
     while rounds.world.sum(states.count - explored) > 0 {
       let levelEnd = states.count

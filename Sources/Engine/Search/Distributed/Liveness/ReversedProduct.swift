@@ -32,7 +32,9 @@ final class ReversedProduct {
   let stepLetters: [UInt64]
 
   init(_ graph: ReversedGraph, _ automaton: BuchiAutomaton, property: Int) {
-    (self.graph, self.automaton, self.property) = (graph, automaton, property)
+    self.graph = graph
+    self.automaton = automaton
+    self.property = property
     let waiting = automaton.states.count
     span = waiting + 1
     let loop = BuchiAutomaton.Transition(target: waiting, positive: 0, negative: 0, marks: 0)
@@ -67,11 +69,14 @@ final class ReversedProduct {
   func propagate(
     _ queue: Queue, isDone: () -> Bool = { false }, value: (_ node: Int) -> UInt64, arrive: (Step, UInt64) -> Void
   ) throws(LivenessOutcome.Obstacle) {
-    let (rounds, edges, valuationOf) = (graph.rounds, graph.edges, graph.valuationOf)
+    let rounds = graph.rounds
+    let edges = graph.edges
+    let valuationOf = graph.valuationOf
     var isBusy: Bool
     func receive(_ words: UnsafeBufferPointer<UInt64>, from rank: Int) {
       for first in stride(from: 0, to: words.count, by: 3) {
-        let (state, label) = (Int(words[first] >> 32), Int(words[first] & 0xFFFF_FFFF))
+        let state = Int(words[first] >> 32)
+        let label = Int(words[first] & 0xFFFF_FFFF)
         let letter = stateLetters[Int(valuationOf[state])] | stepLetters[label]
         for (source, transition) in incoming[Int(words[first + 1])] where transition.admits(letter) {
           arrive(Step(node: state * span + source, label: label, marks: transition.marks), words[first + 2])

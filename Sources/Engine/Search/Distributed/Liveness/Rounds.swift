@@ -18,7 +18,10 @@ final class Rounds {
     _ world: Communicator, mostWords: Int, _ control: UnsafeMutablePointer<SearchControl>,
     obstacle: @escaping (_ bytes: Int) -> LivenessOutcome.Obstacle?
   ) {
-    (self.world, self.mostWords, self.control, self.obstacle) = (world, mostWords, control, obstacle)
+    self.world = world
+    self.mostWords = mostWords
+    self.control = control
+    self.obstacle = obstacle
     outgoing = .copy(of: Array(repeating: [], count: world.size))
   }
 

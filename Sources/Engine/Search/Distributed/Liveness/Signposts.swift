@@ -42,7 +42,8 @@ final class Signposts {
 
   private func mark(_ node: Int, _ post: Post, target: UInt64 = 0, label: Int = 0) {
     guard posts[node] == .unreached else { return }
-    (posts[node], steps[node]) = (post, (target, UInt32(label)))
+    posts[node] = post
+    steps[node] = (target, UInt32(label))
     queue.append(node)
   }
 
@@ -52,7 +53,8 @@ final class Signposts {
   ///
   /// - Returns: The address at which the path begins, or nil if there is no path.
   func searchFromInitialStates(to isGoal: (Int) -> Bool) throws(LivenessOutcome.Obstacle) -> UInt64? {
-    let (span, waiting) = (product.span, product.waiting)
+    let span = product.span
+    let waiting = product.waiting
     func reach(_ node: Int, _ post: Post, target: UInt64 = 0, label: Int = 0) {
       guard posts[node] == .unreached else { return }
       mark(node, post, target: target, label: label)
@@ -95,7 +97,9 @@ final class Signposts {
 
   /// Follows the signposts from a node that the search has reached. This is a collective operation.
   func path(from address: UInt64) -> (strides: [Stride], end: UInt64) {
-    var (strides, address, isOver) = ([Stride](), address, false)
+    var strides: [Stride] = []
+    var address = address
+    var isOver = false
     while !isOver {
       let (rank, node) = ReversedProduct.place(of: address)
       var reader = WordReader(world.allGather(rank == world.rank ? words(at: node) : [])[rank])
@@ -117,8 +121,10 @@ final class Signposts {
     writer.put(UInt64(posts[node].rawValue))
     writer.put(steps[node].target)
     guard posts[node] == .step || posts[node] == .lastStep else { return writer.words }
-    let (number, valuation) = (Int(steps[node].label), product.valuation(of: node))
-    let (source, target) = (node % product.span, ReversedProduct.place(of: steps[node].target).node % product.span)
+    let number = Int(steps[node].label)
+    let valuation = product.valuation(of: node)
+    let source = node % product.span
+    let target = ReversedProduct.place(of: steps[node].target).node % product.span
     let letter = product.stateLetters[valuation] | product.stepLetters[number]
     // A loop can take each of these transitions in turn.
     let transitions = source == product.waiting ? [] : product.automaton.states[source]

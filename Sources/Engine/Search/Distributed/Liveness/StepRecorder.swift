@@ -46,9 +46,14 @@ final class StepRecorder {
 
   init(_ system: TransitionSystem, _ automata: [ProductAutomaton], _ ownership: Ownership, worker: Int, of workers: Int)
   {
-    (self.system, packing, self.automata) = (system.copy(), system.packing, automata.map { $0.copy() })
-    (self.ownership, self.worker, self.workers) = (ownership, worker, workers)
-    (scan, packer) = (SuccessorScan(self.system), StatePacker(packing, system.symmetry))
+    self.system = system.copy()
+    packing = system.packing
+    self.automata = automata.map { $0.copy() }
+    self.ownership = ownership
+    self.worker = worker
+    self.workers = workers
+    scan = SuccessorScan(self.system)
+    packer = StatePacker(packing, system.symmetry)
     conditions = FairnessConditions(self.system)
     labels = StateSet(words: 3 + automata.count)
     outgoing = Array(repeating: [], count: ownership.size)
@@ -99,7 +104,9 @@ final class StepRecorder {
     if condition >= 0 && !valuation.enabled.contains(condition) { valuation.enabled.append(condition) }
     guard evaluating({ system.isWithinConstraint(successor) }) else { return valuation.leavesConstraint = true }
 
-    (label[0], label[1], label[2]) = (UInt64(choice.action), UInt64(choice.ordinal), UInt64(condition + 1))
+    label[0] = UInt64(choice.action)
+    label[1] = UInt64(choice.ordinal)
+    label[2] = UInt64(condition + 1)
     for (property, automaton) in automata.enumerated() where automaton.hasSteps {
       current.property = property
       label[3 + property] = automaton.letter(source, successor)
