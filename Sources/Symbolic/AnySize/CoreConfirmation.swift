@@ -27,7 +27,8 @@ final class CoreConfirmation {
       let open = reduced.indices.filter { !isConfirmed[$0] }
       let answers = try solvers.ask(open.map { reduced[$0].script }, effort: max(500, 2 * effort), options: options)
       guard !answers.contains(.possible) else {
-        throw SolverError("contradicted itself: it refuted a query, and then satisfied the unsat core of that query")
+        throw SolverError(
+          "contradicted itself: it reported a query as unsatisfiable, and then its unsat core as satisfiable")
       }
       for (index, answer) in zip(open, answers) { isConfirmed[index] = answer.core != nil }
     }

@@ -93,7 +93,7 @@ package final class GenericInduction {
     validation = QueryValidation(sizes: system.smallSizes, isStopped: isStopped)
     for (text, (condition, place)) in system.obligations.sorted(by: { $0.key < $1.key })
     where try isPossible([system.premise, !condition], 5000) {
-      throw Refusal("a type outside of the state needs \(text); say so with Assume", at: place)
+      throw Refusal("a type that is used outside the state needs \(text); add an Assume that states this", at: place)
     }
   }
 
@@ -103,11 +103,15 @@ package final class GenericInduction {
   package func run(with lemmas: [Claim], allWritten: Bool, hasTime: () -> Bool, progress: (Claim) -> Void) throws
     -> Result
   {
-    var (claims, gaps, open): ([Claim], [Gap], [String]) = (system.claims + lemmas, [], [])
+    var claims: [Claim] = system.claims + lemmas
+    var gaps: [Gap] = []
+    var open: [String] = []
     attempts: while true {
-      var (needed, used, position): ([Int], [Argument], Int) = (
-        claims.indices.filter { claims[$0].kind == .property || allWritten && claims[$0].kind == .written }, [], 0
-      )
+      var needed: [Int] = claims.indices.filter {
+        claims[$0].kind == .property || allWritten && claims[$0].kind == .written
+      }
+      var used: [Argument] = []
+      var position = 0
 
       while position < needed.count {
         let claim = claims[needed[position]]
@@ -211,9 +215,10 @@ package final class GenericInduction {
   ) {
     let premises = proved.compactMap(\.before) + [system.premise]
     guard try isPossible(premises, 100), try !validations.contains(where: { try proved.contains(where: $0.refutes) })
-    else { throw Disagreement(subject: "what was proved") }
+    else { throw Disagreement(subject: "the proved invariants are contradictory, or false in a reachable state") }
 
-    var (idle, failing): ([String], [String]) = ([], [])
+    var idle: [String] = []
+    var failing: [String] = []
     func given(_ transition: Transition) -> [Term] {
       transition.name == nil ? [system.premise] : premises + [system.constraint]
     }
@@ -227,7 +232,7 @@ package final class GenericInduction {
       guard let name = transition.name, !zip(system.transitions, mayRun).contains(where: { $0.name == name && $1 })
       else { continue }
       if validations.contains(where: { $0.taken.contains(name) }) {
-        throw Disagreement(subject: "whether \(name) can be enabled")
+        throw Disagreement(subject: "the formulas never enable the action \(name), but the compiled code takes it")
       }
       idle.append(name)
     }

@@ -69,7 +69,8 @@ final class Solvers {
     guard try set("\(Self.unlimited)(set-option :unsat_core true)\(options)", of: solver) else { return .unknown }
     errors += solver.evaluate(script)
     guard errors.isEmpty else {
-      if isStopped() { return .unknown } else { throw Disagreement(subject: "Z3 says \(errors[...].before("\n"))") }
+      if isStopped() { return .unknown }
+      throw Disagreement(subject: "Z3 rejected a query: \(errors[...].before("\n"))")
     }
 
     let limits = "(set-option :timeout \(4 * effort))(set-option :rlimit \(1500 * effort))"

@@ -66,7 +66,7 @@ extension Explainer {
 
       // Too few states allow no conclusion.
       guard states >= min(100, reached.count) else { return }
-      let constants = here.constants(unlike: anywhere, of: part).filter(Tally.isWorthSaying)
+      let constants = here.constants(unlike: anywhere, of: part).filter(Tally.isWorthReporting)
       if !constants.isEmpty { result.states = min(result.states, states) }
       result.constants += constants
     }

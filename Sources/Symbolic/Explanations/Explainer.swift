@@ -75,7 +75,7 @@ public final class Explainer {
     // A guard that only reads a Boolean computes none, so the interpreter records no condition for it.
     let condition = lastCondition ?? source.guardCondition(after: action.location.line)
     guard let condition else {
-      return Reason(line: action.location.line, column: 1, condition: "what the library asks for")
+      return Reason(line: action.location.line, column: 1, condition: "the action's implicit condition")
     }
     return reason(of: condition, arguments: arguments(of: action, ordinal, words))
   }
@@ -263,17 +263,17 @@ public final class Explainer {
   /// conditions. The result contains a false condition of every instance, and is minimal with that property.
   private func conflict(of action: ActionTable, in states: [[UInt64]], isStopped: () -> Bool) -> [String] {
     var falseTogether: Set<Set<Conjunct>> = []
-    defer { interpreter.turned = [] }
+    defer { interpreter.flipped = [] }
     for words in states where !isStopped() {
       for ordinal in 0..<words.withUnsafeBytes({ action.instanceCount($0.baseAddress!) }) {
-        interpreter.turned = []
+        interpreter.flipped = []
         var found: Set<Conjunct> = []
-        while (try? isEnabled(action, ordinal, in: words)) == false, !hasFailed, interpreter.turned.count < 64 {
-          guard let last = interpreter.truths.indices.last, !interpreter.turned.contains(last),
+        while (try? isEnabled(action, ordinal, in: words)) == false, !hasFailed, interpreter.flipped.count < 64 {
+          guard let last = interpreter.truths.indices.last, !interpreter.flipped.contains(last),
             let condition = condition(at: interpreter.truths[last])
           else { break }
           found.insert(condition)
-          interpreter.turned.insert(last)
+          interpreter.flipped.insert(last)
         }
         if found.isEmpty { return [] }
         falseTogether.insert(found)
@@ -322,10 +322,10 @@ public final class Explainer {
   ) -> Int {
     let words = Array(UnsafeRawBufferPointer(start: source, count: memory.size).bindMemory(to: UInt64.self))
     for ordinal in first..<min(limit, action.instanceCount(source)) {
-      interpreter.turned = []
-      defer { interpreter.turned = [] }
+      interpreter.flipped = []
+      defer { interpreter.flipped = [] }
       // Flip the condition whenever it disables the instance.
-      while interpreter.turned.count < 64 {
+      while interpreter.flipped.count < 64 {
         guard let isEnabled = try? isEnabled(action, ordinal, in: words) else {
           outcome.isUnknown = true
           break
@@ -336,7 +336,7 @@ public final class Explainer {
           return -1
         }
         guard let last = lastCondition, last.line == reason.line, last.column == reason.column else { break }
-        interpreter.turned.insert(interpreter.truths.count - 1)
+        interpreter.flipped.insert(interpreter.truths.count - 1)
         outcome.isLeftOut = true
       }
 

@@ -8,7 +8,7 @@ protocol OutcomeTally {
   /// The conditions that always had the same outcome in this tally, but had another outcome in `other`.
   func constants(unlike other: Self, of part: String) -> [Explainer.Constant]
 
-  static func isWorthSaying(_ constant: Explainer.Constant) -> Bool
+  static func isWorthReporting(_ constant: Explainer.Constant) -> Bool
 }
 
 /// Counts the conditions of a guard, which are the operands of `&&`. If the guard is false, the last evaluated
@@ -46,7 +46,7 @@ struct GuardTally: OutcomeTally {
   }
 
   /// A condition that is never evaluated follows one that is never true, and that one is reported.
-  static func isWorthSaying(_ constant: Explainer.Constant) -> Bool { constant.outcome != .neverEvaluated }
+  static func isWorthReporting(_ constant: Explainer.Constant) -> Bool { constant.outcome != .neverEvaluated }
 }
 
 /// Counts the alternatives of an invariant, which are the operands of `||`. The invariant as a whole is expected to be
@@ -103,5 +103,5 @@ struct AlternativeTally: OutcomeTally {
     }
   }
 
-  static func isWorthSaying(_ constant: Explainer.Constant) -> Bool { true }
+  static func isWorthReporting(_ constant: Explainer.Constant) -> Bool { true }
 }

@@ -40,7 +40,8 @@ package struct Untranslatable: Error {
     if name.contains("Random") || name.contains("random") { return Untranslatable(Reason.chance) }
     if symbol == "swift_getAtKeyPath" { return Untranslatable(Reason.keyPath) }
     return Untranslatable(
-      "it calls \(name), whose code is not compiled with the specification; write what it does as a loop or a comparison"
+      "it calls \(name), whose code is not compiled with the specification; "
+        + "replace the call with your own loop or comparison"
     )
   }
 
@@ -49,30 +50,35 @@ package struct Untranslatable: Error {
 
 /// Why code has no translation, and what to write instead.
 package enum Reason {
-  static let floatingPoint = "it uses floating point; calculate with integers"
-  static let wideNumbers = "it uses numbers of more than 64 bits; use Int"
-  static let hashing = "it uses a Set, a Dictionary or a String; use a Subset, a ValueSet, a Map or an array"
-  static let sessions = "it tries the orders of the operations in Sessions; state what the protocol keeps true instead"
-  static let output = "it prints; remove the call, since a trace shows the values"
+  static let floatingPoint = "it uses floating point; use integers instead"
+  static let wideNumbers = "it uses integers wider than 64 bits; use Int instead"
+  static let hashing = "it uses a Set, a Dictionary or a String; use a Subset, a ValueSet, a Map or an array instead"
+  static let sessions =
+    "it searches the possible orders of the operations in Sessions; state an invariant of the protocol instead"
+  static let output = "it calls print; remove the call, and read the values from the trace instead"
   static let chance = "it draws a random number; make the number a parameter of the action"
   static let keyPath = "it reads through a key path; write a closure, such as { $0.field }"
-  static let classInstance = "it makes an instance of a class; use a struct"
+  static let classInstance = "it creates an instance of a class; use a struct instead"
   static let unboundedArray =
-    "it makes an array that can have more than 4,096 bytes; bound its length by a small number"
+    "it creates an array that can exceed 4,096 bytes; limit its length to a small number"
   static let anyAddress =
-    "it indexes memory by a number with more than 4,096 values; compare the index with a small bound"
-  static let stray = "it can read or write outside of an object; index arrays and containers, not unsafe pointers"
-  static let foreign = "it reads a variable of another module; pass the value as a constant of the specification"
-  static let global = "it writes to a global variable; keep all that changes in the state"
-  static let unboundedLoop = "a loop has no small bound on its rounds; loop over a fixed range, and skip with `where`"
-  static let recursion = "a function calls itself more than 200 deep; write a loop over a fixed range"
-  static let severalFunctions = "it calls a closure that is chosen by the state; choose with `if` or `switch` instead"
+    "it uses an index that can have more than 4,096 values; check the index against a small bound first"
+  static let stray = "it may access memory out of bounds; use arrays and containers instead of unsafe pointers"
+  static let foreign = "it reads a variable from another module; pass the value as a constant of the specification"
+  static let global = "it writes to a global variable; keep everything that changes in the state"
+  static let unboundedLoop =
+    "a loop has no small bound on its number of iterations; loop over a fixed range, and skip values with `where`"
+  static let recursion =
+    "its function calls are nested more than 200 deep; replace the recursion with a loop over a fixed range"
+  static let severalFunctions = "which closure it calls depends on the state; use `if` or `switch` instead"
   package static let tooLarge =
     "its formula is too large; use smaller capacities, or keep the result of a long calculation in the state"
   package static let transport =
-    "it has a network with another transport than the first initial state has; make the transport a constant of the model"
+    "a network's transport differs from its transport in the first initial state; "
+      + "make the transport a constant of the model"
 
   static func unknown(_ what: String) -> String {
-    "the compiler has made \(what) of it; write this line with plain arithmetic, shifts and comparisons of integers"
+    "it compiles to \(what), which is not supported; "
+      + "rewrite this line with plain integer arithmetic, shifts and comparisons"
   }
 }

@@ -97,7 +97,8 @@ struct Induction {
           }
           failures += broken.map { Failure(claim: $0.number, transition: transition, state: values) }
           kept.removeAll { invariant in broken.contains { $0.number == invariant.number } }
-          (isStable, shownSteps) = (false, 0)
+          isStable = false
+          shownSteps = 0
           groups.append(group)
         case .unknown where group.count > 1:
           // The other groups are unlikely to be easier, so use smaller groups from now on.
@@ -111,7 +112,10 @@ struct Induction {
           if isStopped() { return Result(kept: kept, failures: failures, shownSteps: shownSteps) }
           failures += lost.map { Failure(claim: $0.number, transition: group.first!) }
           kept.removeAll { invariant in lost.contains { $0.number == invariant.number } }
-          if !lost.isEmpty { (isStable, shownSteps) = (false, 0) }
+          if !lost.isEmpty {
+            isStable = false
+            shownSteps = 0
+          }
         }
       }
     }
@@ -130,7 +134,7 @@ struct Induction {
   ) -> SolverAnswer {
     let step = isTaken(group)
     let isBroken = terms.any((breaking ?? kept).lazy.map { terms.not($0.next) })
-    let comment = "can one of \(group.count) steps make one of \((breaking ?? kept).count) invariants false?"
+    let comment = "can a step make an invariant false? (steps: \(group.count), invariants: \((breaking ?? kept).count))"
     return solving.canHold(given + kept.map(\.value) + [step, isBroken], comment, preferred: preferred)
   }
 }

@@ -16,11 +16,11 @@ extension Proof {
       askForReachability(until: start + options.patience)
 
       if !goals.isEmpty, !isStopped() {
-        result.notes.append(
-          ContinuousClock.now < start + options.patience
-            ? "distcheck found no invariants that help"
-            : "distcheck found no invariants that help in \(options.patience.components.seconds) s; a --timeout gives it more time"
-        )
+        var note = "distcheck could not infer the missing invariants"
+        if ContinuousClock.now >= start + options.patience {
+          note += " in \(options.patience.components.seconds) s; use --timeout to give it more time"
+        }
+        result.notes.append(note)
       }
     }
     search(maxStates: 1_000_000, seconds: 5)
@@ -58,7 +58,7 @@ extension Proof {
     let isStopped = { [isStopped] in isStopped() || ContinuousClock.now > deadline }
     guard !isStopped(), let solver = IncrementalSolver(terms, axioms: axioms, isStopped: isStopped) else { return nil }
     if let error = solver.error {
-      let note = "no invariants can be inferred: \(error.message)"
+      let note = "invariants cannot be inferred: \(error.message)"
       if !isStopped(), !result.notes.contains(note) { result.notes.append(note) }
       return nil
     }
@@ -134,8 +134,8 @@ extension Proof {
       case .invariant(let value, let next, let clauses):
         guard confirm([(value, next)], for: [goal]) else { continue }
         result.notes.append(
-          "\"\(system.properties[goal.number].name)\" needs an invariant of \(clauses) "
-            + "\(clauses == 1 ? "clause" : "clauses") that distcheck found, but cannot write with quantifiers")
+          "\"\(system.properties[goal.number].name)\" relies on an inferred invariant of \(clauses) "
+            + "\(clauses == 1 ? "clause" : "clauses"), which distcheck cannot write with quantifiers")
       case .run(let states):
         if let path = replay(through: states.map(formulas.words), breaking: goal.number) {
           refute(goal.number, by: path)

@@ -37,7 +37,8 @@ final class Proof {
   ) throws(Prover.Stop) {
     guard let solver = Z3(isStopped: isStopped) else { throw .noSolver }
     guard system.properties.contains(where: \.isInductionClaim) else { throw .nothingToProve }
-    (self.options, self.isStopped) = (options, isStopped)
+    self.options = options
+    self.isStopped = isStopped
     initialKnowledge = system.erasure?.ghosts.isEmpty == false ? system.knowledge : nil
     if initialKnowledge != nil, let misuse = system.erasure?.learnFromWalks(of: system, checksLiveness: false) {
       let line = misuse.action.map { system.actions[$0].location.line }
@@ -51,8 +52,8 @@ final class Proof {
       let parts = try options.generality?.onlySuggests == true ? [] : translation.validate(isStopped: isStopped)
       if !parts.isEmpty {
         result.notes.append(
-          "Z3 found no state in time for some branches of \(parts.joined(separator: ", ")); "
-            + "their formulas were not compared with the compiled code")
+          "Z3 timed out looking for states that reach some branches of \(parts.joined(separator: ", ")); "
+            + "the formulas for those branches were not compared with the compiled code")
       }
     } catch {
       switch error {
@@ -98,7 +99,7 @@ final class Proof {
     try checkMemory()
     checkActions()
     if translation.constraint != terms.isTrue, outcomes.values.contains(where: \.isProved) {
-      result.notes.append("runs end where they leave the state constraint, as in a search")
+      result.notes.append("as in a search, a run ends when it leaves the state constraint")
     }
 
     for (index, outcome) in outcomes.sorted(by: { $0.key < $1.key }) {
@@ -121,8 +122,8 @@ final class Proof {
     let isCovered = reached.explore(steps: options.bound == 1 ? 0 : options.bound, atMost: 1_000_000)
     if isStopped() { throw .stopped }
     guard isCovered else {
-      let reason = "more than 1,000,000 states are within \(options.bound) steps of the start; use a smaller --bound"
-      throw .untranslatable(part: "the base of the induction", reason: reason, line: nil)
+      let reason = "more than 1,000,000 states are reachable within \(options.bound) steps; use a smaller --bound"
+      throw .untranslatable(part: "the base case of the induction", reason: reason, line: nil)
     }
     try refuseGhostOverflowInBase()
 
@@ -148,10 +149,9 @@ final class Proof {
     // Step properties cannot serve as premises, so they are proved after the invariants.
     options.progress("proving")
     var given = [past?.steps ?? terms.isTrue]
-    for isOfSteps in [false, true] {
-      let proof = induction.run(
-        assumed.filter { system.properties[$0.number].isOfSteps == isOfSteps }, given: given, preferred: initialValues()
-      )
+    for isStepProperty in [false, true] {
+      let wanted = assumed.filter { system.properties[$0.number].isStepProperty == isStepProperty }
+      let proof = induction.run(wanted, given: given, preferred: initialValues())
       for failure in proof.failures { outcomes[failure.claim] = outcome(of: failure) }
       for claim in proof.kept { outcomes[claim.number] = proof.shownSteps.map { .open(shownSteps: $0) } ?? .proved }
       if proof.shownSteps == nil { given += proof.kept.map(\.value) }
@@ -170,7 +170,7 @@ final class Proof {
       evaluation.run(formulas.values(of: state))
       guard evaluation[condition] == 1 else { continue }
       let reason = "a ghost field may overflow in the first steps of a run; use a smaller --bound, or a larger type"
-      throw .untranslatable(part: "the base of the induction", reason: reason, line: nil)
+      throw .untranslatable(part: "the base case of the induction", reason: reason, line: nil)
     }
   }
 
@@ -198,7 +198,7 @@ final class Proof {
       let states = NativeCode(system).reachedStates(atMost: 2_000, isStopped: isStopped)
       let sample = Array(states.prefix(30)) + states.suffix(30)
       if let difference = step.difference(in: sample, translation, next, isStopped: isStopped) {
-        throw Untranslatable("its formulas are not what the compiled code does: \(difference)")
+        throw Untranslatable("its formulas disagree with the compiled code, in which \(difference)")
       }
       return Induction.Claim(number: index, value: terms.isTrue, next: terms.not(step.isBroken))
     } catch { throw translation.gap(.property(index), error) }
@@ -267,8 +267,9 @@ final class Proof {
       let error = "\(fault.place): \(fault.fault.message)"
       let exception =
         initialKnowledge == nil
-        ? "" : "; a step that fails only while it changes a ghost in place, or inside the ghost's `update`, is included"
-      let note = "a run comes to an evaluation error, which a proof counts as no step: \(error)\(exception)"
+        ? "" : "; the proof does cover a step that fails only while changing a ghost field, in place or in its `update`"
+      let note =
+        "a run reaches an evaluation error, and the proof treats the failing step as disabled: \(error)\(exception)"
       if !result.notes.contains(note) { result.notes.append(note) }
     }
     if checked.isComplete && checked.fault == nil { findings[index] = Prover.Finding(isViolated: false) }
@@ -289,7 +290,7 @@ final class Proof {
       let states = wholeStates ?? trace.system.flatMap(replay)
     else {
       outcomes[index] = .untranslatable(
-        reason: "a run violates it, but not when it is repeated; let actions depend on the state alone",
+        reason: "a run violates it, but the violation cannot be replayed; make actions depend only on the state",
         line: system.properties[index].location.line)
       return
     }
@@ -324,7 +325,9 @@ final class Proof {
       if solving.canHold(invariants + [isEnabled], "can an action happen?").isImpossible {
         result.idleActions.append(action.name)
       }
-      note(instances.flatMap(\.step.failures), of: action.name) { solving.canHold(invariants + [$0], "can it fail?") }
+      note(instances.flatMap(\.step.failures), of: action.name) {
+        solving.canHold(invariants + [$0], "can an action fail?")
+      }
     }
     // The other queries assume the constraint, which is false where it fails.
     note(translation.predicate(.constraint)?.failures ?? [], of: translation.name(of: .constraint)) {
@@ -351,9 +354,9 @@ final class Proof {
 
 extension PropertyTable {
   /// Whether the property is an invariant or a step property.
-  var isInductionClaim: Bool { if case .always = predicate { true } else { isOfSteps } }
+  var isInductionClaim: Bool { if case .always = predicate { true } else { isStepProperty } }
 
-  var isOfSteps: Bool { if case .step = predicate { true } else { false } }
+  var isStepProperty: Bool { if case .step = predicate { true } else { false } }
 }
 
 extension Prover.Stop {

@@ -17,7 +17,8 @@ struct RefinementFormulas {
   init(
     _ refinement: Refinement, _ formulas: SystemFormulas, from source: [Term], to target: [Term]
   ) throws(Untranslatable) {
-    let (terms, layout) = (formulas.terms, refinement.abstract.layout)
+    let terms = formulas.terms
+    let layout = refinement.abstract.layout
     let abstract = SystemFormulas(refinement.abstract, named: "abstract", beside: formulas)
     self.refinement = refinement
     before = abstract.state
@@ -48,7 +49,8 @@ struct RefinementFormulas {
   func difference(
     in states: [[UInt64]], _ translation: TranslatedSystem, _ next: StateVariables, isStopped: () -> Bool
   ) -> String? {
-    let (formulas, system) = (translation.formulas, translation.formulas.system)
+    let formulas = translation.formulas
+    let system = translation.formulas.system
     let code = NativeCode(system)
     var evaluation = Evaluation(of: [isBroken, areImages], formulas.terms)
     for state in states where !isStopped() {

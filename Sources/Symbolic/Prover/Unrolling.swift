@@ -12,7 +12,8 @@ struct Unrolling {
   private(set) var steps: Term
 
   init(_ translation: TranslatedSystem, length: Int) throws(TranslatedSystem.Gap) {
-    let (formulas, terms) = (translation.formulas, translation.formulas.terms)
+    let formulas = translation.formulas
+    let terms = translation.formulas.terms
     steps = terms.isTrue
     for number in 0..<length {
       let after = states.last ?? formulas.state

@@ -40,12 +40,12 @@ package struct Reduction {
     // Roles reset their own locals. Counters and views change a state after each step, which the formulas do not
     // describe.
     guard !system.layout.has({ $0.isCounter || $0 == .processes || $0 == .service }), system.abstractView == nil else {
-      return "nothing is taken for dead in a specification with roles, services, counters or a view"
+      return "dead values are not removed in a specification with roles, services, counters or a view"
     }
     if let property = system.properties.first(where: { $0.refinement != nil }) {
-      return "nothing is taken for dead beside the Refines property \"\(property.name)\""
+      return "dead values are not removed because of the Refines property \"\(property.name)\""
     }
     let gap = translation.gaps.first { $0.part != .mayStop || !mayStopAnywhere }?.gap
-    return gap.map { "nothing is taken for dead: \($0.name) has no translation: \($0.reason)" }
+    return gap.map { "dead values are not removed: \($0.name) cannot be translated into formulas: \($0.reason)" }
   }
 }

@@ -1,13 +1,13 @@
 /// The facts that a proof takes for granted. Each axiom is true at every size.
 enum Axiom: String, CaseIterable {
-  case pairs = "two sets whose counts add up to more than all elements share one"
-  case triples = "three sets whose counts add up to more than twice all elements share one"
-  case few = "a size or a count says whether there are no elements, one, or more"
+  case pairs = "two sets intersect if their counts add up to more than the number of elements"
+  case triples = "three sets intersect if their counts add up to more than twice the number of elements"
+  case few = "a size or a count determines whether there are zero, one or more elements"
   case sums =
-    "a sum has the sign of one of its terms, is at least any two if none is negative, and grows with its terms"
-  case extremes = "bounded numbers, if there are any, have a least and a greatest"
+    "a sum has the sign of some term, grows with its terms and, if none is negative, is at least the sum of any two"
+  case extremes = "a non-empty set of bounded numbers has a minimum and a maximum"
   case comprehension = "the elements that satisfy a condition form a set"
-  case ring = "betweenness is a cyclic order, and nobody lies between a node and the next"
+  case ring = "betweenness is a cyclic order, and no node is between a node and its successor"
 }
 
 // Counts, sums, extremes, sets and rings become uninterpreted functions, about which the solver knows only these
@@ -64,7 +64,8 @@ extension Encoding {
 
   /// Replaces the free parts of a binder by parameters.
   func abstracted(_ term: Term) -> (pattern: Term, parameters: [Term], arguments: [Term]) {
-    var (arguments, parameters): ([Term], [Term]) = ([], [])
+    var arguments: [Term] = []
+    var parameters: [Term] = []
     let pattern = term.rewritten(simplifies: false) { part in
       if part.free.isDisjoint(with: term.free) { return part }
       guard part != term, part.free.isSubset(of: term.free),
@@ -99,7 +100,9 @@ extension Encoding {
     switch binder {
     case .count:
       counts.append(new)
-      let (isIn, isOut, size) = (test("in", body), test("out", !body), text(element.sort.size!))
+      let isIn = test("in", body)
+      let isOut = test("out", !body)
+      let size = text(element.sort.size!)
       state(
         .pairs, forAll(["e"], [element.sort], "(and (=> \(isIn) (< 0 \(value))) (=> \(isOut) (< \(value) \(size))))"))
     case .set:
@@ -138,8 +141,11 @@ extension Encoding {
   ///
   /// - Parameter sum: Computes the sum from the value of the function.
   private func bound(_ kind: Axiom, _ function: Lifted, _ variables: [Term], _ amount: Term, sum: (Term) -> Term) {
-    let (result, others) = (Term.variable(.integer), variables.map { Term.variable($0.sort) })
-    let (total, other, zero) = (sum(result), amount.substituting(variables, by: others), Term.number(0))
+    let result = Term.variable(.integer)
+    let others = variables.map { Term.variable($0.sort) }
+    let total = sum(result)
+    let other = amount.substituting(variables, by: others)
+    let zero = Term.number(0)
     let differ = !Term.all(zip(variables, others).map { $0.equals($1) })
     let isTooLow =
       !zero.isAtMost(total) | .exists(variables, !amount.isAtMost(total))
@@ -157,7 +163,8 @@ extension Encoding {
 
   /// States that if one sum is greater than another, then one of its terms is greater too.
   private func compare(_ one: Lifted, _ other: Lifted) {
-    let (first, second) = (summand(of: one.pattern), summand(of: other.pattern))
+    let first = summand(of: one.pattern)
+    let second = summand(of: other.pattern)
     guard first.variables.map(\.sort) == second.variables.map(\.sort) else { return }
     let fresh = other.parameters.map(Term.variable)
     let rival = second.amount.substituting(second.variables + other.variables, by: first.variables + fresh)
@@ -169,9 +176,11 @@ extension Encoding {
 
   /// States that the counted elements form a set, so that "every quorum" applies to that set.
   private func collect(_ count: Lifted) {
-    let (set, element) = (Term.variable(.set(count.element)), Term.variable(count.element))
+    let set = Term.variable(.set(count.element))
+    let element = Term.variable(count.element)
     guard !count.parameters.contains(set.sort) else { return }
-    let (names, isMember) = (count.parameters.indices.map { "p\($0)" }, Term.make(.member, [element, set], .boolean))
+    let names = count.parameters.indices.map { "p\($0)" }
+    let isMember = Term.make(.member, [element, set], .boolean)
     declare(count.name + "set", count.variables, meaning: .make(.bind(.set), count.pattern.parts, set.sort))
     let value = call(count.name, names)
     let members = forAll(
@@ -186,7 +195,8 @@ extension Encoding {
   /// The pigeonhole principle for some counted sets, and for their complements.
   private func intersect(_ sets: [Lifted]) {
     let names = sets.enumerated().map { index, set in set.parameters.indices.map { "p\(index)_\($0)" } }
-    let (values, size) = (zip(sets, names).map { call($0.name, $1) }, text(sets[0].element.size!))
+    let values = zip(sets, names).map { call($0.name, $1) }
+    let size = text(sets[0].element.size!)
     let claims = (0..<1 << sets.count).map { signs in
       let missing = sets.indices.map { signs >> $0 & 1 == 0 ? "(- \(size) \(values[$0]))" : values[$0] }
       let tests = sets.indices.map { call(sets[$0].name + (signs >> $0 & 1 == 0 ? "in" : "out"), names[$0] + ["e"]) }

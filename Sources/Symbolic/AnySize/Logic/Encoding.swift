@@ -181,6 +181,7 @@ final class Encoding {
       declare(name, term.operation, arguments, term.sort)
       return applied(name)
     }
+
     switch term.operation {
     case .literal(let value): return text(value, term.sort)
     case .variable(let name): return name
@@ -189,19 +190,24 @@ final class Encoding {
     case .not: return applied("not")
     case .and: return applied("and")
     case .choose: return applied("ite")
+
     case .equal, .atMost:
       return (style.hasThresholds ? thresholdText(term) : nil) ?? applied(term.operation == .equal ? "=" : "<=")
+
     case .add: return applied("+")
     case .subtract: return applied("-")
     case .multiply: return applied("*")
     case .divide: return applied("div")
+
     case .mark(let sort):
       if !markedSorts.contains(sort) { markedSorts.append(sort) }
       return unknown("mark\(markedSorts.firstIndex(of: sort)!)", [sort])
+
     case .first: return unknown("first" + text(term.sort))
     case .member: return unknown("member" + text(term.parts[1].sort), term.parts.map(\.sort))
     case .next, .previous, .between: return applied(ring(term.operation, term.parts[0].sort))
     case .bind(.exists): return existential(term)
+
     case .bind(let binder):
       let splits = binder == .sum || binder == .count && style.splitsCounts
       return (splits ? split(term, binder).map(text) : nil) ?? lift(term, binder)
@@ -213,11 +219,14 @@ final class Encoding {
   private func finiteText(_ term: Term, _ structure: Structure) -> String? {
     switch term.operation {
     case .size, .first: return text(structure[term])
+
     case .next, .previous:
       return
         "(mod (\(term.operation == .next ? "+" : "-") \(text(term.parts[0])) 1) \(structure.values(of: term.sort).count))"
+
     case .between:
       return call("or", (0..<3).map { start in call("<", (0..<3).map { text(term.parts[(start + $0) % 3]) }) })
+
     case .member:
       guard case .set(let element) = term.parts[1].sort else { return nil }
       return call(
@@ -225,8 +234,10 @@ final class Encoding {
         structure.values(of: element).enumerated().map {
           "(and (= \(text(term.parts[0])) \(text($1, element))) (= 1 (mod (div \(text(term.parts[1])) \(Int128(1) << $0)) 2)))"
         })
+
     case .bind(let binder):
-      let ((variable, body), free) = (term.opened, parameters(of: term))
+      let (variable, body) = term.opened
+      let free = parameters(of: term)
       let name = define(free + [variable], body.sort, text(body))
       let values = structure.values(of: variable.sort).map { text($0, variable.sort) }
       let tests = values.map { call(name, free.map(text) + [$0]) }
@@ -237,6 +248,7 @@ final class Encoding {
       case .greatest: zip(tests, values).reduce(values[0]) { "(ite \($1.0) \($1.1) \($0))" }
       case .least: zip(tests, values).reversed().reduce(values[0]) { "(ite \($1.0) \($1.1) \($0))" }
       }
+
     default: return nil
     }
   }

@@ -37,16 +37,19 @@ final class Structure {
 
   subscript(term: Term) -> Int {
     let parts = term.parts
+
     switch term.operation {
     case .literal(let value): return value
     case .variable: return variables[term]!
     case .size(let name): return sizes[name]!
+
     case .function(let symbol):
       let keys = parts.map { self[$0] }
       if let value = functions[symbol]?[keys] { return value }
       guard let value = draw?(symbol.sort) else { return 0 }
       functions[symbol, default: [:]][keys] = value
       return value
+
     case .not: return 1 - self[parts[0]]
     case .and: return holds(parts[0]) ? self[parts[1]] : 0
     case .choose: return self[parts[holds(parts[0]) ? 1 : 2]]
@@ -55,13 +58,17 @@ final class Structure {
     case .add, .subtract, .multiply, .divide: return Int(clamping: term.operation.apply(self[parts[0]], self[parts[1]]))
     case .first: return 0
     case .mark: return 1
+
     case .next, .previous:
       let count = values(of: term.sort).count
       return (self[parts[0]] + (term.operation == .next ? 1 : count - 1)) % count
+
     case .between: return (0..<3).count { self[parts[$0]] < self[parts[($0 + 1) % 3]] } == 2 ? 1 : 0
+
     case .member:
       guard case .set(let element) = parts[1].sort else { preconditionFailure("only sets have members") }
       return self[parts[1]] >> (self[parts[0]] - values(of: element).lowerBound) & 1
+
     case .bind(let binder):
       let range = values(of: parts[0].sort)
       guard spend(range.count) else { return 0 }

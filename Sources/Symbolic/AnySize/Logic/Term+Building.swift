@@ -238,7 +238,8 @@ extension Term {
   }
 
   private static func sum(_ variable: Term, where test: Term, of term: Term) -> Term {
-    let (zero, whole) = (number(0), test.choose(term, else: number(0)))
+    let zero = number(0)
+    let whole = test.choose(term, else: number(0))
     if whole == zero { return zero }
     if term.operation == .choose, term.parts[2] == zero {
       return sum(variable, where: test & term.parts[0], of: term.parts[1])
@@ -253,7 +254,8 @@ extension Term {
     // Tests without the variable move outwards, where they may fix the variable of an enclosing sum.
     var seen: Set<Term> = []
     let tests = test.conjuncts.filter { seen.insert($0).inserted }
-    let (own, others) = (tests.filter { $0.free.contains(variable) }, tests.filter { !$0.free.contains(variable) })
+    let own = tests.filter { $0.free.contains(variable) }
+    let others = tests.filter { !$0.free.contains(variable) }
     return all(others).choose(closing(.sum, variable, all(own).choose(term, else: zero)), else: zero)
   }
 
@@ -297,7 +299,8 @@ extension Term {
 
 extension Term.Operator {
   func apply(_ left: Int, _ right: Int) -> Int128 {
-    let (left, right) = (Int128(left), Int128(right))
+    let left = Int128(left)
+    let right = Int128(right)
     return switch self {
     case .add: left + right
     case .subtract: left - right

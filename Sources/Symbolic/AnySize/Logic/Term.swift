@@ -43,7 +43,9 @@ struct Symbol: Hashable, Sendable {
   let sort: Sort
 
   init(_ stem: String, _ arguments: [Sort], _ sort: Sort) {
-    (name, self.arguments, self.sort) = (Term.freshName(stem), arguments, sort)
+    name = Term.freshName(stem)
+    self.arguments = arguments
+    self.sort = sort
   }
 
   func callAsFunction(_ keys: [Term]) -> Term { .make(.function(self), keys, sort) }
@@ -69,7 +71,9 @@ final class Term: Hashable, Sendable {
   enum Binder: Sendable { case exists, count, least, greatest, set, sum }
 
   private struct Key: Hashable {
-    var (operation, parts, sort): (Operator, [Term], Sort)
+    var operation: Operator
+    var parts: [Term]
+    var sort: Sort
   }
 
   let operation: Operator
@@ -86,12 +90,17 @@ final class Term: Hashable, Sendable {
   private static let names: Atomic<Int> = Atomic(0)
 
   private init(_ key: Key, number: Int) {
-    (operation, parts, sort, self.number) = (key.operation, key.parts, key.sort, number)
+    operation = key.operation
+    parts = key.parts
+    sort = key.sort
+    self.number = number
     hasCounts = key.operation == .bind(.count) || key.parts.contains(where: \.hasCounts)
     if case .bind = key.operation {
-      (inner, height) = (key.parts[1].free.subtracting([key.parts[0]]), key.parts[1].height + 1)
+      inner = key.parts[1].free.subtracting([key.parts[0]])
+      height = key.parts[1].height + 1
     } else {
-      (inner, height) = (key.parts.reduce([]) { $0.union($1.free) }, key.parts.map(\.height).max() ?? 0)
+      inner = key.parts.reduce([]) { $0.union($1.free) }
+      height = key.parts.map(\.height).max() ?? 0
     }
   }
 
@@ -124,7 +133,8 @@ final class Term: Hashable, Sendable {
 
   /// The outermost part that passes a test.
   func first(where test: (Term) -> Bool) -> Term? {
-    var (seen, rest): (Set<Term>, [Term]) = ([], [self])
+    var seen: Set<Term> = []
+    var rest: [Term] = [self]
     while let term = rest.popLast() {
       if test(term) { return term }
       rest += term.parts.filter { seen.insert($0).inserted }

@@ -16,7 +16,8 @@ struct Callee {
   init(name: String) { self.name = name }
 
   init(symbol: Substring) {
-    (self.symbol, text) = (symbol, Demangling.declaration(of: String(symbol))[...])
+    self.symbol = symbol
+    text = Demangling.declaration(of: String(symbol))[...]
     var rest = text.trimmingPrefix("static ").trimmingPrefix("(extension in Swift):").trimmingPrefix(
       "(extension in DistCheckLanguage):")
     var sign: Substring = ""

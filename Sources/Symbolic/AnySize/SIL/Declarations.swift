@@ -45,12 +45,15 @@ struct Declarations {
   /// Removes the lines of one declaration. SIL prints default values as the user wrote them, so a declaration continues
   /// until its parentheses are closed.
   private static func removeDeclaration(from lines: inout ArraySlice<Substring>) throws {
-    var (depth, isQuoted, isEscaped): (Int, Bool, Bool) = (0, false, false)
+    var depth = 0
+    var isQuoted = false
+    var isEscaped = false
     let first = lines.first!
     repeat {
       guard let line = lines.popFirst(), depth >= 0 else {
         throw Refusal(
-          "a default value cannot be read; give it a name with let", quoting: String(first.after(" = ").prefix(6)))
+          "this default value cannot be parsed; move it into a let constant",
+          quoting: String(first.after(" = ").prefix(6)))
       }
       for scalar in line.unicodeScalars {
         if scalar == "\"", !isEscaped { isQuoted.toggle() }
@@ -64,12 +67,15 @@ struct Declarations {
   private mutating func read(_ line: Substring, in owner: String) throws -> String? {
     for (index, name) in line.before("\"").split(separator: "`", omittingEmptySubsequences: false).enumerated()
     where index % 2 == 1 && !name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "_" }) {
-      throw Refusal("the name `\(name)` is not covered; use letters and digits", quoting: "`\(name)`")
+      throw Refusal(
+        "the name `\(name)` is not supported; use only letters, digits and underscores", quoting: "`\(name)`")
     }
 
     let words = line.pieces(" ")
     guard let index = words.dropLast().firstIndex(where: Self.keywords.contains) else { return nil }
-    let (kind, head, rest) = (words[index], words[index + 1], line[words[index + 1].startIndex...])
+    let kind = words[index]
+    let head = words[index + 1]
+    let rest = line[words[index + 1].startIndex...]
     switch kind {
     case "extension": return head.unquoted
     case "func": break

@@ -19,7 +19,7 @@ package struct Refusal: Error {
   }
 
   package static let roles: Refusal = Refusal(
-    "roles and calls are not covered; write actions and a Network, or prove one size at a time")
+    "roles and calls are not supported; use actions and a Network, or prove one size at a time")
 
   static func concernsRoles(_ type: Substring) -> Bool {
     ["Role", "Process", "Procedure", "Serv", "Call", "Method"].contains(where: type.hasPrefix)
@@ -27,7 +27,8 @@ package struct Refusal: Error {
 
   static func unknown(_ text: some StringProtocol) -> Refusal {
     Refusal(
-      "the compiler's \"\(text.prefix(60))\" is not understood; use structs, enums, if, switch, for and plain functions"
+      "this code compiles to \"\(text.prefix(60))\", which is not supported; "
+        + "use only structs, enums, if, switch, for and plain functions"
     )
   }
 

@@ -1,8 +1,10 @@
 /// How a function receives its parameters and returns its results.
 struct Convention {
   var generics: [String] = []
-  /// Whether each parameter and each result is a value that is passed by its address.
-  var (parameters, results): ([Bool], [Bool]) = ([], [])
+  /// Whether each parameter is a value that is passed by its address.
+  var parameters: [Bool] = []
+  /// Whether each result is a value that is passed by its address.
+  var results: [Bool] = []
   /// The number of addresses that precede the parameters. They are for indirect results and for an indirect error.
   var leading: Int = 0
 
@@ -28,12 +30,12 @@ final class SILInstruction {
   let text: Substring
   let place: Place?
 
-  lazy var operands: [Int] = Self.numbers(behind: "%", in: text.before(" : $"))
+  lazy var operands: [Int] = Self.numbers(after: "%", in: text.before(" : $"))
   lazy var convention: Result<Convention, any Error> = Result { try Convention(text.after(" : $")) }
   lazy var substitutions: [Substring] = text.before(" : $").group("<")?.inside.pieces() ?? []
   lazy var targets: [Int] =
     name == "br"
-    ? Self.numbers(behind: "bb", in: text)
+    ? Self.numbers(after: "bb", in: text)
     : text.pieces().compactMap { piece in
       piece.pieces(" ").last.flatMap { $0.hasPrefix("bb") ? Int($0.dropFirst(2).before("(")) : nil }
     }
@@ -41,20 +43,22 @@ final class SILInstruction {
   init(_ line: Substring) {
     let assignment = line.hasPrefix("%") || line.hasPrefix("(") ? line.cut(at: " = ") : nil
     let rest = assignment?.after ?? line
-    (results, name) = (Self.numbers(behind: "%", in: assignment?.before ?? ""), String(rest.before(" ")))
+    results = Self.numbers(after: "%", in: assignment?.before ?? "")
+    name = String(rest.before(" "))
     text = name == "string_literal" ? rest.after("\"") : rest.after(" ").before(", loc ").before(", scope ")
     place = rest.after(", loc ").after("\"").cut(at: "\":").flatMap { file, rest in
       Int(rest.before(":")).flatMap { $0 > 0 ? (String(file), $0) : nil }
     }
   }
 
-  static func numbers(behind mark: String, in text: Substring) -> [Int] {
+  static func numbers(after mark: String, in text: Substring) -> [Int] {
     sequence(first: text) { $0.cut(at: mark)?.after }.dropFirst().compactMap { Int($0.prefix(while: \.isNumber)) }
   }
 
   /// The value of a string literal.
   var string: String {
-    var (rest, result) = (text.unicodeScalars, "".unicodeScalars)
+    var rest = text.unicodeScalars
+    var result = "".unicodeScalars
     let escapes: [Unicode.Scalar: Unicode.Scalar] = ["n": "\n", "t": "\t", "r": "\r", "0": "\0"]
     while let next = rest.popFirst(), next != "\"" {
       result.append(next == "\\" ? rest.popFirst().map { escapes[$0] ?? $0 } ?? next : next)
@@ -83,7 +87,7 @@ final class SILFunction {
     for line in lines.dropFirst() {
       let text = line.drop { $0 == " " }
       if line.hasPrefix("bb\(blocks.count)") {
-        blocks.append(Block(parameters: SILInstruction.numbers(behind: "%", in: line.before("//"))))
+        blocks.append(Block(parameters: SILInstruction.numbers(after: "%", in: line.before("//"))))
       } else if !text.hasPrefix("//") {
         guard !blocks.isEmpty else { throw Refusal.unknown(line) }
         blocks[blocks.count - 1].instructions.append(SILInstruction(isThunk ? text.before(", loc ") : text))
@@ -95,7 +99,8 @@ final class SILFunction {
       throw Refusal.unknown(lines.first!)
     }
 
-    var (order, seen): ([Int], Set<Int>) = ([], [])
+    var order: [Int] = []
+    var seen: Set<Int> = []
     func visit(_ block: Int) {
       guard seen.insert(block).inserted else { return }
       successors[block].forEach(visit)

@@ -19,7 +19,8 @@ extension Substring {
 
   /// The index of the first occurrence of any byte of `wanted` that is outside all brackets.
   private func outermost(_ wanted: String) -> Index? {
-    var (depth, last): (Int, UInt8) = (0, 0)
+    var depth = 0
+    var last: UInt8 = 0
     for index in utf8.indices {
       let byte = utf8[index]
       defer { last = byte }

@@ -72,9 +72,8 @@ final class Types {
     }
 
     return text.pieces(".").reduce(SwiftType(name: "")) { outer, piece in
-      let (name, own) = (
-        piece.before("<").unquoted, piece.group("<")?.inside.pieces().map { type($0, environment) } ?? []
-      )
+      let name = piece.before("<").unquoted
+      let own = piece.group("<")?.inside.pieces().map { type($0, environment) } ?? []
       let found = SwiftType(name: outer.name.isEmpty ? name : "\(outer.name).\(name)", arguments: outer.arguments + own)
       if outer.name.isEmpty, own.isEmpty, let known = environment[name] {
         // SIL prints a generic parameter in the same way as a type that it shadows.
@@ -106,7 +105,9 @@ final class Types {
       module.implementations(of: "LayoutDescribing", by: type).isEmpty
     else {
       throw Refusal(
-        "the type \(type.name) is not covered; use Bool, Int, Bounded, ID, Subset, Map, Log, Network, and structs, enums and optionals of them, declared outside of functions"
+        "the type \(type.name) is not supported; "
+          + "use Bool, Int, Bounded, ID, Subset, Map, Log or Network, or structs, enums and optionals of these, "
+          + "declared outside functions"
       )
     }
     return declaration.members.map { ($0, $1.isEmpty ? nil : self.type($1, environment(of: type))) }
@@ -135,8 +136,9 @@ final class Types {
   }
 
   private func newShape(of type: SwiftType, depth: Int) throws -> Shape {
-    guard depth < 30 else { throw Refusal("the type \(type.name) is recursive; use a Map", endsSurvey: true) }
-    let (arguments, names) = (type.arguments, type.arguments.map { $0.name.trimmingPrefix("#") })
+    guard depth < 30 else { throw Refusal("the type \(type.name) is recursive; use a Map instead", endsSurvey: true) }
+    let arguments = type.arguments
+    let names = type.arguments.map { $0.name.trimmingPrefix("#") }
     func inner(_ type: SwiftType) throws -> Shape { try shape(of: type, depth: depth + 1) }
     func demand(_ text: String, _ condition: Term) {
       guard condition != .yes, conditions[text] == nil else { return }
@@ -158,7 +160,8 @@ final class Types {
       fixed.insert("ID<\(names[0].pieces(".").last ?? ""), \(count)>")
       return .scalar(.range(.number(0), .number(count - 1)))
     case ("Bounded", 2):
-      let (lower, upper) = (try number(arguments[0]), try number(arguments[1]))
+      let lower = try number(arguments[0])
+      let upper = try number(arguments[1])
       demand("\(names[1]) ≥ \(names[0])", lower.isAtMost(upper))
       if lower.literal != nil, upper.literal != nil { fixed.insert("Bounded<\(names[0]), \(names[1])>") }
       return .scalar(.range(lower, upper))
@@ -182,7 +185,7 @@ final class Types {
       hasCapacities = true
       return type.name == "Network" ? .network(try inner(arguments[1])) : .set(try inner(arguments[1]))
     case ("Optional", 1) where names[0] == "Optional":
-      throw Refusal("an optional of an optional is not covered; use an enum")
+      throw Refusal("nested optionals are not supported; use an enum instead")
     default:
       let members = try members(of: type).map { name, member -> (name: String, shape: Shape?) in
         do { return (name, try member.map(inner)) } catch var refusal as Refusal where declarations[type.name] != nil {
@@ -209,7 +212,9 @@ final class Types {
         !module.implementations(of: "Finite", by: type).contains(where: \.isOwn)
       else {
         throw Refusal(
-          "\(type.name) numbers its values itself; use an Enumeration without your own allCases, count or ordinal, or a parameter or key for each field"
+          "\(type.name) has a custom numbering of its values; "
+            + "use an Enumeration without your own allCases, count or ordinal, "
+            + "or use a separate parameter or key for each field"
         )
       }
     }
@@ -222,10 +227,11 @@ final class Types {
     switch declarations.libraryName(of: type) {
     case "Bool", "Int", "ID", "Bounded", "Subset", "ValueSet", "Transport": break
     case "Optional", "Map", "Table", "Log": _ = try equatable(type.arguments.last!)
-    case "Ghost": throw Refusal("== of a struct with a ghost is not covered; compare the other fields")
+    case "Ghost":
+      throw Refusal("== is not supported for a struct with a ghost field; compare the other fields individually")
     default:
       guard type.name == "()" || module.derives("Equatable", for: type) || module.comparesRawValues(type) else {
-        throw Refusal("\(type.name) has its own == or rawValue; let the compiler derive them")
+        throw Refusal("\(type.name) has its own == or rawValue; let the compiler synthesise them")
       }
       for case (_, let member?) in try members(of: type) { _ = try equatable(member) }
     }

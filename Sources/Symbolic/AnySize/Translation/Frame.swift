@@ -31,7 +31,9 @@ final class Frame {
   private var next: ((Symbolic) -> Symbolic)?
 
   init(_ machine: Machine, _ function: SILFunction, _ generics: [String: SwiftType]) {
-    (self.machine, self.function, self.generics) = (machine, function, generics)
+    self.machine = machine
+    self.function = function
+    self.generics = generics
   }
 
   static func spread(_ value: Symbolic, _ count: Int) -> [Symbolic] {
@@ -79,7 +81,7 @@ final class Frame {
       guard next.take() == nil, edges.count == 1, block.parameters.isEmpty,
         edges[0].target.map(block.children.contains) == true
       else {
-        throw Refusal("a while loop is not covered; write a for loop over a set")
+        throw Refusal("while loops are not supported; use a for loop over a set")
       }
       return edges[0]
     }
@@ -123,7 +125,8 @@ final class Frame {
         })
       else {
         throw Refusal(
-          "a change in place through didSet or another accessor is not covered; read the value, and assign the new one")
+          "changing a value in place through didSet or another accessor is not supported; "
+            + "read the value, and then assign the new one")
       }
       return [edge(nil, .yes, values)]
     case ("br", _, 1): return [edge(0, .yes, values)]
@@ -179,7 +182,8 @@ final class Frame {
   private func execute(_ instruction: SILInstruction) throws -> Symbolic {
     if Self.withoutEffect.contains(instruction.name) { return .nothing }
     if instruction.name == "string_literal" { return .text(instruction.string) }
-    let (text, values) = (instruction.text, instruction.operands.map { registers[$0] ?? .opaque })
+    let text = instruction.text
+    let values = instruction.operands.map { registers[$0] ?? .opaque }
     if Self.copies.contains(instruction.name), let value = values.first { return value }
 
     var field: String { text.after(", ").before("!").pieces(".").last?.unquoted ?? "" }
@@ -242,7 +246,7 @@ final class Frame {
       // SIL flattens nested tuples into one list, so only the old value can show that the new tuple is flat.
       guard case .record(let old) = try machine.load(values[0]), old.count == values.count - 1,
         old.values.allSatisfy({ (try? $0.term) != nil })
-      else { throw Refusal("this tuple is not covered; assign its parts one by one, or use a struct") }
+      else { throw Refusal("this tuple assignment is not supported; assign the elements one by one, or use a struct") }
       let parts = try values.dropFirst().map { if case .address = $0 { try machine.load($0) } else { $0 } }
       try machine.store(.tuple(parts), at: values[0])
     case ("copy_addr", 2): try machine.store(machine.load(values[0]), at: values[1])
@@ -250,7 +254,7 @@ final class Frame {
     case ("dealloc_stack", 1): machine.release(values[0])
     case ("alloc_global", 0):
       guard machine.module.constantGlobals.contains(text.after("@")) else {
-        throw Refusal("a global variable is not covered; declare it with let")
+        throw Refusal("mutable global variables are not supported; declare this one with let")
       }
       machine.globals[text.after("@")] = machine.allocate()
     case ("global_addr", _): return machine.globals[text.after("@").before(" ")] ?? .opaque
@@ -262,7 +266,8 @@ final class Frame {
 
   private func apply(_ instruction: SILInstruction, _ values: [Symbolic]) throws -> Symbolic {
     guard case .closure(var closure) = values[0] else { return try machine.call(values[0]) }
-    let (convention, isPartial) = (try instruction.convention.get(), instruction.name == "partial_apply")
+    let convention = try instruction.convention.get()
+    let isPartial = instruction.name == "partial_apply"
     let given = values.dropFirst(isPartial ? 1 : 1 + convention.leading)
     guard isPartial || given.count == convention.parameters.count else { throw Refusal.unknown(instruction.text) }
     let arguments = try zip(given, convention.parameters.suffix(given.count)).map { $1 ? try machine.load($0) : $0 }

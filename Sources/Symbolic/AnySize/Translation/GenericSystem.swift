@@ -92,7 +92,8 @@ package final class GenericSystem {
         if input.defined.contains(name) { return true }
         guard let hasDefault = listing.hasDefault(name, value) else {
           throw Refusal(
-            "it is not known whether the model gives \(name) a value; list it first, as Model(\"name\", \(type.name)<…>()), or use -D",
+            "cannot tell whether the model sets \(name) or uses its default; "
+              + "list the model first, as Model(\"name\", \(type.name)<…>()), or use -D",
             quoting: "var models")
         }
         if !hasDefault { pinnedConstants.append(name) }
@@ -223,7 +224,8 @@ package final class GenericSystem {
         specification[[name]] = try given.mapped { term in
           guard term.parts.isEmpty, term.sort.bounds != nil || [.boolean, .integer].contains(term.sort) else {
             throw Refusal(
-              "the model gives \(name) a value that fits only its own size; compute the default from the sizes",
+              "the model gives \(name) a value that fits only one size; "
+                + "give the constant a default that is computed from the sizes",
               quoting: "var \(name)")
           }
           if term.sort != .boolean, values[name].string == nil, values[name] != .null { givenNumbers.insert(name) }
@@ -248,7 +250,7 @@ package final class GenericSystem {
     for (assumption, element) in try declarations("assumptions") {
       machine.place = assumption.place
       guard element.unknowns.isEmpty else {
-        throw Refusal("an assumption in a loop is not covered; use allSatisfy within it")
+        throw Refusal("assumptions that are declared in a loop are not supported; declare one that uses allSatisfy")
       }
       // The list of assumptions can depend on the sizes, so an assumption applies only at the sizes that declare it.
       let holds = try machine.pure { try machine.call(assumption["holds"]!).term }.result
@@ -274,7 +276,7 @@ package final class GenericSystem {
         guard let symbol = own?.symbol, symbol.name.hasPrefix("transport") else { return .yes }
         guard let new = value, new.literal != nil, transports.updateValue(new, forKey: symbol) ?? new == new else {
           throw Refusal(
-            "a network has several transports; give it one, by a constant",
+            "a network's transport is not always the same; give it a single, constant transport",
             at: value.flatMap { machine.placesOfTransports[$0] })
         }
         return .yes
@@ -301,7 +303,7 @@ package final class GenericSystem {
     let machine = property.machine
     machine.place = property.place
     guard element.unknowns.isEmpty, let holds = property["holds"] else {
-      throw Refusal("a property in a loop is not covered; use allSatisfy within it")
+      throw Refusal("properties that are declared in a loop are not supported; declare one that uses allSatisfy")
     }
 
     func formula(_ states: Symbolic...) throws -> (holds: Term, isExact: Term) {
@@ -356,7 +358,9 @@ package final class GenericSystem {
       machine.place =
         properties.lazy.map(\.0).first { $0.isClaim && $0.title.contains(Symbolic.unknownText) }?.place ?? machine.place
       throw Refusal(
-        "the property \"\(name)\" is not covered; it has to be an Always or a Step whose name depends on no size; or choose another with --property",
+        "the property \"\(name)\" is not supported; "
+          + "make it an Always or a Step whose name does not depend on a size, "
+          + "or choose another property with --property",
         quoting: "\"\(name)\""
       )
     }

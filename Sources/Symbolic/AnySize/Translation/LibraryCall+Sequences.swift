@@ -56,9 +56,10 @@ extension LibraryCall {
   ///
   /// - Parameter dropsNil: Whether the closure returns an optional, as it does for `compactMap`.
   func image(dropsNil: Bool) throws -> Symbolic {
-    let (source, shape) = (try members(self[1]), try machine.types.shape(of: types[1]))
+    let source = try members(self[1])
+    let shape = try machine.types.shape(of: types[1])
     guard (try? shape.generic()) != nil else {
-      throw Refusal("a map to \(types[1].name) is not covered; map to a Bounded or an ID, or write a for loop")
+      throw Refusal("mapping to \(types[1].name) is not supported; map to a Bounded or an ID, or write a for loop")
     }
     let results = try tabulate(source.key) { element in
       try machine.branch(if: source.contains(element), else: .undefined) { try machine.call(self[0], [element]) }

@@ -38,35 +38,39 @@ struct LibraryCall {
   var refusal: Refusal {
     if Refusal.concernsRoles(baseName.before(".")) { return .roles }
     if callee.labels == ["_builtinIntegerLiteral"] {
-      return Refusal("\(baseName.before(".")) is not covered: use Bounded or Int")
+      return Refusal("\(baseName.before(".")) is not supported: use Bounded or Int")
     }
     if callee.symbol.isEmpty {
       return Refusal(
-        "the call of \(baseName.before("!")) through a protocol is not covered: write the function for the type itself")
+        "calling \(baseName.before("!")) through a protocol is not supported: "
+          + "declare the function on the concrete type")
     }
     let advice: String =
       switch (baseName.before("."), baseName.after(".")) {
       case ("Sequence", _) where types.first?.name == "Log": "use the log's indices, or isPrefix(of:)"
-      case (_, "reversed"): "use last(where:), or go upwards and let the last round win"
+      case (_, "reversed"): "use last(where:), or loop forwards and keep the last match"
       case ("ID", "init"):
-        "it can see the order of identities; use the literal 0, or choose the identities by a for loop in initial"
+        "it can depend on the order of identities; "
+          + "use the literal 0, or choose the identities with a for loop in initial"
       case ("ID", _), (_, "ordinal"), (_, "first"), (_, "last"), ("Sequence", "min"), ("Sequence", "max"),
         (_, "sorted"), (_, "enumerated"):
-        "it can see the order of identities; choose one as a parameter of the action, or give each a Bounded rank"
+        "it can depend on the order of identities; "
+          + "make the identity a parameter of the action, or give each identity a Bounded rank"
       case (_, "Iterator.next"), ("IndexingIterator", _):
-        "a loop that never has a second round, or an iterator, can see the order of identities; use contains, or a parameter of the action"
-      case ("Transport", _): "use an unordered or growing network, the same at all sizes"
+        "an iterator, or a loop that always exits in its first iteration, can depend on the order of identities; "
+          + "use contains, or a parameter of the action"
+      case ("Transport", _): "use an unordered or growing network, with the same transport at all sizes"
       case ("Network", _), ("ValueSet", _):
-        "capacities and the order of elements are unknown; use contains, allSatisfy, count, or receiving:"
+        "the proof does not model capacities or the order of elements; use contains, allSatisfy, count, or receiving:"
       case ("Queue", _), ("Bag", _), ("Array", _), ("Sequence", _), ("Collection", _):
         "use a Subset, a Map or a Log, with contains, allSatisfy, count or a for loop"
-      case ("Action", "rate"): "a proof ignores rates; leave them out, behind a constant"
+      case ("Action", "rate"): "a proof ignores rates; use a constant to leave them out"
       case ("Action", _), ("On", _):
-        "write an Action with one of for:, each:, receiving: and losing:"
+        "declare the Action with just one of for:, each:, receiving: and losing:"
       case ("DefaultStringInterpolation", _), ("String", _): "use strings only as names"
-      default: "use the operations that \"distcheck help allsizes\" lists"
+      default: "run \"distcheck help allsizes\" for the supported operations"
       }
-    return Refusal("\(callee.name[...].cut(at: ".")?.after ?? callee.symbol) is not covered: \(advice)")
+    return Refusal("\(callee.name[...].cut(at: ".")?.after ?? callee.symbol) is not supported: \(advice)")
   }
 
   /// Changes an `inout` argument, which is `self` by default.
@@ -108,12 +112,14 @@ struct LibraryCall {
   /// Refuses types other than `Int` and `Bounded`, which could have an order of their own.
   func requireNumber(_ type: SwiftType) throws {
     guard ["Int", "Bounded"].contains(type.name) else {
-      throw Refusal("the order of \(type.name) is not covered; compare Bounded numbers")
+      throw Refusal("ordering values of type \(type.name) is not supported; compare Bounded numbers instead")
     }
   }
 
   static func quotient(_ number: Term, _ divisor: Term) throws -> Term {
-    guard divisor.literal ?? 0 > 0 else { throw Refusal("this division is not covered; divide by a positive constant") }
+    guard divisor.literal ?? 0 > 0 else {
+      throw Refusal("this division is not supported; divide by a positive constant")
+    }
     let zero = Term.number(0)
     return zero.isAtMost(number).choose(
       .arithmetic(.divide, number, divisor), else: zero - .arithmetic(.divide, zero - number, divisor))

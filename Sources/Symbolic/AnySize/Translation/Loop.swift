@@ -4,16 +4,16 @@
 /// function, which represents its value after the earlier iterations. The loop is accepted only if these functions can
 /// be eliminated, so the result cannot depend on the order of identities.
 final class Loop {
-  typealias Round = (Symbolic) throws -> (again: Frame.Edge?, exits: [Frame.Edge])
+  typealias Iteration = (Symbolic) throws -> (again: Frame.Edge?, exits: [Frame.Edge])
 
   private let machine: Machine
-  private let round: Round
+  private let iteration: Iteration
   private var unknowns: Unknowns = Unknowns()
   private var isMember: Term = .yes
   /// The loop element, if it is a single term and the loop visits each value at most once, in the order of its type.
   private var single: Term?
   /// The number of iterations for one member of the sequence. Nil if it is unknown.
-  private var rounds: Term?
+  private var multiplicity: Term?
   /// The loop-carried terms, which the iterations change, with their values before the loop.
   private var carried: [Symbol: (keys: [Term], initial: Term)] = [:]
   /// For each carried term that an iteration changes only at its own element, the index of the key that holds the
@@ -22,11 +22,16 @@ final class Loop {
 
   private static var refusal: Refusal {
     Refusal(
-      "this loop is not known to ignore the order of its rounds; let each round write only at its own key or add to a set, use min() or max(), or choose the element as a parameter of the action; to copy a log, assign it and truncate it"
+      "the result of this loop may depend on the order of its iterations; "
+        + "make each iteration write only to its own key or add to a set, use min() or max(), "
+        + "or make the element a parameter of the action; to copy a log, assign it and then truncate it"
     )
   }
 
-  init(_ machine: Machine, round: @escaping Round) { (self.machine, self.round) = (machine, round) }
+  init(_ machine: Machine, iteration: @escaping Iteration) {
+    self.machine = machine
+    self.iteration = iteration
+  }
 
   /// Runs the loop, leaving the memory as it is after the last iteration.
   ///
@@ -37,14 +42,14 @@ final class Loop {
       return try listing.repeating(on: machine) { try unroll([Element(.opaque)]) }
     }
     if case .entries(let log) = sequence {
-      return try Loop(machine) { [round] in try round(log.entries[$0]) }.run(over: .table(log.indices))
+      return try Loop(machine) { [iteration] in try iteration(log.entries[$0]) }.run(over: .table(log.indices))
     }
     if case .allMaps(let shape) = sequence { return try summarize(unknowns.choose(shape)) }
 
     let set = if case .unordered(let set, _) = sequence { set } else { try sequence.table }
     let element = try unknowns.choose(set.key)
     isMember = try set.contains(element)
-    rounds = try set.rounds(of: element, unknowns.variables, sequence.copies)
+    multiplicity = try set.multiplicity(of: element, unknowns.variables, sequence.copies)
     if case .table = sequence, unknowns.variables.count == 1 { single = unknowns.variables[0] }
 
     guard let literals = single?.sort.literals else { return try summarize(element) }
@@ -54,7 +59,7 @@ final class Loop {
 
   private func at(_ element: Term, _ term: Term) -> Term { term.substituting(unknowns.variables, by: [element]) }
   /// Whether the loop has an iteration for a key. The keys of a map can lie outside the sort of the loop's range.
-  private func hasRound(_ key: Term) -> Term {
+  private func hasIteration(_ key: Term) -> Term {
     (key.sort == single!.sort ? .yes : single!.sort.contains(key)) & at(key, isMember)
   }
   private func some(_ test: Term) -> Term { .exists(unknowns.variables, isMember & test) }
@@ -64,9 +69,10 @@ final class Loop {
     var exits: [Frame.Edge] = []
     for element in elements {
       guard element.unknowns.isEmpty else { throw Self.refusal }
-      let (runs, before) = (element.condition & !.any(exits.map(\.condition)), machine.memory)
+      let runs = element.condition & !.any(exits.map(\.condition))
+      let before = machine.memory
       if runs == .no { continue }
-      let (again, left) = try machine.assuming(runs) { try round(element.value) }
+      let (again, left) = try machine.assuming(runs) { try iteration(element.value) }
       exits += left.map { $0.only(if: runs) }
       machine.memory = Machine.merge(again?.memory ?? before, if: element.condition, else: before)
     }
@@ -75,11 +81,13 @@ final class Loop {
 
   private func summarize(_ element: Symbolic) throws -> [Frame.Edge] {
     let initial = machine.memory
-    var (start, changed): ([Int: Machine.Cell], [Int]) = (initial, [])
+    var start: [Int: Machine.Cell] = initial
+    var changed: [Int] = []
     while true {
       machine.memory = start
-      let ((again, exits), failure) = try machine.isolated { try round(element) }
-      let (end, known) = (again?.memory ?? start, changed.count + carried.count)
+      let ((again, exits), failure) = try machine.isolated { try iteration(element) }
+      let end = again?.memory ?? start
+      let known = changed.count + carried.count
 
       var next = start
       // Skip cells that had no value before the loop, since Swift lets neither later iterations nor later code read
@@ -155,7 +163,7 @@ final class Loop {
       guard let old, let symbol = old.symbol, carried[symbol] != nil else { return old ?? new! }
       let result =
         try ownKeys[symbol].map {
-          hasRound(keys[$0]).choose(resolved(at(keys[$0], new!), at: keys[$0]), else: initialValue(old))
+          hasIteration(keys[$0]).choose(resolved(at(keys[$0], new!), at: keys[$0]), else: initialValue(old))
         }
         ?? accumulated(old, resolved(new ?? old, at: single))
       guard !isCarried(result) else { throw Self.refusal }
@@ -170,7 +178,9 @@ final class Loop {
     func independent(_ term: Term) throws -> Term { if isCarried(term) { throw Self.refusal } else { term } }
     func write(_ term: Term) -> (condition: Term, value: Term?) {
       guard term.operation == .choose, isCarried(term) else { return term == old ? (.no, nil) : (.yes, term) }
-      let (test, one, other) = (term.parts[0], write(term.parts[1]), write(term.parts[2]))
+      let test = term.parts[0]
+      let one = write(term.parts[1])
+      let other = write(term.parts[2])
       return (
         test.choose(one.condition, else: other.condition),
         (one.value ?? other.value).map { test.choose($0, else: other.value ?? $0) }
@@ -178,15 +188,16 @@ final class Loop {
     }
 
     if old.sort == .boolean {
-      let (stays, comes) = (try independent(new.replacing(old, by: .yes)), try independent(new.replacing(old, by: .no)))
+      let stays = try independent(new.replacing(old, by: .yes))
+      let comes = try independent(new.replacing(old, by: .no))
       if stays == .yes { return initial | some(comes) }
       if comes == .no { return initial & !some(!stays) }
     }
 
     if old.sort != .boolean, let summands = summands(in: new, after: old) {
-      guard let rounds else { throw Copies.refusal }
+      guard let multiplicity else { throw Copies.refusal }
       return summands.reduce(initial) {
-        $0 + .sum(unknowns.variables, where: isMember & $1.condition, of: rounds.scaled(by: $1.amount))
+        $0 + .sum(unknowns.variables, where: isMember & $1.condition, of: multiplicity.scaled(by: $1.amount))
       }
     }
 
@@ -199,11 +210,11 @@ final class Loop {
 
   /// The final value of a number that is only ever overwritten by larger numbers, or only by smaller ones.
   private func limit(of value: Term, writtenTo old: Term, if condition: Term) throws -> Term {
-    let (ifGreater, ifLess) = (
-      condition.replacing(old.isAtMost(value), by: .yes).replacing(value.isAtMost(old), by: .no),
-      condition.replacing(old.isAtMost(value), by: .no).replacing(value.isAtMost(old), by: .yes)
-    )
-    let (rises, isOffered, initial) = (ifLess == .no, ifLess == .no ? ifGreater : ifLess, initialValue(old))
+    let ifGreater = condition.replacing(old.isAtMost(value), by: .yes).replacing(value.isAtMost(old), by: .no)
+    let ifLess = condition.replacing(old.isAtMost(value), by: .no).replacing(value.isAtMost(old), by: .yes)
+    let rises = ifLess == .no
+    let isOffered = ifLess == .no ? ifGreater : ifLess
+    let initial = initialValue(old)
     guard rises || ifGreater == .no, !isCarried(isOffered), let (lower, upper) = value.interval else {
       throw Self.refusal
     }
@@ -229,7 +240,8 @@ final class Loop {
       guard let one = summands(in: new.parts[1], after: old), let other = summands(in: new.parts[2], after: old)
       else { return nil }
       // Merge equal amounts, so that a count remains a single count.
-      let (test, shared) = (new.parts[0], zip(one, other).prefix { $0.amount == $1.amount })
+      let test = new.parts[0]
+      let shared = zip(one, other).prefix { $0.amount == $1.amount }
       return shared.map { Summand(condition: test.choose($0.condition, else: $1.condition), amount: $0.amount) }
         + one.dropFirst(shared.count).map { Summand(condition: test & $0.condition, amount: $0.amount) }
         + other.dropFirst(shared.count).map { Summand(condition: !test & $0.condition, amount: $0.amount) }

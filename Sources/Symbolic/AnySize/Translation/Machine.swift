@@ -10,7 +10,8 @@ final class Machine {
   /// The condition under which the code traps. A trap can depend on the order of identities, so the condition has a
   /// lower and an upper bound. Values are exact wherever the code does not trap.
   struct Failure {
-    var (certain, possible): (Term, Term) = (.no, .no)
+    var certain: Term = .no
+    var possible: Term = .no
   }
 
   let module: SILModule
@@ -21,9 +22,10 @@ final class Machine {
     get { types.place }
     set { types.place = newValue }
   }
-  /// The variables that closures have captured. `escaped` has those that a closure may change without the machine
-  /// tracking it.
-  var (captured, escaped): (Set<Int>, Set<Int>) = ([], [])
+  /// The variables that closures have captured.
+  var captured: Set<Int> = []
+  /// The captured variables that a closure may change without the machine tracking it.
+  var escaped: Set<Int> = []
   lazy var hiddenTypes: Set<String> = Declarations.hideable.filter { module.declarations[$0] != nil }
   var hasRing: Bool = false
   /// The source location at which each transport is first given to a network.
@@ -35,11 +37,14 @@ final class Machine {
   /// The ghost fields of the state; nil if it has none.
   var ghosts: GhostFields?
   private var failure: Failure = Failure()
-  private var (cells, depth): (Int, Int) = (0, 0)
+  private var cells = 0
+  private var depth = 0
   let isStopped: () -> Bool
 
   init(_ module: SILModule, isStopped: @escaping () -> Bool) {
-    (self.module, types, self.isStopped) = (module, Types(module), isStopped)
+    self.module = module
+    types = Types(module)
+    self.isStopped = isStopped
   }
 
   // MARK: Memory
@@ -106,7 +111,7 @@ final class Machine {
     defer { memory = before }
     let outcome = try isolated(body)
     guard before.allSatisfy({ memory[$0] === $1 }) else {
-      throw Refusal("a closure changes a variable that it has captured; use a for loop, or a field of the state")
+      throw Refusal("a closure changes a captured variable; use a for loop, or a field of the state")
     }
     return outcome
   }
@@ -119,11 +124,12 @@ final class Machine {
     // The only defaulted closure that is ever called is the guard of an action, which defaults to true.
     if case .defaulted = function { return .scalar(.yes) }
     guard case .closure(var closure) = function else {
-      throw Refusal("it is not known which function is called; call it by its name")
+      throw Refusal("cannot tell which function is called here; call the function directly by name")
     }
-    guard !isStopped() else { throw Refusal("stopped during the translation") }
+    guard !isStopped() else { throw Refusal("the translation was stopped before it finished") }
 
-    let (arguments, outer) = (given + closure.captured, place)
+    let arguments = given + closure.captured
+    let outer = place
     if module.derived.contains(closure.callee.symbol),
       ["__derived_enum_equals(_:_:)", "__derived_struct_equals(_:_:)"].contains(where: closure.callee.name.hasSuffix),
       case .type(let type)? = arguments.last
@@ -146,13 +152,14 @@ final class Machine {
     depth += 1
     defer { depth -= 1 }
     guard depth < 100 else {
-      throw Refusal("calls are nested more than 100 deep; use a for loop in place of a recursion", endsSurvey: true)
+      throw Refusal("calls are nested more than 100 deep; replace the recursion with a for loop", endsSurvey: true)
     }
 
     let results = (0..<convention.leading).map { _ in allocate() }
     let passed = zip(arguments, convention.parameters).map { $1 ? allocate($0) : $0 }
     let direct = try Frame(self, body, Dictionary(zip(convention.generics, closure.types)) { $1 }).run(results + passed)
-    var (indirect, others) = (results[...], Frame.spread(direct, convention.results.count { !$0 })[...])
+    var indirect = results[...]
+    var others = Frame.spread(direct, convention.results.count { !$0 })[...]
     let all = try convention.results.map { $0 ? try load(indirect.removeFirst()) : others.removeFirst() }
 
     (results + zip(passed, convention.parameters).filter(\.1).map(\.0)).forEach(release)

@@ -47,11 +47,11 @@ final class ModelListing {
   }
 
   /// Runs a loop over an unknown sequence. A variable that an iteration changes is opaque from then on.
-  func repeating(on machine: Machine, _ round: () throws -> [Frame.Edge]) rethrows -> [Frame.Edge] {
+  func repeating(on machine: Machine, _ iteration: () throws -> [Frame.Edge]) rethrows -> [Frame.Edge] {
     var changed: Set<Int> = []
     while true {
       let before = machine.memory
-      let exits = try round()
+      let exits = try iteration()
       let known = changed.count
       changed.formUnion(before.keys.filter { machine.memory[$0] !== before[$0] })
       for cell in changed { machine.memory[cell] = Machine.Cell(.opaque) }

@@ -10,6 +10,7 @@ extension Primitives {
     add("Log.last") { try .optional($0.log[$0.log.count], if: $0.log.has($0.log.count)) }
     add("Log.indices") { try .range(.number(1), $0.log.count + .number(1), limit: $0.log.capacity + .number(1)) }
     add("Log.makeIterator()") { .entries(try $0.log) }
+
     add("Log.subscript") { call in
       call.machine.fail(if: try !call.log.has(call[0].term))
       return try call.log[call[0].term]
@@ -20,6 +21,7 @@ extension Primitives {
         log.entries = try log.entries.setting(call[1], to: call[0])
       }
     }
+
     add("Log.append(_:)") { call in
       try call.updateLog { log in
         call.machine.fail(if: log.capacity.isAtMost(log.count))
@@ -29,6 +31,7 @@ extension Primitives {
     add("Log.truncate(after:)") { call in
       try call.updateLog { $0.count = try .lesser($0.count, .greater(call[0].term, .number(0))) }
     }
+
     term("Log.isPrefix(of:) Log.agrees(with:upTo:)") {
       try $0.log.agrees(
         with: SymbolicLog($0[0]), upTo: $0["upTo"]?.term ?? $0.log.count, $0.machine.types.equatable($0.types[1]))
@@ -40,7 +43,7 @@ extension Primitives {
     add("Swift.Comparable...< Swift.Comparable....") { call in
       // The third argument is the type. A one-sided range has only two arguments.
       guard call.arguments.count == 3 else {
-        throw Refusal("a range with one end is not covered; compare with that end")
+        throw Refusal("one-sided ranges are not supported; use a comparison instead")
       }
       try call.requireNumber(call.types[0])
       call.machine.fail(if: try !call[0].term.isAtMost(call[1].term))
@@ -81,7 +84,7 @@ struct SymbolicRange {
     guard let lower = first.interval?.lower, let upper = limit.interval?.upper,
       (upper - lower).first(where: { $0.literal?.magnitude ?? 0 > 1 << 40 }) == nil, upper.literal != .max
     else {
-      throw Refusal("an end of this range has no known limit; compute it from Bounded numbers, counts and sizes")
+      throw Refusal("a bound of this range has no known limit; compute it from Bounded numbers, counts and sizes")
     }
     return try LibraryCall.set(.scalar(.range(lower, .greater(lower, upper)))) { contains(try $0.term) }
   }

@@ -104,7 +104,9 @@ struct Primitives {
     }
 
     meanings["swift_getAtKeyPath"] = {
-      guard case .keyPath(let path, _) = $0[1] else { throw Refusal("this key path is not covered; write a closure") }
+      guard case .keyPath(let path, _) = $0[1] else {
+        throw Refusal("this key path is not supported; use a closure instead")
+      }
       return $0[0][path]
     }
 
@@ -130,7 +132,8 @@ struct Primitives {
     }
 
     add("Swift.swap(_:_:)") { call in
-      let (one, other) = (try call.machine.load(call[0]), try call.machine.load(call[1]))
+      let one = try call.machine.load(call[0])
+      let other = try call.machine.load(call[1])
       try call.machine.store(other, at: call[0])
       return try call.update { _ in one }
     }
@@ -181,7 +184,8 @@ struct Primitives {
     for (sign, compare) in comparisons where !["==", "!="].contains(sign) {
       term("Swift.\(sign)") { call in
         try call.types.forEach(call.requireNumber)
-        let (count, parts) = (call.types.count, try call.arguments.map { try $0.term })
+        let count = call.types.count
+        let parts = try call.arguments.map { try $0.term }
         guard count > 1, parts.count == 2 * count else { throw call.refusal }
         return try zip(parts[..<count], parts[count...]).reversed().reduce(.truth(sign.hasSuffix("="))) {
           try $1.0.equals($1.1).choose($0, else: compare($1.0, $1.1))
@@ -314,7 +318,8 @@ struct Primitives {
       return .nothing
     }
     add("Swift.Sequence.reduce(_:_:) Swift.Sequence.reduce(into:_:)") { call in
-      let (machine, result) = (call.machine, call.machine.allocate(call[0]))
+      let machine = call.machine
+      let result = call.machine.allocate(call[0])
       defer { machine.release(result) }
       try call.forEach { element in
         guard call["into"] == nil else { return _ = try machine.call(call[1], [result, element]) }
@@ -349,7 +354,8 @@ struct Primitives {
       add("Swift.\(name)") { call in
         guard case .table = try call.sequence(call.arguments.last!) else {
           throw Refusal(
-            "the order of this sequence is not known, as with a network, a ValueSet or map; use min() or max(), or the indices of a log"
+            "this sequence has no known order, like a network, a ValueSet or the result of map; "
+              + "use min() or max(), or the indices of a log"
           )
         }
         return try call.extreme(
@@ -407,7 +413,7 @@ struct Primitives {
           let (lower, upper) = try call.machine.types.shape(of: call.types[2]).sort?.bounds
             ?? call[0].table.body.term.interval
         else {
-          throw Refusal("\(name) of numbers without a known limit is not covered; use Bounded, or allSatisfy")
+          throw Refusal("\(name) is not supported for numbers without a known limit; use Bounded or allSatisfy")
         }
         return try call.extreme(
           binder, of: LibraryCall.set(.scalar(.range(lower, upper))) { try has(call, $0) }.table)["some"]
@@ -466,7 +472,8 @@ struct Primitives {
     }
     add("Network.broadcast(_:from:)") { call in
       try call.updateNetwork { network in
-        let (packet, node) = (network.messages.key, try call.machine.types.finite(call.types[call.types.count - 2]))
+        let packet = network.messages.key
+        let node = try call.machine.types.finite(call.types[call.types.count - 2])
         try network.sendEach {
           try !node.equal($0["to"], call[1])
             & packet.equal($0, .record(["from": call[1], "to": $0["to"], "body": call[0]]))

@@ -68,10 +68,11 @@ indirect enum Shape {
       for part in parts { try log.append(part.value) }
       log.count = count
       return ([count] + parts.flatMap(\.variables), log.value)
-    case .log: throw Refusal("a Log in a message or a set needs a literal capacity of 8 at most")
+    case .log: throw Refusal("a Log in a message or a set needs a literal capacity of at most 8")
     default:
       throw Refusal(
-        "a key, an element or a message has an Int, a Map or a set of compound values in it; use Bounded, or several messages"
+        "keys, set elements and messages cannot contain an Int, a Map or a set of compound values; "
+          + "use Bounded, or send several messages"
       )
     }
   }
@@ -90,7 +91,8 @@ indirect enum Shape {
     }
     return try fields.flatMap { name, shape in
       guard let tag = tag(of: name) else { return try shape.terms(of: value[name]) }
-      let (blank, isCase) = (try shape.generic().variables.map(\.sort.first), try value["#"].term.equals(.number(tag)))
+      let blank = try shape.generic().variables.map(\.sort.first)
+      let isCase = try value["#"].term.equals(.number(tag))
       return value[name].isUndefined ? blank : zip(try shape.terms(of: value[name]), blank).map(isCase.choose)
     }
   }

@@ -37,7 +37,8 @@ indirect enum Symbolic {
 
   static var unusable: Refusal {
     Refusal(
-      "this value cannot be followed; compute it from the state, and from constants that are numbers, Booleans or enums"
+      "this value cannot be translated into a formula; "
+        + "compute it from the state, and from constants that are numbers, Booleans or enums"
     )
   }
 
@@ -153,10 +154,14 @@ struct Unknowns {
 
 /// An element of an array, which occurs once for each choice of its unknowns that satisfies the condition.
 final class Element {
-  let (value, condition, unknowns): (Symbolic, Term, Unknowns)
+  let value: Symbolic
+  let condition: Term
+  let unknowns: Unknowns
 
   init(_ value: Symbolic, if condition: Term = .yes, for unknowns: Unknowns = Unknowns()) {
-    (self.value, self.condition, self.unknowns) = (value, condition, unknowns)
+    self.value = value
+    self.condition = condition
+    self.unknowns = unknowns
   }
 
   func only(if other: Term, for more: Unknowns = Unknowns()) -> Element {

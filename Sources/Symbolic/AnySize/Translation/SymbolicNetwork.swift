@@ -17,7 +17,8 @@ struct SymbolicNetwork {
 
   private static func number(of transport: Symbolic) throws -> Int {
     guard let number = try transport.term.literal, !Shape.transports[number].hasPrefix("fifo") else {
-      throw Refusal("this transport is not covered: use an unordered or growing network, the same at all sizes")
+      throw Refusal(
+        "this transport is not supported: use an unordered or growing network, with the same transport at all sizes")
     }
     return number
   }

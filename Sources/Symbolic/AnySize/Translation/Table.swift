@@ -10,7 +10,8 @@ struct Table {
   func contains(_ value: Symbolic) throws -> Term { try self[value].term }
 
   func setting(_ place: Symbolic, to value: Symbolic) throws -> Table {
-    let (terms, fresh) = (try key.terms(of: place), variables.map { Term.variable($0.sort) })
+    let terms = try key.terms(of: place)
+    let fresh = variables.map { Term.variable($0.sort) }
     let isThere = Term.all(zip(fresh, terms).map { $0.equals($1) })
     let body = value.zipped(with: at(fresh)) { new, old, _ in
       guard let new, let old else { return new ?? old! }
@@ -43,13 +44,13 @@ extension Table {
   func count(_ copies: Copies = .one) throws -> Term {
     let (variables, element) = try key.generic()
     if case .one = copies, key.size != nil { return .bind(.count, variables[0], try at(variables).term) }
-    guard let rounds = try rounds(of: element, variables, copies) else { throw Copies.refusal }
-    return .sum(variables, where: try contains(element), of: rounds)
+    guard let multiplicity = try multiplicity(of: element, variables, copies) else { throw Copies.refusal }
+    return .sum(variables, where: try contains(element), of: multiplicity)
   }
 
   /// The multiplicity of an element that is built from variables. The unused payloads of other cases must not cause it
   /// to be counted more than once.
-  func rounds(of element: Symbolic, _ variables: [Term], _ copies: Copies) throws -> Term? {
+  func multiplicity(of element: Symbolic, _ variables: [Term], _ copies: Copies) throws -> Term? {
     let isCleared = try key.isCleared(element, variables)
     return switch copies {
     case .one: isCleared.indicator
@@ -65,6 +66,8 @@ enum Copies {
   case counted(Table)
 
   static var refusal: Refusal {
-    Refusal("it is not known how often map returns each value; count or loop over the set or network itself")
+    Refusal(
+      "cannot tell how often each value occurs in the result of map; "
+        + "count or loop over the original set or network instead")
   }
 }

@@ -16,10 +16,12 @@ extension Transition {
     self.init(
       name: action.title, unknowns: element.unknowns, isTaken: element.condition, next: state, line: action.place?.line)
     guard !action.title.contains(Symbolic.unknownText) else {
-      throw Refusal("the name of this action is computed; write a literal, and give the action a parameter with for:")
+      throw Refusal(
+        "the name of this action is computed; use a string literal, and give the action a parameter with for:")
     }
 
-    let (machine, usual) = (action.machine, ["finding", "fairness", "fault", "file", "line", "when", "then"])
+    let machine = action.machine
+    let usual = ["finding", "fairness", "fault", "file", "line", "when", "then"]
     let labels = action.callee.labels.dropFirst().filter { !usual.contains($0) }
     var arguments: [Symbolic] = []
     if labels.isEmpty || labels[0] == "for" && labels.dropFirst().allSatisfy({ $0 == "_" }) {
@@ -98,7 +100,7 @@ extension Transition {
 
     guard ["Subset", "ValueSet", "Network"].contains(type.name) else {
       throw Refusal(
-        "each: over a \(type.name) is not covered; use a Subset, a ValueSet, a Log, a Network or an optional")
+        "each: does not support the type \(type.name); use a Subset, a ValueSet, a Log, a Network or an optional")
     }
 
     let set = try action.members(elements, of: type)
@@ -109,7 +111,8 @@ extension Transition {
 
   /// - Returns: The arguments for the closures of an `On` action.
   private mutating func receiveCase(_ action: LibraryCall, at path: [String]) throws -> [Symbolic] {
-    let (machine, hasPacket) = (action.machine, action.callee.text.includes("DistCheckLanguage.Packet<"))
+    let machine = action.machine
+    let hasPacket = action.callee.text.includes("DistCheckLanguage.Packet<")
     let payload = try action.types.dropFirst(hasPacket ? 4 : 3).map { try unknowns.choose(machine.types.shape(of: $0)) }
     var message = payload.isEmpty ? action[2] : try machine.pure { try machine.call(action[2], payload) }.result
 

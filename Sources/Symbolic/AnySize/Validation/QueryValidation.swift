@@ -34,7 +34,7 @@ package final class QueryValidation {
   package private(set) var incomplete: Set<Sizes> = []
   private let isStopped: () -> Bool
   /// The formulas whose binders have already been compared individually.
-  private var dissected: Set<Term> = []
+  private var checkedInParts: Set<Term> = []
   /// The expensive formulas that have been tried once and are not repeated. Most queries of a proof share the same
   /// premises.
   private var costly: [Sizes: Set<Term>] = [:]
@@ -44,7 +44,7 @@ package final class QueryValidation {
   /// of bound variables.
   private static let fuel: Int = 50_000
   private static let enoughWork: Int = 2000
-  private static let mostStructures: Int = 6
+  private static let maxStructures: Int = 6
 
   init(sizes: [Sizes], isStopped: @escaping () -> Bool) {
     self.sizes = sizes
@@ -56,7 +56,7 @@ package final class QueryValidation {
     let checks = try checks(of: query, interpreter)
     for sizes in sizes {
       var work = 0
-      for _ in 0..<Self.mostStructures where work < Self.enoughWork {
+      for _ in 0..<Self.maxStructures where work < Self.enoughWork {
         seed += 1
         interpreter.world = RandomStructure(sizes, seed: seed)
         work += try run(checks, of: query, in: interpreter.world)
@@ -68,7 +68,7 @@ package final class QueryValidation {
     var checks: [Check] = []
     for (name, text) in interpreter.assertions {
       guard let index = name.flatMap({ Int($0.dropFirst()) }) else {
-        let axiom = Axiom.allCases.first { "\($0)" == name }?.rawValue ?? "a field keeps to its range"
+        let axiom = Axiom.allCases.first { "\($0)" == name }?.rawValue ?? "a field stays within its range"
         checks.append(Check(subject: "the axiom that \(axiom)", term: .yes, value: try interpreter.compile(text)))
         continue
       }
@@ -76,7 +76,7 @@ package final class QueryValidation {
       checks.append(Check(subject: "a formula", term: formula, value: try interpreter.compile(text)))
       // A whole formula is nearly always false in a random structure, whatever its parts are, so check its binders
       // separately too.
-      for binder in dissected.insert(formula).inserted ? query.encoding.binders[index] : [] {
+      for binder in checkedInParts.insert(formula).inserted ? query.encoding.binders[index] : [] {
         let variables = query.encoding.parameters(of: binder).map { ($0, ScriptInterpreter.Variable()) }
         let scope = Dictionary(variables.map { (query.encoding.text($0), $1) }) { $1 }
         let value = try interpreter.compile(SExpression.all(in: query.encoding.text(binder))[0], scope)
@@ -118,7 +118,7 @@ package final class QueryValidation {
         incomplete.insert(structure.sizes)
       } else if !agrees {
         let sizes = structure.sizes.map { "\($0)=\($1)" }.sorted().joined(separator: ", ")
-        throw Disagreement(subject: "Z3 has got a wrong text for \(check.subject), as \(sizes) shows")
+        throw Disagreement(subject: "at \(sizes), an SMT query has an incorrect encoding of \(check.subject)")
       }
     }
     return work

@@ -20,7 +20,7 @@ struct SExpression {
       guard !open.isEmpty else { break }
       open[open.count - 1].append(list)
     }
-    guard open.count == 1 else { throw Disagreement(subject: "the parentheses of a query") }
+    guard open.count == 1 else { throw Disagreement(subject: "an SMT query has unbalanced parentheses") }
     return open[0]
   }
 }

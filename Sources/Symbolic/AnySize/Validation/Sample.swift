@@ -15,7 +15,8 @@ package struct Sample {
   package init(_ json: JSON, sizeNames: [String], holds: Bool?) {
     self.holds = holds == true
     isSearched = holds != nil
-    (sizes, self.json) = (Dictionary(sizeNames.map { ($0, json["constants"][$0].integer ?? 0) }) { $1 }, json)
+    sizes = Dictionary(sizeNames.map { ($0, json["constants"][$0].integer ?? 0) }) { $1 }
+    self.json = json
   }
 }
 
@@ -26,7 +27,9 @@ package struct Disagreement: Error {
 
 /// Compares the formulas with a sample of the compiled code's states and steps.
 package final class Validation {
-  private let (system, sample, structure): (GenericSystem, Sample, Structure)
+  private let system: GenericSystem
+  private let sample: Sample
+  private let structure: Structure
   /// The actions that the code takes from a reached state.
   private(set) var taken: Set<String> = []
   private let extent: Int
@@ -35,8 +38,12 @@ package final class Validation {
 
   /// Returns nil if the sizes are too large for a comparison, or if it is stopped.
   package init?(_ system: GenericSystem, _ sample: Sample, isStopped: () -> Bool) throws {
-    (self.system, self.sample, structure) = (system, sample, Structure(sample.sizes))
-    guard system.allows(sample.sizes) else { throw Disagreement(subject: "the assumptions") }
+    self.system = system
+    self.sample = sample
+    structure = Structure(sample.sizes)
+    guard system.allows(sample.sizes) else {
+      throw Disagreement(subject: "the formulas rule out sizes that the compiled code accepts")
+    }
     extent = Int(min(100_000, structure.extent(of: system.shape, isSparse: true)))
     guard extent < 100_000 else { return nil }
 
@@ -92,7 +99,7 @@ package final class Validation {
     for claim in system.claims {
       guard let formula = claim.before, case let real = entry["holds"][claim.name], real != .null else { continue }
       if structure.holds(formula) ? real == false : real == true && structure.holds(claim.isExact) {
-        throw Disagreement(subject: "\"\(claim.name)\" in \(entry["state"])")
+        throw Disagreement(subject: "they differ on \"\(claim.name)\" in \(entry["state"])")
       }
     }
 
@@ -115,7 +122,8 @@ package final class Validation {
 
     var missing = Set(real.keys)
     var disagreement: Disagreement {
-      Disagreement(subject: name.map { "the action \($0) in \(state!)" } ?? "the initial states")
+      let part = name.map { "the action \($0) in \(state!)" } ?? "the initial states"
+      return Disagreement(subject: "they differ on \(part)")
     }
 
     try state.map(load)

@@ -20,7 +20,7 @@ final class ScriptInterpreter {
   private var functions: [String: ([Int]) -> Int] = [:]
   private var results: [String: [[Int]: Int]] = [:]
 
-  private static let mostInstances: Int = 12
+  private static let maxInstances: Int = 12
 
   init(_ script: String, _ encoding: Encoding) throws {
     self.encoding = encoding
@@ -35,7 +35,9 @@ final class ScriptInterpreter {
     }
   }
 
-  private static func unknown(_ word: String) -> Disagreement { Disagreement(subject: "\"\(word)\" in a query") }
+  private static func unknown(_ word: String) -> Disagreement {
+    Disagreement(subject: "an SMT query contains the unknown symbol \"\(word)\"")
+  }
 
   func compile(_ expression: SExpression, _ scope: Scope = [:]) throws -> Value {
     let items = expression.items
@@ -148,8 +150,8 @@ final class ScriptInterpreter {
     return { [unowned self] in
       let ranges = domains.map { $0() }
       let count = ranges.reduce(1) { min(1 << 30, $0 * min(1 << 30, $1.count)) }
-      let isSampled = isUniversal && count > Self.mostInstances
-      for var number in 0..<(isSampled ? Self.mostInstances : count) {
+      let isSampled = isUniversal && count > Self.maxInstances
+      for var number in 0..<(isSampled ? Self.maxInstances : count) {
         guard world.structure.spend(1) else { break }
         let values = ranges.map { range in
           defer { number /= range.count }

@@ -34,7 +34,7 @@ struct CodeScanner {
 
   func unexpected(_ wanted: String) -> Untranslatable {
     let rest = String(decoding: text[min(position, end)..<min(end, position + 60)], as: UTF8.self)
-    return Untranslatable("the compiled code has \"\(rest)\" where \(wanted) should be")
+    return Untranslatable("the compiled code cannot be parsed: expected \(wanted), but found \"\(rest)\"")
   }
 
   private static func isWordByte(_ byte: UInt8) -> Bool {

@@ -71,7 +71,9 @@ package final class CompiledCode {
 
   func type(named name: String) throws(Untranslatable) -> CodeType {
     if let type = types[name] { return type }
-    guard let start = typeStarts[name] else { throw Untranslatable("the compiled code has no type \(name)") }
+    guard let start = typeStarts[name] else {
+      throw Untranslatable("the compiled code uses the undefined type \(name)")
+    }
     var scanner = CodeScanner(text, from: start, to: text.count)
     let type = try self.type(&scanner)
     types[name] = type

@@ -243,36 +243,44 @@ struct FunctionReader {
   private mutating func kind(of operation: String, isConstant: Bool = false) throws(Untranslatable) -> Instruction.Kind
   {
     skipAttributes()
+
     switch operation {
     case "alloca":
       let type = try code.type(&scanner)
       let hasCount = scanner.acceptComma { $0.word().first == "i" }
       return .allocate(type, hasCount ? try typed().1 : .constant(1, .integer(64)))
+
     case "load":
       _ = scanner.accept(word: "atomic")
       return .load(try code.type(&scanner), try nextOperand())
+
     case "store":
       _ = scanner.accept(word: "atomic")
       let (type, value) = try typed()
       return .store(type, value, to: try nextOperand())
+
     case "getelementptr":
       let type = try code.type(&scanner)
       let base = try nextOperand()
       var indices: [(CodeType, Operand)] = []
       while scanner.acceptComma(before: { !$0.accept("!") }) { indices.append(try typed()) }
       return .address(type, base: base, indices: indices)
+
     case "zext", "sext", "trunc", "ptrtoint", "inttoptr", "bitcast":
       let (type, value) = try typed()
       guard scanner.accept(word: "to") else { throw scanner.unexpected("to") }
       return .convert(isSigned: operation == "sext", type, value, to: try code.type(&scanner))
+
     case "select": return .choose(try typed().1, try nextOperand(), try nextOperand())
     case "freeze": return .freeze(try typed().1)
     case "extractvalue": return .extract(try typed().1, indices())
     case "insertvalue": return .insert(try typed().1, member: try nextOperand(), indices())
     case "call": return try call()
+
     case "br":
       if scanner.peekWord() == "label" { return .branch(try target()) }
       return .conditionalBranch(try typed().1, try nextTarget(), try nextTarget())
+
     case "switch":
       let (type, value) = try typed()
       let otherwise = try nextTarget()
@@ -283,8 +291,10 @@ struct FunctionReader {
         cases.append((value, try nextTarget()))
       }
       return .switch(type, value, otherwise: otherwise, cases)
+
     case "ret": return .return(scanner.accept(word: "void") ? nil : try typed().1)
     case "unreachable": return .unreachable
+
     default:
       let name = operation == "icmp" ? scanner.word() : operation
       guard let binary = BinaryOperator(name) else { return .unknown(operation) }

@@ -28,7 +28,7 @@ package final class Interpreter {
   /// The places to which parts of the watched memory were copied. Reads from these copies are recorded too.
   private var copies: [(range: Range<UInt>, offset: Int)] = []
   /// The truth values to invert, given by their indices in `truths`.
-  package var turned: Set<Int> = []
+  package var flipped: Set<Int> = []
 
   package init(_ program: ProgramCode) {
     code = program.code
@@ -40,9 +40,14 @@ package final class Interpreter {
 
   /// Calls a closure with word-sized arguments. Returns nil if the closure never returns.
   package func call(_ closure: Closure, _ arguments: [UInt64]) throws(Untranslatable) -> UInt64? {
-    (truths, reads, copies, top, depth, steps) = ([], [], [], 0, 0, 0)
+    truths = []
+    reads = []
+    copies = []
+    top = 0
+    depth = 0
+    steps = 0
     guard let name = symbols.symbol(at: UInt64(closure.code)), let function = try code.function(named: name) else {
-      throw Untranslatable("its code has no name in this program")
+      throw Untranslatable("its code is not in the executable's symbol table")
     }
     let values = (arguments + [UInt64(closure.context)]).map { NativeValue.scalar($0) }
     guard let result = try call(function, values, nil) else { return nil }
@@ -58,13 +63,17 @@ package final class Interpreter {
   ) throws(Untranslatable) -> NativeValue? {
     let frame = top
     depth += 1
-    defer { (top, depth) = (frame, depth - 1) }
-    if depth > 200 { throw Untranslatable("a function calls itself too deeply") }
+    defer {
+      top = frame
+      depth -= 1
+    }
+    if depth > 200 { throw Untranslatable("its function calls are nested more than 200 deep") }
 
     var registers = [NativeValue?](repeating: nil, count: function.registerCount)
     for (parameter, argument) in zip(function.parameters, arguments) { registers[parameter] = argument }
 
-    var (block, previous) = (0, 0)
+    var block = 0
+    var previous = 0
     while true {
       let phis = function.blocks[block].phis
       if !phis.isEmpty {
@@ -76,7 +85,9 @@ package final class Interpreter {
       previous = block
       instructions: for instruction in function.blocks[block].instructions {
         steps += 1
-        if steps > 5_000_000 { throw Untranslatable("it takes too many steps", at: instruction.location) }
+        if steps > 5_000_000 {
+          throw Untranslatable("evaluating it takes more than 5,000,000 instructions", at: instruction.location)
+        }
         switch instruction.kind {
         case .branch(let target): block = target
         case .conditionalBranch(let condition, let first, let second):
@@ -105,13 +116,13 @@ package final class Interpreter {
     return found
   }
 
-  /// Records a truth value that the specification has computed, and inverts it if it is listed in `turned`.
+  /// Records a truth value that the specification has computed, and inverts it if it is listed in `flipped`.
   private func noted(_ value: NativeValue, _ instruction: Instruction, _ position: SourcePosition?) -> NativeValue {
     guard case .scalar(let word) = value, let position = position ?? specificationPosition(instruction.location) else {
       return value
     }
-    let isTurned = turned.contains(truths.count)
-    let truth = (word & 1 == 1) != isTurned
+    let isFlipped = flipped.contains(truths.count)
+    let truth = (word & 1 == 1) != isFlipped
     truths.append(position)
     return .scalar(truth ? 1 : 0)
   }
@@ -125,41 +136,52 @@ package final class Interpreter {
     switch instruction.kind {
     case .allocate(let type, let count):
       let size = (max(1, type.stride) * Int(try word(count, registers)) + 15) / 16 * 16
-      guard top + size <= Self.stackSize else { throw Untranslatable("it needs too much memory") }
+      guard top + size <= Self.stackSize else { throw Untranslatable("evaluating it needs too much stack space") }
       defer { top += size }
       return .scalar(UInt64(UInt(bitPattern: stack + top)))
+
     case .store(let type, let operand, let target):
       store(try value(operand, registers), type, to: try word(target, registers))
       return .aggregate([])
+
     case .load(let type, let source):
       let address = try word(source, registers)
       if let offset = watchedOffset(UInt(address)) { reads.append(offset) }
       let value = load(type, from: address)
       return type == .integer(1) ? noted(value, instruction, position) : value
+
     case .address(let type, let base, let indices): return .scalar(try address(type, base, indices, registers))
+
     case .calculate(let operation, let type, let first, let second):
       let result = operation.value(try word(first, registers), try word(second, registers), width: type.bits)
       return operation.isComparison || type.bits == 1 ? noted(.scalar(result), instruction, position) : .scalar(result)
+
     case .convert(let isSigned, let from, let operand, let type):
       let word = try word(operand, registers)
       let extended = isSigned ? UInt64(bitPattern: Terms.signed(word, from.bits)) : word
       let result = NativeValue.scalar(extended & Facts.mask(type.bits))
       return type == .integer(1) ? noted(result, instruction, position) : result
+
     case .choose(let condition, let first, let second):
       return try value(try word(condition, registers) & 1 == 1 ? first : second, registers)
+
     case .freeze(let operand): return try value(operand, registers)
+
     case .extract(let operand, let indices):
       var value = try value(operand, registers)
       for index in indices { if case .aggregate(let members) = value { value = members[index] } }
       return value
+
     case .insert(let whole, let member, let indices):
       return try value(member, registers).inserted(into: try value(whole, registers), at: indices[...])
+
     case .call(let callee, let type, let arguments, let context):
       let values = try arguments.map { argument throws(Untranslatable) in try value(argument, registers) }
       guard let result = try call(callee, values, context, type, instruction.location, registers, position) else {
         return nil
       }
       return type == .integer(1) ? noted(result, instruction, position) : result
+
     case .unknown(let name): throw .instruction(name, at: instruction.location)
     default: return .aggregate([])
     }
@@ -169,7 +191,7 @@ package final class Interpreter {
 
   private func word(_ operand: Operand, _ registers: [NativeValue?]) throws(Untranslatable) -> UInt64 {
     guard case .scalar(let word) = try value(operand, registers) else {
-      throw Untranslatable("several values in place of one")
+      throw Untranslatable("the compiled code has an aggregate where a single value was expected")
     }
     return word
   }
@@ -177,7 +199,9 @@ package final class Interpreter {
   private func value(_ operand: Operand, _ registers: [NativeValue?]) throws(Untranslatable) -> NativeValue {
     switch operand {
     case .register(let number):
-      guard let value = registers[number] else { throw Untranslatable("a register without a value") }
+      guard let value = registers[number] else {
+        throw Untranslatable("the compiled code reads a register that has no value")
+      }
       return value
     case .constant(let value, let type): return .scalar(value & Facts.mask(type.bits))
     case .symbol(let name): return .scalar(try address(of: name))
@@ -258,7 +282,8 @@ package final class Interpreter {
     _ registers: [NativeValue?], _ position: SourcePosition?
   ) throws(Untranslatable) -> NativeValue? {
     let words = arguments.map { if case .scalar(let word) = $0 { word } else { UInt64(0) } }
-    var (name, address): (String?, UInt64) = (nil, 0)
+    var name: String?
+    var address: UInt64 = 0
     if case .symbol(let symbol) = callee {
       name = symbol
       if symbol.hasPrefix("llvm.") { return try callIntrinsic(symbol, words, result) }
@@ -278,10 +303,15 @@ package final class Interpreter {
       if address == 0 { address = try self.address(of: name) }
     }
 
-    guard address != 0 else { throw Untranslatable("it calls \(name ?? "a function"), which is nowhere", at: location) }
+    guard address != 0 else {
+      throw Untranslatable("it calls \(name ?? "a function"), whose code cannot be found", at: location)
+    }
     var rest = words
     let own = context.map { rest.remove(at: $0) } ?? 0
-    guard rest.count <= 4 else { throw Untranslatable("it calls \(name ?? "a function") with too much", at: location) }
+    guard rest.count <= 4 else {
+      throw Untranslatable(
+        "it calls \(name ?? "a function") with more than four arguments, which is not supported", at: location)
+    }
     rest += Array(repeating: 0, count: 4 - rest.count)
 
     let found = ce_call(UnsafeRawPointer(bitPattern: UInt(address))!, rest, UnsafeRawPointer(bitPattern: UInt(own)))
@@ -299,28 +329,36 @@ package final class Interpreter {
     func pointer(_ index: Int) -> UnsafeMutableRawPointer { UnsafeMutableRawPointer(bitPattern: UInt(words[index]))! }
     let parts = name.split(separator: ".")
     let width = result.bits
+
     switch parts[1] {
     case "trap": return nil
     case "expect": return .scalar(words[0])
+
     case "memcpy", "memmove":
       if words[2] > 0 { pointer(0).copyMemory(from: pointer(1), byteCount: Int(words[2])) }
       if let offset = watchedOffset(UInt(words[1])) {
         copies.append((UInt(words[0])..<UInt(words[0]) + UInt(words[2]), offset))
       }
+
     case "memset":
       pointer(0).initializeMemory(as: UInt8.self, repeating: UInt8(truncatingIfNeeded: words[1]), count: Int(words[2]))
+
     case "cttz": return .scalar(UInt64(min(width, words[0].trailingZeroBitCount)))
     case "ctlz": return .scalar(UInt64(words[0].leadingZeroBitCount - (64 - width)))
     case "ctpop": return .scalar(UInt64(words[0].nonzeroBitCount))
     case "umax": return .scalar(max(words[0], words[1]))
     case "umin": return .scalar(min(words[0], words[1]))
+
     case "smax", "smin":
       let isLess = Terms.signed(words[0], width) < Terms.signed(words[1], width)
       return .scalar(isLess == (parts[1] == "smax") ? words[1] : words[0])
+
     case "abs": return .scalar(UInt64(bitPattern: abs(Terms.signed(words[0], width))) & Facts.mask(width))
+
     case "sadd", "uadd", "ssub", "usub", "smul", "umul":
       guard case .structure(let members, _) = result else { return nil }
       return Self.calculateWithOverflow(parts[1], words[0], words[1], members[0].bits)
+
     case "is": return .scalar(0)
     default: break
     }

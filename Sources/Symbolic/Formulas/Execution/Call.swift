@@ -27,7 +27,7 @@ struct Call {
       if index == context { own = value } else { words.append(value) }
     }
 
-    guard Self.onlyCalculates(name, words + [own]), words.count <= 4, let widths = Self.widths(of: result) else {
+    guard Self.isPure(name, words + [own]), words.count <= 4, let widths = Self.widths(of: result) else {
       return nil
     }
 
@@ -42,7 +42,7 @@ struct Call {
 
   /// Whether a function is safe to run natively. A C function may return a different result each time, and a function
   /// from Swift's standard library may change or free its arguments.
-  private static func onlyCalculates(_ name: String, _ arguments: [UInt64]) -> Bool {
+  private static func isPure(_ name: String, _ arguments: [UInt64]) -> Bool {
     let runtime = [
       "__swift_instantiate", "swift_get", "swift_checkMetadataState", "swift_once", "swift_stdlib_isStack",
       // Called only if two types collide in the library's table, which differs from run to run.

@@ -37,20 +37,25 @@ struct CheckedArithmetic {
   private func combined(
     _ a: Term, _ b: Term, _ width: Int, depth: Int = 5, _ operation: (Int128, Int128) -> Int128
   ) -> ClosedRange<Int128>? {
-    let (first, second) = (signedRange(of: a, depth: depth), signedRange(of: b, depth: depth))
+    let first = signedRange(of: a, depth: depth)
+    let second = signedRange(of: b, depth: depth)
     let corners = [first.lowerBound, first.upperBound].flatMap {
       [operation($0, second.lowerBound), operation($0, second.upperBound)]
     }
-    let (low, high, sign) = (corners.min()!, corners.max()!, Int128(1) << (width - 1))
+    let low = corners.min()!
+    let high = corners.max()!
+    let sign = Int128(1) << (width - 1)
     return low >= -sign && high < sign ? low...high : nil
   }
 
   /// The signed range of a term. ``Facts`` are unsigned, so they cannot bound a number that may be on either side of
   /// zero.
   private func signedRange(of term: Term, depth: Int) -> ClosedRange<Int128> {
-    let (node, facts) = (terms.node(term), condition.facts(of: term, terms))
+    let node = terms.node(term)
+    let facts = condition.facts(of: term, terms)
     let width = Int(node.width)
-    let (low, high) = (Int128(Terms.signed(facts.low, width)), Int128(Terms.signed(facts.high, width)))
+    let low = Int128(Terms.signed(facts.low, width))
+    let high = Int128(Terms.signed(facts.high, width))
     if (low < 0) == (high < 0), low <= high { return low...high }
     let any = -(Int128(1) << (width - 1))...(Int128(1) << (width - 1)) - 1
     guard depth > 0 else { return any }
@@ -62,7 +67,8 @@ struct CheckedArithmetic {
       let inner = signedRange(of: node.a, depth: depth - 1)
       return ~inner.upperBound ... ~inner.lowerBound
     case .choose:
-      let (first, second) = (signedRange(of: node.b, depth: depth - 1), signedRange(of: node.c, depth: depth - 1))
+      let first = signedRange(of: node.b, depth: depth - 1)
+      let second = signedRange(of: node.c, depth: depth - 1)
       return min(first.lowerBound, second.lowerBound)...max(first.upperBound, second.upperBound)
     default: return any
     }
@@ -79,9 +85,12 @@ extension Terms {
   /// negative product.
   func overflowsSigned(_ a: Term, times b: Term) -> Term {
     let width = width(a)
-    let (sign, zero) = (UInt64(1) << UInt64(width - 1), constant(0, width))
-    let (isFirstNegative, isSecondNegative) = (lessSigned(a, zero), lessSigned(b, zero))
-    let (first, second) = (choose(isFirstNegative, negate(a), a), choose(isSecondNegative, negate(b), b))
+    let sign = UInt64(1) << UInt64(width - 1)
+    let zero = constant(0, width)
+    let isFirstNegative = lessSigned(a, zero)
+    let isSecondNegative = lessSigned(b, zero)
+    let first = choose(isFirstNegative, negate(a), a)
+    let second = choose(isSecondNegative, negate(b), b)
     return choose(
       xor(isFirstNegative, isSecondNegative), exceeds(first, times: second, constant(sign, width)),
       exceeds(first, times: second, constant(sign - 1, width)))

@@ -8,8 +8,8 @@ struct PointerTarget {
 extension Executor {
   /// The maximum number of objects that one pointer can point into, and of addresses that it can have within one
   /// object.
-  private static let mostObjects = 256
-  private static let mostAddresses: UInt64 = 4096
+  private static let maxObjects = 256
+  private static let maxAddresses: UInt64 = 4096
 
   /// The address range of the storage that all empty arrays share, from its header to where its elements would start.
   static let emptyArray: ClosedRange<UInt64> = {
@@ -30,7 +30,10 @@ extension Executor {
 
       var isAll = false
       var candidates = try addresses(within: facts, near: base(of: address), size: size, memory)
-      if candidates == nil { (candidates, isAll) = (values(of: address, where: condition), true) }
+      if candidates == nil {
+        candidates = values(of: address, where: condition)
+        isAll = true
+      }
       guard let candidates else { throw Untranslatable(Reason.anyAddress) }
       let valid = candidates.filter { address in
         room(at: address, memory).map { $0 >= size } ?? (ProcessMemory.read(max(1, size), at: address) != nil)
@@ -66,7 +69,8 @@ extension Executor {
     within facts: Facts, near base: UInt64?, size: Int, _ memory: Memory
   ) throws(Untranslatable) -> [UInt64]? {
     let step = max(1, facts.step)
-    var (low, high) = (facts.low, facts.high)
+    var low = facts.low
+    var high = facts.high
 
     if let region = (facts.isConstant ? low : base).flatMap(Memory.region(near:)) {
       guard let count = bytes(in: region, memory)?.count else {
@@ -83,15 +87,16 @@ extension Executor {
     }
 
     if low > high { return [] }
-    return (high - low) / step < Self.mostAddresses ? Array(stride(from: low, through: high, by: Int(step))) : nil
+    return (high - low) / step < Self.maxAddresses ? Array(stride(from: low, through: high, by: Int(step))) : nil
   }
 
   /// All possible values of a term, enumerated with the solver. Nil if there are too many, or if the solver gives no
   /// answer.
   private func values(of term: Term, where condition: PathCondition) -> [UInt64]? {
-    var (found, query) = ([UInt64](), condition.term(terms))
+    var found = [UInt64]()
+    var query = condition.term(terms)
     var evaluation = Evaluation(of: [term], terms)
-    while found.count <= Self.mostObjects {
+    while found.count <= Self.maxObjects {
       switch solver.check(query, milliseconds: 10_000) {
       case .impossible: return found.sorted()
       case .unknown: return nil
@@ -135,7 +140,7 @@ extension Executor {
       }
     }
 
-    guard found.count <= Self.mostObjects else { throw Untranslatable(Reason.anyAddress) }
+    guard found.count <= Self.maxObjects else { throw Untranslatable(Reason.anyAddress) }
     known[pointer] = found
     return found
   }

@@ -58,7 +58,7 @@ extension Executor {
     if case .symbol(let symbol) = callee { return symbol }
     let address = try scalar(callee, path.registers)
     guard let value = terms.value(address) else { throw Untranslatable(Reason.severalFunctions) }
-    guard let symbol = symbol(at: value) else { throw .function("a function of Swift's library") }
+    guard let symbol = symbol(at: value) else { throw .function("a Swift library function") }
     return symbol
   }
 
@@ -103,7 +103,9 @@ extension Executor {
         values.append(zip(bytes, mask).map { terms.and($0, terms.constant(UInt64($1), 8)) })
       }
       let (isLess, isEqual) = terms.order(values[0], values[1])
-      let (less, equal, more) = (terms.constant(.max, 64), terms.constant(0, 64), terms.constant(1, 64))
+      let less = terms.constant(.max, 64)
+      let equal = terms.constant(0, 64)
+      let more = terms.constant(1, 64)
       return .scalar(terms.choose(isEqual, equal, terms.choose(isLess, less, more)))
     default: break
     }
@@ -113,6 +115,7 @@ extension Executor {
   /// Executes an LLVM intrinsic. Returns nil if it never returns.
   private func callIntrinsic(_ call: Call, _ memory: inout Memory) throws(Untranslatable) -> SymbolicValue? {
     let parts = call.name.split(separator: ".").map(String.init)
+
     switch parts[1] {
     case "lifetime", "dbg", "assume", "stackrestore", "donothing": return .aggregate([])
     case "experimental" where parts.contains("noalias"): return .aggregate([])
@@ -120,29 +123,37 @@ extension Executor {
     case "expect": return call.arguments[0]
     case "is": return .scalar(terms.isFalse)
     case "trap": return nil
+
     case "memcpy", "memmove":
       try copy(terms.zeroExtend(try call.term(2), to: 64), from: try call.term(1), to: try call.term(0), &memory)
       return .aggregate([])
+
     case "memset":
       let amount = terms.zeroExtend(try call.term(2), to: 64)
       let bytes = Array(repeating: try call.term(1), count: try bound(of: amount))
       try store(bytes, needed: terms.value(amount) == nil ? amount : nil, to: try call.term(0), &memory)
       return .aggregate([])
+
     case "cttz": return .scalar(terms.count(.trailingZeros, try call.term(0)))
     case "ctlz": return .scalar(terms.count(.leadingZeros, try call.term(0)))
     case "ctpop": return .scalar(terms.count(.population, try call.term(0)))
+
     case "umax", "umin", "smax", "smin":
-      let (a, b) = (try call.term(0), try call.term(1))
+      let a = try call.term(0)
+      let b = try call.term(1)
       let isLess = parts[1].first == "u" ? terms.less(a, b) : terms.lessSigned(a, b)
       return .scalar(parts[1].hasSuffix("max") ? terms.choose(isLess, b, a) : terms.choose(isLess, a, b))
+
     case "abs":
       let a = try call.term(0)
       return .scalar(terms.choose(terms.lessSigned(a, terms.constant(0, terms.width(a))), terms.negate(a), a))
+
     case "sadd", "uadd", "ssub", "usub", "smul", "umul":
       guard parts.contains("overflow") else { fallthrough }
       let arithmetic = CheckedArithmetic(terms: terms, condition: condition)
       let (value, overflows) = arithmetic.calculate(parts[1], try call.term(0), try call.term(1))
       return .aggregate([.scalar(value), .scalar(overflows)])
+
     default: throw Untranslatable(Reason.unknown(call.name))
     }
   }

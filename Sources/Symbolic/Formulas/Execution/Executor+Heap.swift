@@ -5,46 +5,57 @@
 /// difference, so classes are rejected.
 extension Executor {
   /// The maximum size of an array in bytes.
-  private static let mostBytes: UInt64 = 4096
+  private static let maxBytes: UInt64 = 4096
 
   /// Executes a call to a heap function of the runtime. Returns nil for any other function.
   func callHeap(_ call: Call, _ memory: inout Memory) throws(Untranslatable) -> SymbolicValue? {
     switch call.name {
     case "swift_retain", "swift_retain_n", "swift_bridgeObjectRetain", "swift_bridgeObjectRetain_n":
       return call.arguments[0]
+
     case "swift_release", "swift_release_n", "swift_bridgeObjectRelease", "swift_bridgeObjectRelease_n",
       "swift_setDeallocating", "swift_deallocClassInstance", "swift_deallocObject", "swift_deallocUninitializedObject",
       "swift_arrayDestroy", "swift_beginAccess", "swift_endAccess", "swift_slowDealloc":
       return .aggregate([])
+
     case "swift_isUniquelyReferenced_nonNull_native", "swift_isUniquelyReferenced_nonNull_bridgeObject":
       return .scalar(terms.isFalse)
+
     // The compiler has placed an array in static memory, and nothing reads its header.
     case "swift_initStaticObject": return call.arguments[1]
+
     case "swift_initStackObject":
       _ = try isArray(try call.term(0))
       return call.arguments[1]
+
     case "swift_allocObject":
       if try isArray(try call.term(0)) { hasArrays = true }
       return .scalar(try allocate(try call.term(1), &memory))
+
     case "swift_slowAlloc": return .scalar(try allocate(try call.term(0), &memory))
+
     case "$sSa28_allocateBufferUninitialized15minimumCapacitys016_ContiguousArrayB0VyxGSi_tFZ",
       "$ss15ContiguousArrayV28_allocateBufferUninitialized15minimumCapacitys01_abD0VyxGSi_tFZ":
       let stride = try stride(of: try call.term(1), memory)
       return .scalar(try allocateArray(capacity: try call.term(0), stride: stride, &memory))
+
     // Fewer than 64 elements are sorted in one run.
     case "$ss22_minimumMergeRunLengthyS2iF" where terms.value(try call.term(0)) == nil:
       return isExcluded(terms.less(terms.constant(63, 64), try call.term(0))) ? call.arguments[0] : nil
+
     case "malloc_usable_size", "malloc_size":
       let sizes = try targets(of: try call.term(0), size: 0, memory).map { target in
         (target.isChosen, terms.constant(UInt64(room(at: target.address, memory) ?? 0), 64))
       }
       return .scalar(sizes.dropLast().reduce(sizes[sizes.count - 1].1) { terms.choose($1.0, $1.1, $0) })
+
     case "swift_arrayInitWithCopy", "swift_arrayInitWithTakeNoAlias", "swift_arrayInitWithTakeFrontToBack",
       "swift_arrayInitWithTakeBackToFront", "swift_arrayAssignWithCopyNoAlias", "swift_arrayAssignWithCopyFrontToBack",
       "swift_arrayAssignWithCopyBackToFront", "swift_arrayAssignWithTake":
       let amount = terms.multiply(try call.term(2), try stride(of: try call.term(3), memory))
       try copy(amount, from: try call.term(1), to: try call.term(0), &memory)
       return .aggregate([])
+
     default: return try callForNestedArray(call, &memory)
     }
   }
@@ -85,11 +96,11 @@ extension Executor {
     if facts.isConstant, facts.low < 1 << 20 { return Int(facts.low) }
     // Intervals alone would double the bound with each `append`, so the solver is asked for a smaller one.
     var limit: UInt64 = 64
-    while limit < facts.high, limit <= Self.mostBytes {
+    while limit < facts.high, limit <= Self.maxBytes {
       if isExcluded(terms.less(terms.constant(limit, terms.width(amount)), amount)) { return Int(limit) }
       limit *= 2
     }
-    guard facts.high <= Self.mostBytes else { throw Untranslatable(Reason.unboundedArray) }
+    guard facts.high <= Self.maxBytes else { throw Untranslatable(Reason.unboundedArray) }
     return Int(facts.high)
   }
 }

@@ -4,7 +4,9 @@ extension Executor {
   func value(_ operand: Operand, _ registers: [SymbolicValue?]) throws(Untranslatable) -> SymbolicValue {
     switch operand {
     case .register(let number):
-      guard let value = registers[number] else { throw Untranslatable("a register without a value") }
+      guard let value = registers[number] else {
+        throw Untranslatable("the compiled code reads a register that has no value")
+      }
       return value
     case .constant(let value, let type): return .scalar(terms.constant(value, try type.width()))
     case .symbol(let name): return .scalar(terms.constant(try address(of: name), 64))
@@ -42,13 +44,15 @@ extension Executor {
     case .extract(let operand, let indices):
       var value = try value(operand, registers)
       for index in indices {
-        guard case .aggregate(let members) = value else { throw Untranslatable("a value without members") }
+        guard case .aggregate(let members) = value else {
+          throw Untranslatable("the compiled code extracts a member from a value that has no members")
+        }
         value = members[index]
       }
       return value
     case .insert(let whole, let member, let indices):
       return try value(member, registers).inserted(into: try value(whole, registers), at: indices[...])
-    default: throw Untranslatable("an instruction without a translation")
+    default: throw Untranslatable("the compiled code has an unsupported instruction")
     }
   }
 

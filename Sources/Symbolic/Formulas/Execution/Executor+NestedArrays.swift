@@ -6,7 +6,8 @@ extension Executor {
     let name = call.name
     guard name.hasSuffix("yXl_Ts5"), name.hasPrefix("$sSa") || name.hasPrefix("$ss") else { return nil }
 
-    let (own, one) = (try call.term(call.arguments.count - 1), terms.constant(1, 64))
+    let own = try call.term(call.arguments.count - 1)
+    let one = terms.constant(1, 64)
     if name.contains("_consumeAndCreateNew") {
       return .scalar(try copy(of: own, capacity: try call.term(1), &memory))
     }

@@ -4,7 +4,9 @@ typealias SymbolicValue = RegisterValue<Term>
 
 extension RegisterValue where Scalar == Term {
   func term() throws(Untranslatable) -> Term {
-    guard case .scalar(let term) = self else { throw Untranslatable("several values in place of one") }
+    guard case .scalar(let term) = self else {
+      throw Untranslatable("the compiled code has an aggregate where a single value was expected")
+    }
     return term
   }
 }
@@ -40,7 +42,7 @@ package final class Executor {
   /// Whether an array was allocated since ``begin()``, and the solver is still worth asking about loops.
   var hasArrays = false
   /// For each loop head, an iteration that the solver could not rule out.
-  private var knownRounds: [Branch: Int] = [:]
+  private var knownIterations: [Branch: Int] = [:]
   /// For each function, a recursion depth that some run can reach.
   private var knownDepths: [ObjectIdentifier: Int] = [:]
   /// How many instructions may still be executed.
@@ -72,7 +74,10 @@ package final class Executor {
 
   /// Begins to translate a part of the specification.
   func begin() {
-    (failures, strays, branches, hasArrays) = ([], [], [:], false)
+    failures = []
+    strays = []
+    branches = [:]
+    hasArrays = false
     budget = Self.allowance
     start = clock()
   }
@@ -119,7 +124,7 @@ package final class Executor {
       var lastKnown: Int?
       do throws(Untranslatable) {
         self.condition = path.condition
-        if try isBeyondLastRound(path, of: function) { continue }
+        if try isBeyondLastIteration(path, of: function) { continue }
         for instruction in function.blocks[path.block].instructions {
           location = instruction.location
           lastKnown = instruction.location ?? lastKnown
@@ -158,15 +163,15 @@ package final class Executor {
   ///
   /// Interval analysis finds the end of most loops. SMT queries are slow, so the solver is asked only in iterations 16,
   /// 32 and so on, and not about iterations that the loop is known to reach on other paths.
-  private func isBeyondLastRound(_ path: CodePath, of function: CompiledFunction) throws(Untranslatable) -> Bool {
-    guard path.round > 0, function.order.loops[path.block].last == path.block else { return false }
+  private func isBeyondLastIteration(_ path: CodePath, of function: CompiledFunction) throws(Untranslatable) -> Bool {
+    guard path.iteration > 0, function.order.loops[path.block].last == path.block else { return false }
     // The length of an array goes through memory, where intervals are lost.
     if hasArrays, isExcluded(terms.isTrue, milliseconds: 1_000) { return true }
     let loop = Branch(function: ObjectIdentifier(function), source: path.block, target: path.block)
     // A loop may be shared by paths of different lengths, so always ask again beyond 64 iterations.
-    if path.round.nonzeroBitCount == 1, path.round > min(knownRounds[loop] ?? 8, 64) {
-      if isExcluded(terms.isTrue, milliseconds: path.round < 64 ? 1_000 : 10_000) { return true }
-      knownRounds[loop] = path.round
+    if path.iteration.nonzeroBitCount == 1, path.iteration > min(knownIterations[loop] ?? 8, 64) {
+      if isExcluded(terms.isTrue, milliseconds: path.iteration < 64 ? 1_000 : 10_000) { return true }
+      knownIterations[loop] = path.iteration
     }
     // Each iteration that depends on the state adds a term to the path condition.
     if path.condition.terms.count > 1_200 { throw Untranslatable(Reason.unboundedLoop, kind: .limit) }
@@ -177,7 +182,7 @@ package final class Executor {
     budget -= 1
     var isOver = budget < 0 || terms.count > ChunkedArray<Terms.Node>.capacity / 2
     if budget % 32 == 0 {
-      if isStopped() { throw Untranslatable("it was stopped first", kind: .limit) }
+      if isStopped() { throw Untranslatable("the translation was stopped before it finished", kind: .limit) }
       isOver = isOver || Double(clock() - start) / Double(CLOCKS_PER_SEC) > patience
     }
     if isOver { throw Untranslatable(Reason.tooLarge, kind: .limit) }
@@ -189,10 +194,12 @@ package final class Executor {
   ) throws(Untranslatable) -> Bool {
     switch instruction.kind {
     case .branch(let target): try go(to: target, path, &paths)
+
     case .conditionalBranch(let condition, let first, let second):
       let test = try scalar(condition, path.registers)
       try go(to: first, where: test, path, &paths)
       try go(to: second, where: terms.not(test), path, &paths)
+
     case .switch(let type, let operand, let otherwise, let cases):
       let subject = try scalar(operand, path.registers)
       let width = try type.width()
@@ -203,26 +210,32 @@ package final class Executor {
         rest = terms.and(rest, terms.not(test))
       }
       try go(to: otherwise, where: rest, path, &paths)
+
     case .return(let operand):
       var value: SymbolicValue?
       if let operand { value = try self.value(operand, path.registers) }
       paths.end(path, value)
+
     case .unreachable: return false
     case .unknown(let name): throw .instruction(name, at: location)
+
     case .call(let callee, let result, let arguments, let context):
       let known = try values(arguments, path.registers)
       let call = Call(name: try name(of: callee, path), arguments: known, context: context, result: result)
       guard let returned = try self.call(call, &path) else { return false }
       if let register = instruction.result { path.registers[register] = returned }
       condition = path.condition
+
     case .allocate(let type, let count):
       let count = try bound(of: try scalar(count, path.registers))
       let region = newRegion(zeros: max(1, type.stride * count), in: &path.memory)
       paths.frame.append(region)
       path.registers[instruction.result!] = .scalar(terms.constant(Memory.address(of: region), 64))
+
     case .store(let type, let operand, let target):
       let bytes = coding.bytes(of: try value(operand, path.registers), type)
       try store(bytes, to: try scalar(target, path.registers), &path.memory)
+
     default:
       if let register = instruction.result {
         path.registers[register] = try result(of: instruction.kind, path.registers, path.memory)
@@ -250,7 +263,7 @@ package final class Executor {
     var result = path
     for phi in paths.function.blocks[target].phis {
       guard let operand = phi.values[path.block] else {
-        throw Untranslatable("the compiled code has an incomplete phi")
+        throw Untranslatable("the compiled code has an incomplete phi instruction")
       }
       result.registers[phi.result] = try value(operand, path.registers)
     }
@@ -276,7 +289,8 @@ package final class Executor {
   package func comparing<Result>(
     _ first: [Term], _ second: [Term], _ run: ([Term]) throws(Untranslatable) -> Result
   ) throws(Untranslatable) -> (Result, Result) {
-    let (regions, names) = (regionCount, named.count)
+    let regions = regionCount
+    let names = named.count
     let result = try run(first)
     if named.count == names { regionCount = regions }
     return (result, try run(second))

@@ -3,9 +3,9 @@ import DistCheckKernel
 /// Extends the steps of a specification with those that fail only because of a ghost field.
 ///
 /// A search erases a ghost that no property reads, and then takes steps in which that ghost would overflow or trap. A
-/// proof has to cover those steps too. So a step that can fail is translated again, from a state in which a free variable
-/// for each ghost says whether the ghost is erased. The solver may erase only the ghosts that keep the step from being
-/// taken. An erased ghost keeps its old value, so a lemma about that ghost is usually not inductive.
+/// proof has to cover those steps too. So a step that can fail is translated again, from a state in which a free
+/// variable for each ghost says whether the ghost is erased. The solver may erase only the ghosts that keep the step
+/// from being taken. An erased ghost keeps its old value, so a lemma about that ghost is usually not inductive.
 package struct GhostSteps {
   private struct Ghost {
     /// The bytes of each copy of the field. The last byte is the mark, which is not 0 in an erased ghost.

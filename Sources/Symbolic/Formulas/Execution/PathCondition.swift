@@ -47,7 +47,8 @@ struct PathCondition {
   /// Merges the conditions of two paths that meet. `isFirst` tells which of the two paths was taken.
   func joined(_ other: PathCondition, _ all: Terms) -> (condition: PathCondition, isFirst: Term) {
     let common = terms.filter { other.terms.contains($0) }
-    let (first, second) = (terms.filter { !common.contains($0) }, other.terms.filter { !common.contains($0) })
+    let first = terms.filter { !common.contains($0) }
+    let second = other.terms.filter { !common.contains($0) }
     let opposite = first.first { second.contains(all.not($0)) }
     let left = all.all(first)
     let right = all.all(second)

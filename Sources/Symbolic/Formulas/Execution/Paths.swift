@@ -9,7 +9,7 @@ struct CodePath {
   var registers: [SymbolicValue?]
 
   /// The current iteration of the innermost enclosing loop.
-  var round: Int { position.count < 3 ? 0 : position[position.count - 2] }
+  var iteration: Int { position.count < 3 ? 0 : position[position.count - 2] }
 }
 
 /// The unfinished paths through one call of a function.
@@ -59,8 +59,8 @@ struct Paths {
       let isWithin =
         level < order.loops[path.block].count && order.loops[path.block][level] == head
         && result.elementsEqual(path.position.prefix(result.count))
-      let round = isWithin ? path.position[2 * level + 1] + (target == head ? 1 : 0) : 0
-      result += [order.positions[head], round]
+      let iteration = isWithin ? path.position[2 * level + 1] + (target == head ? 1 : 0) : 0
+      result += [order.positions[head], iteration]
     }
     return result + [order.positions[target]]
   }

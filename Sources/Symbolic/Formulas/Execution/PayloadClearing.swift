@@ -10,7 +10,7 @@ struct PayloadClearing {
     guard let pointer = terms.value(value), let (region, offset) = Memory.region(at: pointer),
       let bytes = memory[region],
       let address = terms.value(program), let program = UnsafePointer<ce_blank_program>(bitPattern: UInt(address))
-    else { throw Untranslatable("it clears a value that is not known") }
+    else { throw Untranslatable("it clears the padding of a value whose address is not known") }
     var clearing = PayloadClearing(program: program.pointee, terms: terms, bytes: Array(bytes[offset...]))
     _ = try clearing.run(from: 0, to: program.pointee.count, at: 0)
     memory.store(clearing.bytes, region: region, at: offset)
@@ -41,7 +41,7 @@ struct PayloadClearing {
         }
         next = instruction.end
       case CE_SWITCH: next = try choose(instruction, from: next, to: end, at: base)
-      default: throw Untranslatable("an enum's case is not told by a single byte")
+      default: throw Untranslatable("it uses an enum whose case is not determined by a single byte")
       }
     }
     return next
@@ -72,7 +72,8 @@ struct PayloadClearing {
   }
 
   private mutating func select(_ instruction: ce_blank, at base: Int) {
-    let (offset, width) = (base + Int(instruction.offset), Int(instruction.width))
+    let offset = base + Int(instruction.offset)
+    let width = Int(instruction.width)
     let conditions = (0...UInt64(instruction.byteMask)).filter { $0 & ~UInt64(instruction.byteMask) == 0 }.map {
       ($0, test(instruction, $0, at: base))
     }

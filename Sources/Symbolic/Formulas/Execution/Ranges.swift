@@ -16,7 +16,8 @@ struct Ranges {
   /// The ranges that hold on both of two paths.
   func union(_ other: Ranges) -> Ranges {
     var result = Ranges()
-    var (first, second) = (known[...], other.known[...])
+    var first = known[...]
+    var second = other.known[...]
     while let left = first.first, let right = second.first {
       if left.term <= right.term { first.removeFirst() }
       if right.term <= left.term { second.removeFirst() }
@@ -61,7 +62,8 @@ struct Ranges {
     var result = found
     switch node.operation {
     case .add:
-      let (first, second) = (facts(of: node.a), facts(of: node.b))
+      let first = facts(of: node.a)
+      let second = facts(of: node.b)
       let (high, isTooHigh) = first.high.addingReportingOverflow(second.high)
       let step = Facts.divisor(first.step, second.step)
       if !isTooHigh && high <= mask {
@@ -112,11 +114,13 @@ struct Ranges {
     switch node.operation {
     case .not: return decides(node.a, all).map { !$0 }
     case .equal:
-      let (first, second) = (facts(of: node.a, all), facts(of: node.b, all))
+      let first = facts(of: node.a, all)
+      let second = facts(of: node.b, all)
       if first.high < second.low || second.high < first.low { return false }
       return first.isConstant && first == second ? true : nil
     case .less, .lessSigned:
-      let (first, second) = (facts(of: node.a, all), facts(of: node.b, all))
+      let first = facts(of: node.a, all)
+      let second = facts(of: node.b, all)
       let sign = UInt64(1) << UInt64(all.width(node.a) - 1)
       if node.operation == .lessSigned && (first.high >= sign || second.high >= sign) {
         if first.high < sign && second.low >= sign { return false }
@@ -137,45 +141,57 @@ struct Ranges {
   ///   the conditions of choices can contain further choices.
   mutating func learn(_ term: Term, is value: Bool, _ all: Terms, choices: Int = 3) -> Bool {
     let node = all.node(term)
+
     switch node.operation {
     case .not: return learn(node.a, is: !value, all, choices: choices)
+
     case .and where value, .or where !value:
       return learn(node.a, is: value, all, choices: choices) && learn(node.b, is: value, all, choices: choices)
+
     case .and where choices > 0, .or where choices > 0:
       return either(
         { $0.learn(node.a, is: value, all, choices: choices - 1) },
         { $0.learn(node.b, is: value, all, choices: choices - 1) })
+
     case .equal:
-      let (first, second) = (facts(of: node.a, all), facts(of: node.b, all))
+      let first = facts(of: node.a, all)
+      let second = facts(of: node.b, all)
       if value {
         return restrict(node.a, second.low, second.high, all, choices: choices)
           && restrict(node.b, first.low, first.high, all, choices: choices)
       }
       return exclude(second, from: node.a, first, all, choices) && exclude(first, from: node.b, second, all, choices)
+
     case .less: return compare(node.a, node.b, value, all, choices)
+
     case .lessSigned:
-      let (first, second) = (facts(of: node.a, all), facts(of: node.b, all))
+      let first = facts(of: node.a, all)
+      let second = facts(of: node.b, all)
       let highest = Facts.mask(all.width(node.a) - 1)
       if first.high <= highest && second.high <= highest { return compare(node.a, node.b, value, all, choices) }
       // A number with a lower bound of 0 or more is not negative.
       if value && first.high <= highest { return restrict(node.b, first.low + 1, highest, all, choices: choices) }
       if !value && second.high <= highest { return restrict(node.a, second.low, highest, all, choices: choices) }
       return true
+
     default: return true
     }
   }
 
   /// Learns what holds in both of two alternative cases. Returns false if neither case is possible.
   private mutating func either(_ first: (inout Ranges) -> Bool, _ second: (inout Ranges) -> Bool) -> Bool {
-    var (left, right) = (self, self)
-    let (canBeFirst, canBeSecond) = (first(&left), second(&right))
+    var left = self
+    var right = self
+    let canBeFirst = first(&left)
+    let canBeSecond = second(&right)
     if !canBeFirst && !canBeSecond { return false }
     self = !canBeFirst ? right : !canBeSecond ? left : left.union(right)
     return true
   }
 
   private mutating func compare(_ a: Term, _ b: Term, _ isLess: Bool, _ all: Terms, _ choices: Int) -> Bool {
-    let (first, second) = (facts(of: a, all), facts(of: b, all))
+    let first = facts(of: a, all)
+    let second = facts(of: b, all)
     if !isLess {
       return restrict(a, second.low, .max, all, choices: choices) && restrict(b, 0, first.high, all, choices: choices)
     }
@@ -211,7 +227,8 @@ struct Ranges {
     case .zeroExtend: return restrict(node.a, low, high, all, choices: choices)
     case .add:
       guard let amount = all.value(node.b) else { break }
-      let (first, last) = ((low &- amount) & mask, (min(high, mask) &- amount) & mask)
+      let first = (low &- amount) & mask
+      let last = (min(high, mask) &- amount) & mask
       if first <= last { return restrict(node.a, first, last, all, choices: choices) }
       // The range wraps around: it runs from `first` to the maximum, and then from 0 to `last`.
       let inner = facts(of: node.a, all)

@@ -212,15 +212,15 @@ private final class StateBuilder {
 
       let isCase = terms.equal(tag, terms.constant(UInt64(index), 8))
       own = own.map { zip(bytes, $0).map { terms.choose(isCase, $0, $1) } } ?? bytes
-      let isTold = { [terms] in caseTag.isSet(in: $0, terms) }
+      let hasTag = { [terms] in caseTag.isSet(in: $0, terms) }
       guard let payload else {
-        conditions.append((isCase, isTold))
+        conditions.append((isCase, hasTag))
         continue
       }
       let content = { [terms] in caseTag.payload(of: $0, size: payload.bytes.count, terms) }
-      conditions.append((isCase, { [terms] in terms.and(isTold($0), payload.matches(content($0))) }))
+      conditions.append((isCase, { [terms] in terms.and(hasTag($0), payload.matches(content($0))) }))
       if let fits = payload.fits {
-        fitting.append { [terms] in terms.or(terms.not(isTold($0)), fits(content($0))) }
+        fitting.append { [terms] in terms.or(terms.not(hasTag($0)), fits(content($0))) }
       }
     }
     payloads.reverse()

@@ -30,7 +30,8 @@ package final class SystemFormulas {
   /// Translates a second specification, sharing the terms of `other` so that one formula can refer to both.
   package init(_ system: TransitionSystem, named name: String, beside other: SystemFormulas) {
     self.system = system
-    (terms, executor) = (other.terms, other.executor)
+    terms = other.terms
+    executor = other.executor
     state = StateVariables(system.layout, named: name, like: system.initialStates[0], terms)
   }
 
@@ -157,7 +158,7 @@ package final class SystemFormulas {
     _ closure: Closure, _ arguments: [UInt64], _ memory: Memory
   ) throws(Untranslatable) -> Executor.Outcome? {
     guard let name = executor.symbols.symbol(at: UInt64(closure.code)) else {
-      throw Untranslatable(Reason.unknown("code without a name"))
+      throw Untranslatable(Reason.unknown("code without a symbol name"))
     }
     guard let function = try executor.code.function(named: name) else { throw .function(name) }
     let values = (arguments + [UInt64(closure.context)]).map { SymbolicValue.scalar(terms.constant($0, 64)) }

@@ -42,18 +42,18 @@ package struct TranslatedSystem {
 
   /// - Parameters:
   ///   - instancesPerAction: If an action has more instances than this, only an evenly spaced sample is translated.
-  ///   - mostInstances: An action is not translated if it would take the total number of instances above this limit.
+  ///   - maxInstances: An action is not translated if it would take the total number of instances above this limit.
   ///   - patience: The CPU time in seconds that translating one instance or property may take.
   ///   - isStopped: Polled regularly to find out whether to stop.
   package init(
-    _ system: TransitionSystem, _ program: ProgramCode, instancesPerAction: Int = .max, mostInstances: Int = 100_000,
+    _ system: TransitionSystem, _ program: ProgramCode, instancesPerAction: Int = .max, maxInstances: Int = 100_000,
     patience: Double = .infinity, isStopped: @escaping () -> Bool
   ) {
     formulas = SystemFormulas(system, program, isStopped: isStopped)
     formulas.executor.patience = patience
     for index in system.actions.indices {
       translate(.action(index)) { translation throws(Untranslatable) in
-        try translation.translate(action: index, atMost: instancesPerAction, mostInstances: mostInstances)
+        try translation.translate(action: index, atMost: instancesPerAction, maxInstances: maxInstances)
       }
     }
     for (index, property) in system.properties.enumerated() {
@@ -108,13 +108,14 @@ package struct TranslatedSystem {
 
   // MARK: Parts
 
-  private mutating func translate(action index: Int, atMost limit: Int, mostInstances: Int) throws(Untranslatable)
+  private mutating func translate(action index: Int, atMost limit: Int, maxInstances: Int) throws(Untranslatable)
     -> [Term]
   {
     let action = system.actions[index]
     let count = try formulas.instanceLimit(of: action)
-    guard min(count, limit) <= mostInstances - instances.count else {
-      throw Untranslatable("the actions have more than \(mostInstances) instances; give parameters fewer values")
+    guard min(count, limit) <= maxInstances - instances.count else {
+      throw Untranslatable(
+        "the actions have more than \(maxInstances) instances in total; use parameter types with fewer values")
     }
     var found: [Instance] = []
     for ordinal in stride(from: 0, to: count, by: max(1, count / limit)) {

@@ -22,14 +22,14 @@ package final class IncrementalSolver {
     } catch {
       self.error = error
     }
-    tell("(set-logic QF_BV)\n\(text.claim(axioms))")
+    send("(set-logic QF_BV)\n\(text.claim(axioms))")
   }
 
   /// Assumes a condition in all later queries.
-  package func assume(_ term: Term) { tell(text.claim(term)) }
+  package func assume(_ term: Term) { send(text.claim(term)) }
 
   /// Sends commands that have no answer.
-  private func tell(_ commands: String) {
+  private func send(_ commands: String) {
     let output = solver.evaluate(commands)
     guard output.contains("error"), error == nil else { return }
     error = SolverError("rejected an assertion: \(output.prefix { $0 != "\n" })")

@@ -9,7 +9,7 @@ struct SMTText {
   /// The definitions of a term and its subterms, except those that were written before.
   mutating func define(_ term: Term) -> String {
     var text = ""
-    for next in news(of: term) {
+    for next in undefinedParts(of: term) {
       let node = terms.node(next)
       isDefined.insert(next.number)
       if node.operation == .variable {
@@ -26,8 +26,10 @@ struct SMTText {
   ///
   /// - Parameter premise: The name of a Boolean on which the assertion is conditional.
   mutating func claim(_ term: Term, if premise: String = "true") -> String {
-    var (declarations, claim, depth) = ("", "(assert (=> \(premise) ", 1)
-    for next in news(of: term) {
+    var declarations = ""
+    var claim = "(assert (=> \(premise) "
+    var depth = 1
+    for next in undefinedParts(of: term) {
       let node = terms.node(next)
       if node.operation == .variable {
         isDefined.insert(next.number)
@@ -48,7 +50,7 @@ struct SMTText {
   }
 
   /// The parts of a term that the solver does not know yet, each after its operands.
-  private func news(of term: Term) -> [Term] {
+  private func undefinedParts(of term: Term) -> [Term] {
     var seen: Set<Int32> = []
     var stack = [term]
     while let next = stack.popLast() {
@@ -88,9 +90,11 @@ struct SMTText {
   }
 
   private func expression(_ node: Terms.Node) -> String {
-    let (a, b) = (name(node.a), node.b.number >= 0 ? name(node.b) : "")
+    let a = name(node.a)
+    let b = node.b.number >= 0 ? name(node.b) : ""
     let isLogic = node.width == 1
     let inner = terms.width(node.a)
+
     switch node.operation {
     case .constant, .variable: return ""
     case .not: return isLogic ? "(not \(a))" : "(bvnot \(a))"
@@ -106,9 +110,11 @@ struct SMTText {
     case .shiftLeft: return "(bvshl \(a) \(b))"
     case .shiftRight: return "(bvlshr \(a) \(b))"
     case .shiftRightSigned: return "(bvashr \(a) \(b))"
+
     case .extract:
       let text = "((_ extract \(Int(node.value) + Int(node.width) - 1) \(node.value)) \(a))"
       return isLogic ? "(= \(text) #b1)" : text
+
     case .zeroExtend: return "((_ zero_extend \(Int(node.width) - inner)) \(bits(node.a)))"
     case .signExtend: return "((_ sign_extend \(Int(node.width) - inner)) \(bits(node.a)))"
     case .concatenate: return "(concat \(bits(node.b)) \(bits(node.a)))"

@@ -5,6 +5,7 @@ package struct SolverError: Error {
 
   /// - Parameter event: What Z3 did, without a subject: `rejected an option`.
   package init(_ event: String) {
-    message = "Z3 \(SolverLibrary.version ?? "") \(event). Set DISTCHECK_Z3 to the library of another version of Z3."
+    let version = SolverLibrary.version ?? ""
+    message = "Z3 \(version) \(event). To use another version of Z3, set DISTCHECK_Z3 to its library file."
   }
 }

@@ -17,7 +17,7 @@ public enum SolverLibrary {
 
   /// The error message for a proof that cannot find a solver.
   package static var absence: String {
-    problem ?? "proofs need the library of Z3; install the package libz3-4, or libz3-dev"
+    problem ?? "proofs need the Z3 library, which was not found; install the package libz3-4 or libz3-dev"
   }
 
   /// Whether Z3 has crashed in this process. After a crash, it answers no more queries in that proof.
@@ -31,7 +31,10 @@ public enum SolverLibrary {
         UnsafeMutablePointer<UInt32>
       ) -> Void
     guard let handle, let function = dlsym(handle, "Z3_get_version") else { return nil }
-    var (major, minor, build, revision): (UInt32, UInt32, UInt32, UInt32) = (0, 0, 0, 0)
+    var major: UInt32 = 0
+    var minor: UInt32 = 0
+    var build: UInt32 = 0
+    var revision: UInt32 = 0
     unsafeBitCast(function, to: GetVersion.self)(&major, &minor, &build, &revision)
     return "\(major).\(minor).\(build)"
   }
@@ -58,7 +61,7 @@ public enum SolverLibrary {
     }
     guard dlsym(handle, "Z3_eval_smtlib2_string") != nil else {
       dlclose(handle)
-      return (nil, "is not the library of Z3 in version 4.8 or later")
+      return (nil, "is not a Z3 library, or is older than version 4.8")
     }
     return (handle, nil)
   }

@@ -29,7 +29,8 @@ final class SolverThread {
   ///   - evaluate: Runs on the solver's thread, one call at a time.
   ///   - interrupt: Runs on the thread that waits for the answer.
   init(evaluate: @escaping (String) -> String, interrupt: @escaping () -> Void) {
-    (self.evaluate, self.interrupt) = (evaluate, interrupt)
+    self.evaluate = evaluate
+    self.interrupt = interrupt
     SystemThread { [self] in work() }.detach()
   }
 

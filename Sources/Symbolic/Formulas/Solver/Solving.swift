@@ -7,7 +7,7 @@ package final class Solving {
   /// The queries in SMT-LIB, for checking with another solver. Nil unless a transcript was requested.
   package private(set) var transcript: String?
   package private(set) var queryCount = 0
-  private var hasLostTrack = false
+  private var hasSolverError = false
 
   /// - Parameter milliseconds: The time limit of one query.
   package init(_ terms: Terms, _ solver: Z3, milliseconds: Int, keepsTranscript: Bool) {
@@ -18,27 +18,27 @@ package final class Solving {
     if keepsTranscript { transcript = "(set-logic QF_BV)\n" }
     // Only queries have a time limit. If a `push` timed out, the assertions after it would become permanent
     // assumptions.
-    tell("(set-logic QF_BV)\n")
+    send("(set-logic QF_BV)\n")
   }
 
-  private func say(_ commands: String) {
+  private func sendAndRecord(_ commands: String) {
     transcript?.append(commands)
-    tell(commands)
+    send(commands)
   }
 
   /// Sends commands without an answer. After an error the assertions are unknown, so nothing can be proved.
-  private func tell(_ commands: String) {
-    if solver.evaluate(commands).contains("error") { hasLostTrack = true }
+  private func send(_ commands: String) {
+    if solver.evaluate(commands).contains("error") { hasSolverError = true }
   }
 
   /// Checks whether the current assertions are satisfiable.
   private func ask(milliseconds: Int) -> SolverAnswer {
-    hasLostTrack ? .unknown : solver.answer(to: SMTText.check(milliseconds: milliseconds), text)
+    hasSolverError ? .unknown : solver.answer(to: SMTText.check(milliseconds: milliseconds), text)
   }
 
   /// Assumes a condition in all later queries.
   package func assume(_ term: Term) {
-    say("\(text.define(term))(assert \(text.name(term)))\n")
+    sendAndRecord("\(text.define(term))(assert \(text.name(term)))\n")
   }
 
   /// Checks whether all the assertions can be true at once.
@@ -60,8 +60,8 @@ package final class Solving {
     commands += "(push)\n"
     for assertion in assertions { commands += "(assert \(text.name(assertion)))\n" }
 
-    say(commands)
-    defer { say("(pop)\n") }
+    sendAndRecord(commands)
+    defer { sendAndRecord("(pop)\n") }
     let answer = ask(milliseconds: milliseconds)
     // SMT-LIB states the expected answer before the query.
     transcript?.append("(set-info :status \(answer.status))\n(check-sat)\n")
@@ -75,11 +75,12 @@ package final class Solving {
   /// "Simplifying and Isolating Failure-Inducing Input", 2002.)
   private func simplest(_ values: [UInt64], _ assertions: [Term], _ tests: [Term]) -> [UInt64] {
     let end = ContinuousClock.now + .milliseconds(milliseconds / 5)
-    var (values, accepted) = (values, assertions)
+    var values = values
+    var accepted = assertions
     var groups = tests.isEmpty ? [] : [tests[...]]
     while let group = groups.popLast(), ContinuousClock.now < end, !solver.isStopped() {
       let asserted = (accepted + group).map { "(assert \(text.name($0)))\n" }.joined()
-      tell("(pop)\n(push)\n\(asserted)")
+      send("(pop)\n(push)\n\(asserted)")
       if case .possible(let found) = ask(milliseconds: milliseconds / 20) {
         accepted += group
         values = found

@@ -68,14 +68,16 @@ package final class ColumnEvaluation {
         node.forEachPart { part in
           guard lastUses[Int(part.number)] == term.number else { return }
           lastUses[Int(part.number)] = -1
-          let (operation, width) = (terms.node(part).operation, terms.width(part))
+          let operation = terms.node(part).operation
+          let width = terms.width(part)
           if operation == .constant || operation == .variable { return }
           free[Self.bytes(width), default: []].append(columns[Int(part.number)])
         }
       }
     }
 
-    (self.steps, self.variables) = (steps, variables)
+    self.steps = steps
+    self.variables = variables
     offsets = Dictionary(roots.map { ($0.number, columns[Int($0.number)]) }, uniquingKeysWith: { first, _ in first })
     memory = .allocate(byteCount: max(1, Int(size)) * Self.height, alignment: 64)
     memory.initializeMemory(as: UInt8.self, repeating: 0, count: Int(size) * Self.height)
@@ -155,7 +157,9 @@ package final class ColumnEvaluation {
   private typealias Word = FixedWidthInteger & UnsignedInteger
 
   private func calculate<T: Word>(_ step: Step, _: T.Type) {
-    let (target, a, b) = (column(step.target, T.self), column(step.a, T.self), column(step.b, T.self))
+    let target = column(step.target, T.self)
+    let a = column(step.a, T.self)
+    let b = column(step.b, T.self)
     let mask = T(truncatingIfNeeded: Facts.mask(Int(step.width)))
     switch step.operation {
     case .and: for row in 0..<Self.height { target[row] = a[row] & b[row] }
@@ -165,7 +169,8 @@ package final class ColumnEvaluation {
     case .add: for row in 0..<Self.height { target[row] = (a[row] &+ b[row]) & mask }
     case .multiply: for row in 0..<Self.height { target[row] = (a[row] &* b[row]) & mask }
     case .choose:
-      let (test, c) = (column(step.a, UInt8.self), column(step.c, T.self))
+      let test = column(step.a, UInt8.self)
+      let c = column(step.c, T.self)
       for row in 0..<Self.height {
         // A mask of all ones if the condition is true, and zero otherwise. This avoids a branch.
         let isFirst = 0 &- T(truncatingIfNeeded: test[row])
@@ -182,7 +187,9 @@ package final class ColumnEvaluation {
   }
 
   private func compare<T: Word>(_ step: Step, _: T.Type) {
-    let (target, a, b) = (column(step.target, UInt8.self), column(step.a, T.self), column(step.b, T.self))
+    let target = column(step.target, UInt8.self)
+    let a = column(step.a, T.self)
+    let b = column(step.b, T.self)
     switch step.operation {
     case .equal: for row in 0..<Self.height { target[row] = a[row] == b[row] ? 1 : 0 }
     case .less: for row in 0..<Self.height { target[row] = a[row] < b[row] ? 1 : 0 }
@@ -210,7 +217,8 @@ package final class ColumnEvaluation {
   }
 
   private func convert<From: Word, To: Word>(_ step: Step, _: From.Type, to _: To.Type) {
-    let (target, source) = (column(step.target, To.self), column(step.a, From.self))
+    let target = column(step.target, To.self)
+    let source = column(step.a, From.self)
     let mask = To(truncatingIfNeeded: Facts.mask(Int(step.width)))
     switch step.operation {
     case .extract:
@@ -225,7 +233,8 @@ package final class ColumnEvaluation {
 
   /// Stores the second operand in the bits above the first.
   private func join<From: Word, To: Word>(_ step: Step, _: From.Type, to _: To.Type) {
-    let (target, source) = (column(step.target, To.self), column(step.b, From.self))
+    let target = column(step.target, To.self)
+    let source = column(step.b, From.self)
     let shift = To(truncatingIfNeeded: step.inner)
     for row in 0..<Self.height { target[row] |= To(truncatingIfNeeded: source[row]) &<< shift }
   }

@@ -94,10 +94,13 @@ extension Terms {
     case .multiply: return a &* b
     case .unsignedDivide: return b == 0 ? 0 : a / b
     case .unsignedRemainder: return b == 0 ? a : a % b
+
     case .signedDivide, .signedRemainder:
-      let (left, right) = (signed(a, width), signed(b, width))
+      let left = signed(a, width)
+      let right = signed(b, width)
       if right == 0 || right == -1 { return operation == .signedDivide ? 0 &- a : 0 }
       return UInt64(bitPattern: operation == .signedDivide ? left / right : left % right)
+
     case .shiftLeft: return b >= UInt64(width) ? 0 : a << b
     case .shiftRight: return b >= UInt64(width) ? 0 : a >> b
     case .shiftRightSigned: return UInt64(bitPattern: signed(a, width) >> Int64(min(b, 63)))

@@ -56,8 +56,13 @@ package struct Facts: Equatable {
   }
 
   static func divisor(_ a: UInt64, _ b: UInt64) -> UInt64 {
-    var (a, b) = (a, b)
-    while b != 0 { (a, b) = (b, a % b) }
+    var a = a
+    var b = b
+    while b != 0 {
+      let remainder = a % b
+      a = b
+      b = remainder
+    }
     return a
   }
 }

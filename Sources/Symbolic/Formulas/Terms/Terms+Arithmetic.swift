@@ -14,7 +14,8 @@ extension Terms {
       if let pushed = distribute(over: a, { add($0, b) }) { return pushed }
     }
 
-    let (first, second) = (facts(of: a), facts(of: b))
+    let first = facts(of: a)
+    let second = facts(of: b)
     let mask = Facts.mask(width)
     // Adding a large constant is a subtraction. It has a range if all values wrap around.
     if let second = value(b), second > mask / 2, (first.low &+ second) & mask <= first.high {
@@ -47,7 +48,8 @@ extension Terms {
       if factor == 1 { return a }
       if let pushed = distribute(over: a, { multiply($0, b) }) { return pushed }
     }
-    let (first, second) = (facts(of: a), facts(of: b))
+    let first = facts(of: a)
+    let second = facts(of: b)
     let (high, overflows) = first.high.multipliedReportingOverflow(by: second.high)
     if overflows || high > Facts.mask(width) { return make(.multiply, a, b, width: width, facts: .any(width: width)) }
     let step: UInt64 = value(b).map { max(1, first.step * $0) } ?? 1
@@ -69,7 +71,8 @@ extension Terms {
       if let pushed = distribute(over: a, { divide(operation, $0, b) }) { return pushed }
     }
 
-    let (first, second) = (facts(of: a), facts(of: b))
+    let first = facts(of: a)
+    let second = facts(of: b)
     var found = Facts.any(width: width)
     if operation == .unsignedDivide {
       found = .range(second.high == 0 ? 0 : first.low / second.high, first.high / max(1, second.low))
@@ -147,7 +150,7 @@ extension Terms {
     if firstBit == 0 && width == whole { return a }
     if firstBit >= whole { return constant(0, width) }
     if node.b.number < 0 { return extract(a, node, firstBit, width) }
-    return remembering(Rewriting(operation: .extract, term: a, argument: UInt64(firstBit << 8 | width))) {
+    return memoized(Rewriting(operation: .extract, term: a, argument: UInt64(firstBit << 8 | width))) {
       extract(a, node, firstBit, width)
     }
   }
@@ -221,7 +224,8 @@ extension Terms {
 
   /// Concatenates two terms, with `high` in the upper bits.
   package func concatenate(_ low: Term, _ high: Term) -> Term {
-    let (bits, above) = (width(low), width(high))
+    let bits = width(low)
+    let above = width(high)
     let width = bits + above
     if value(high) == 0 { return zeroExtend(low, to: width) }
     if let first = value(low), let second = value(high) { return constant(first | second << UInt64(bits), width) }
@@ -230,7 +234,8 @@ extension Terms {
     {
       return extract(node(low).a, from: Int(node(low).value), width: width)
     }
-    let (first, second) = (facts(of: low), facts(of: high))
+    let first = facts(of: low)
+    let second = facts(of: high)
     var found = Facts.range(first.low | second.low << UInt64(bits), first.high | second.high << UInt64(bits))
     found.bits = first.bits | second.bits << UInt64(bits)
     found.ones = first.ones + second.ones

@@ -7,13 +7,14 @@ extension Terms {
     if let value = value(a) { return constant(~value, width) }
     if node.operation == .not { return node.a }
     if width == 1, node.operation == .choose {
-      return remembering(Rewriting(operation: .not, term: a)) { choose(node.a, not(node.b), not(node.c)) }
+      return memoized(Rewriting(operation: .not, term: a)) { choose(node.a, not(node.b), not(node.c)) }
     }
     return make(.not, a, width: width, facts: .any(width: width))
   }
 
-  @usableFromInline package func and(_ a: Term, _ b: Term) -> Term {
-    let (a, b) = (min(a, b), max(a, b))
+  @usableFromInline package func and(_ left: Term, _ right: Term) -> Term {
+    let a = min(left, right)
+    let b = max(left, right)
     let width = width(a)
     if a == b { return a }
 
@@ -37,7 +38,8 @@ extension Terms {
       for (x, y) in [(a, b), (b, a)] where node(x).operation == .or && (node(x).a == y || node(x).b == y) { return y }
     }
 
-    let (first, second) = (facts(of: a), facts(of: b))
+    let first = facts(of: a)
+    let second = facts(of: b)
     var found = Facts.range(0, min(first.high, second.high))
     found.bits = first.bits & second.bits
     found.ones = min(first.ones, second.ones)
@@ -52,8 +54,9 @@ extension Terms {
     return make(.and, a, b, width: width, facts: found)
   }
 
-  @usableFromInline package func or(_ a: Term, _ b: Term) -> Term {
-    let (a, b) = (min(a, b), max(a, b))
+  @usableFromInline package func or(_ left: Term, _ right: Term) -> Term {
+    let a = min(left, right)
+    let b = max(left, right)
     let width = width(a)
     if a == b { return a }
 
@@ -71,7 +74,8 @@ extension Terms {
       for (x, y) in [(a, b), (b, a)] where node(x).operation == .and && (node(x).a == y || node(x).b == y) { return y }
     }
 
-    let (first, second) = (facts(of: a), facts(of: b))
+    let first = facts(of: a)
+    let second = facts(of: b)
     let bits = first.bits | second.bits
     var found = Facts.range(max(first.low, second.low), max(bits, max(first.low, second.low)))
     found.bits = bits
@@ -82,8 +86,9 @@ extension Terms {
   @inlinable package func all(_ truths: some Sequence<Term>) -> Term { truths.reduce(isTrue) { and($0, $1) } }
   @inlinable package func any(_ truths: some Sequence<Term>) -> Term { truths.reduce(isFalse) { or($0, $1) } }
 
-  func xor(_ a: Term, _ b: Term) -> Term {
-    let (a, b) = (min(a, b), max(a, b))
+  func xor(_ left: Term, _ right: Term) -> Term {
+    let a = min(left, right)
+    let b = max(left, right)
     let width = width(a)
     if a == b { return constant(0, width) }
     for (constant, other) in [(a, b), (b, a)] {
@@ -136,8 +141,9 @@ extension Terms {
 
   // MARK: Comparisons
 
-  package func equal(_ a: Term, _ b: Term) -> Term {
-    let (a, b) = (min(a, b), max(a, b))
+  package func equal(_ left: Term, _ right: Term) -> Term {
+    let a = min(left, right)
+    let b = max(left, right)
     if a == b { return isTrue }
     let width = width(a)
     if let first = value(a), let second = value(b) { return boolean(first == second) }
@@ -147,7 +153,8 @@ extension Terms {
       if width == 1 { return value == 1 ? other : not(other) }
       if let simpler = equal(other, to: value, width) { return simpler }
     }
-    let (first, second) = (facts(of: a), facts(of: b))
+    let first = facts(of: a)
+    let second = facts(of: b)
     if first.high < second.low || second.high < first.low { return isFalse }
     if width == 1 { return not(xor(a, b)) }
     return make(.equal, a, b, width: 1, facts: .any(width: 1))
@@ -155,20 +162,25 @@ extension Terms {
 
   private func equal(_ term: Term, to value: UInt64, _ width: Int) -> Term? {
     let node = node(term)
+
     switch node.operation {
     case .choose:
       guard self.value(node.b) != nil || self.value(node.c) != nil else { return nil }
       return choose(node.a, equal(node.b, constant(value, width)), equal(node.c, constant(value, width)))
+
     case .zeroExtend: return equal(node.a, constant(value, self.width(node.a)))
     case .not: return equal(node.a, constant(~value, width))
+
     case .add:
       if let second = self.value(node.b) { return equal(node.a, constant(value &- second, width)) }
       if let first = self.value(node.a) { return equal(node.b, constant(value &- first, width)) }
       return nil
+
     case .xor:
       if let second = self.value(node.b) { return equal(node.a, constant(value ^ second, width)) }
       if let first = self.value(node.a) { return equal(node.b, constant(value ^ first, width)) }
       return nil
+
     case .multiply:
       for (factor, other) in [(node.a, node.b), (node.b, node.a)] {
         guard let factor = self.value(factor), factor > 0 else { continue }
@@ -177,20 +189,24 @@ extension Terms {
         return value % factor == 0 ? equal(other, constant(value / factor, width)) : isFalse
       }
       return nil
+
     case .shiftLeft:
       guard let shift = self.value(node.b), shift < 64 else { return nil }
       guard facts(of: node.a).high <= Facts.mask(width) >> shift else { return nil }
       return value & ((1 << shift) - 1) == 0 ? equal(node.a, constant(value >> shift, width)) : isFalse
+
     case .concatenate:
       let low = self.width(node.a)
       return and(
         equal(node.a, constant(value, low)), equal(node.b, constant(value >> UInt64(low), width - low)))
+
     default: return nil
     }
   }
 
   package func less(_ a: Term, _ b: Term) -> Term {
-    let (first, second) = (facts(of: a), facts(of: b))
+    let first = facts(of: a)
+    let second = facts(of: b)
     if first.high < second.low { return isTrue }
     if first.low >= second.high { return isFalse }
 
@@ -221,8 +237,10 @@ extension Terms {
     let width = width(a)
     if width == 1 { return and(a, not(b)) }
     let sign = UInt64(1) << UInt64(width - 1)
-    let (first, second) = (facts(of: a), facts(of: b))
-    let (isFirstNegative, isSecondNegative) = (first.low >= sign, second.low >= sign)
+    let first = facts(of: a)
+    let second = facts(of: b)
+    let isFirstNegative = first.low >= sign
+    let isSecondNegative = second.low >= sign
     if first.high < sign && second.high < sign || isFirstNegative && isSecondNegative { return less(a, b) }
     if first.high < sign && isSecondNegative { return isFalse }
     if isFirstNegative && second.high < sign { return isTrue }
@@ -235,7 +253,8 @@ extension Terms {
   /// bytes are compared as a little-endian integer.
   func order(_ first: [Term], _ second: [Term]) -> (isLess: Term, isEqual: Term) {
     let pairs = zip(first, second)
-    var (isLess, isEqual) = (isFalse, isTrue)
+    var isLess = isFalse
+    var isEqual = isTrue
     for (left, right) in first.count <= 8 ? pairs.reversed() : Array(pairs) {
       isLess = or(isLess, and(isEqual, less(left, right)))
       isEqual = and(isEqual, equal(left, right))

@@ -77,7 +77,7 @@ package final class Terms {
     var argument: UInt64 = 0
   }
 
-  func remembering(_ rewriting: Rewriting, _ body: () -> Term) -> Term {
+  func memoized(_ rewriting: Rewriting, _ body: () -> Term) -> Term {
     if let known = rewritten[rewriting] { return known }
     let result = body()
     rewritten[rewriting] = result

@@ -74,11 +74,11 @@ struct Comparison {
     evaluation.run()
 
     for (row, state) in states.enumerated() {
-      if isOrdered[row] == 0 { note("a list is not in the order of its elements", state) }
+      if isOrdered[row] == 0 { note("the elements of a container are not sorted", state) }
       for (action, limit) in translation.instanceLimits {
         let action = system.actions[action]
         if (try? code.instanceCount(of: action, in: state)) ?? 0 > limit {
-          note("\(action.name) has more instances", state)
+          note("\(action.name) has more instances than its formulas cover", state)
         }
       }
       for group in groups {
@@ -143,6 +143,8 @@ struct Comparison {
   private func value(of state: [UInt64]) -> Value { system.layout.value(at: state) }
 
   private mutating func note(_ difference: String, _ state: [UInt64]) {
-    if differences.count < 10 { differences.append("\(difference) in \(value(of: state))") }
+    if differences.count < 10 {
+      differences.append("in the compiled code, \(difference) in the state \(value(of: state))")
+    }
   }
 }

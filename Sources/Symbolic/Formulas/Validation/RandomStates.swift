@@ -40,7 +40,8 @@ package struct RandomStates {
       for number in values.indices {
         if random.below(2) == 0 { values[number] = others[number] }
         if random.fraction() < change {
-          let (low, high) = (ranges[number].low, ranges[number].high)
+          let low = ranges[number].low
+          let high = ranges[number].high
           values[number] = high - low == .max ? random.next() : low + random.next() % (high - low + 1)
           // A wide random number is rarely small, so favour small values explicitly.
           if high > 64, random.below(2) == 0 { values[number] = max(low, values[number] % 8) }

@@ -9,7 +9,8 @@ struct Witnesses {
 
   /// - Parameter known: States that are compared anyway.
   init(_ translation: TranslatedSystem, besides known: [[UInt64]]) {
-    let (formulas, terms) = (translation.formulas, translation.terms)
+    let formulas = translation.formulas
+    let terms = translation.terms
     var open = Set(translation.branches.flatMap(\.conditions))
     Self.remove(from: &open, takenIn: known.map(formulas.values), terms)
 

@@ -36,7 +36,8 @@ struct Atom {
 
   func negated(_ terms: Terms) -> Atom {
     var result = self
-    (result.text, result.negation) = (negation, text)
+    result.text = negation
+    result.negation = text
     result.term = { terms.not(term($0, $1)) }
     return result
   }

@@ -8,5 +8,8 @@ package struct Generality {
   /// proof for all sizes.
   package var onlySuggests: Bool = false
 
-  package init(rejected: [String], hasRing: Bool) { (self.rejected, self.hasRing) = (Set(rejected), hasRing) }
+  package init(rejected: [String], hasRing: Bool) {
+    self.rejected = Set(rejected)
+    self.hasRing = hasRing
+  }
 }

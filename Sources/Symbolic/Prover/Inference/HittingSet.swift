@@ -31,7 +31,9 @@ final class HittingSet {
   private var steps = 0
 
   init(target: [UInt64], rows: Rows, costs: [Int], excluded: [Int] = []) {
-    (self.target, self.rows, self.costs) = (target, rows, costs)
+    self.target = target
+    self.rows = rows
+    self.costs = costs
     var cheap = [UInt64](repeating: 0, count: rows.width)
     for (position, cost) in costs.enumerated() where cost == 1 { cheap[position >> 6] |= 1 << UInt64(position & 63) }
     self.cheap = cheap
@@ -52,7 +54,9 @@ final class HittingSet {
 
   private func nearestRow(missedBy positions: [Int]) -> Int? {
     var best: (start: Int, distance: Int)?
-    let (words, target, width) = (rows.words, target, rows.width)
+    let words = rows.words
+    let target = target
+    let width = rows.width
     for start in stride(from: 0, to: words.count, by: width) {
       if positions.contains(where: { (words[start + $0 >> 6] ^ target[$0 >> 6]) &>> UInt64($0) & 1 == 1 }) { continue }
       var distance = 0
@@ -74,7 +78,8 @@ final class HittingSet {
       return nil
     }
 
-    let (differences, width) = (differences, rows.width)
+    let differences = differences
+    let width = rows.width
     // First try to hit all the remaining rows with a single position.
     for word in 0..<width {
       var common = allowed[word] & (budget == 1 ? cheap[word] : .max)

@@ -34,7 +34,9 @@ final class Inference {
   private var supports: [Term: Set<Term>] = [:]
 
   init(_ relation: TransitionRelation, _ phrases: Phrases, _ samples: Samples, goals: [Induction.Claim]) {
-    (self.relation, self.samples, self.goals) = (relation, samples, goals)
+    self.relation = relation
+    self.samples = samples
+    self.goals = goals
     vocabulary = Vocabulary(phrases)
   }
 
@@ -59,7 +61,7 @@ final class Inference {
     }()
 
     while let target = needed().open {
-      relation.progress("looking for invariants: \(lemmas.count) lemmas, \(relation.solver.queryCount) queries")
+      relation.progress("looking for invariants (lemmas: \(lemmas.count), SMT queries: \(relation.solver.queryCount))")
       let answer = relation.isStopped() ? .unknown : ask(breaking: target, assuming: lemmas)
       if answer.isImpossible { continue }
       guard case .possible(let model) = answer else { return .stopped }
@@ -105,7 +107,9 @@ final class Inference {
 
   /// The lemmas that the goals depend on, and the first goal or needed lemma that has not been proved yet.
   private func needed() -> (lemmas: [Lemma], open: Term?) {
-    var (found, targets, index) = ([Lemma](), goals.map(\.next), 0)
+    var found = [Lemma]()
+    var targets = goals.map(\.next)
+    var index = 0
     while index < targets.count {
       guard let support = supports[targets[index]] else { return (found, targets[index]) }
       for lemma in lemmas where support.contains(lemma.value) && !found.contains(where: { $0.value == lemma.value }) {

@@ -24,7 +24,8 @@ struct Lemma {
       (vocabulary.atoms[literal.atom], literal.variables.map { used.firstIndex(of: $0)! }, literal.isPositive)
     }
 
-    let (names, terms) = (vocabulary.names(of: sorts), vocabulary.terms)
+    let names = vocabulary.names(of: sorts)
+    let terms = vocabulary.terms
     let body = clause.map { atom, holes, isPositive in (isPositive ? atom.text : atom.negation)(holes.map { names[$0] })
     }
     text = zip(sorts, names).reversed().reduce(body.joined(separator: " || ")) {
@@ -43,14 +44,16 @@ struct Lemma {
             })
         })
     }
-    (value, next) = (term(relation.state.bytes), term(relation.next.bytes))
+    value = term(relation.state.bytes)
+    next = term(relation.next.bytes)
   }
 
   private static let quantifier = ".all.allSatisfy { "
 
   /// Parses a lemma that was found for a model of another size. Fails if this model's vocabulary cannot express it.
   init?(_ text: String, _ vocabulary: Vocabulary, _ relation: TransitionRelation) {
-    var (rest, variables) = (Substring(text), [Int]())
+    var rest = Substring(text)
+    var variables: [Int] = []
     while let sort = vocabulary.sorts.firstIndex(where: { rest.hasPrefix($0.name + Self.quantifier) }),
       let end = rest.firstRange(of: " in ")
     {
@@ -68,7 +71,8 @@ struct Lemma {
       }
     }
 
-    var (literals, pending) = ([Literal](), "")
+    var literals: [Literal] = []
+    var pending = ""
     // An atom can contain its own `||` inside brackets, so join pieces until they form a known literal.
     for piece in rest.split(separator: " || ") {
       pending += (pending.isEmpty ? "" : " || ") + piece

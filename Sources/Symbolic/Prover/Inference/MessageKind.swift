@@ -15,8 +15,8 @@ struct MessageKind {
   private var conditions: [String] = []
 
   /// A lemma has at most four variables, and an atom can bind one more.
-  private static let mostHoles: Int = 5
-  private static let mostKinds: Int = 32
+  private static let maxHoles: Int = 5
+  private static let maxKinds: Int = 32
 
   /// - Parameter sort: The sort of a field, if lemmas can quantify over it.
   static func all(of message: Layout, hiding hidden: Set<Substring>, _ terms: Terms, sort: (Layout) -> Int?)
@@ -29,7 +29,7 @@ struct MessageKind {
       zip(fields, texts).filter { !hidden.contains($0.0.name[...]) }.reduce(kinds) { kinds, part in
         let bytes = part.0.offset..<part.0.offset + part.0.layout.size
         let finer = kinds.flatMap { refine($0, part.0.layout, part.1) { Array(read($0)[bytes]) } }
-        return finer.count <= mostKinds ? finer : kinds
+        return finer.count <= maxKinds ? finer : kinds
       }
     }
 
@@ -40,17 +40,20 @@ struct MessageKind {
           kind.only("\(text) == \(name)") { terms.equal(read($0)[0], terms.constant(UInt64(ordinal), 8)) }
         }
       }
+
       switch layout.kind {
       case .ordinal:
-        guard kind.holes.count < mostHoles, let sort = sort(layout) else { return [kind] }
+        guard kind.holes.count < maxHoles, let sort = sort(layout) else { return [kind] }
         var finer = kind
         finer.conditions.append("\(text) == §\(kind.holes.count)§")
         finer.holes.append(sort)
         finer.fields.append(read)
         return [finer]
+
       case .record, .packet:
         let texts = layout.storedFields.enumerated().map { "\(text).\($1.name.isEmpty ? "\($0)" : $1.name)" }
         return refine([kind], layout.storedFields, texts, read)
+
       case .enumeration(let enumeration):
         return zip(enumeration.cases, CaseTag.all(of: enumeration, size: layout.size)).flatMap { own, tag in
           let parts =
@@ -64,6 +67,7 @@ struct MessageKind {
           return refine([finer], parts, names) { tag.payload(of: read($0), size: own.payload?.size ?? 0, terms) }
             .map { names.reduce($0) { $0.inlining($1) } }
         }
+
       default: return [kind]
       }
     }

@@ -61,8 +61,10 @@ extension Phrases {
       let number = terms.number(of: bytes)
       return terms.equal(number, terms.constant(value, terms.width(number)))
     }
-    (atom.cost, atom.kind) = (cost, cost == 1 ? .plain : .arithmetic)
-    (atom.text, atom.negation) = ({ "\(phrase.text($0)) == \(constant)" }, { "\(phrase.text($0)) != \(constant)" })
+    atom.cost = cost
+    atom.kind = cost == 1 ? .plain : .arithmetic
+    atom.text = { "\(phrase.text($0)) == \(constant)" }
+    atom.negation = { "\(phrase.text($0)) != \(constant)" }
     return atom
   }
 
@@ -139,7 +141,8 @@ extension Phrases {
     let count = { [terms] (bytes: [Term]) in terms.number(of: Array(bytes[list.countOffset...].prefix(2))) }
     let isEmpty = test(phrase, { _ in ".isEmpty" }) { [terms] in terms.equal(count($1), terms.constant(0, 16)) }
     guard list.isOrdered, case .ordinal = list.element.kind, let sort = sort(of: list.element) else { return [isEmpty] }
-    let (hole, values) = (phrase.holes.count, sorts[sort].values)
+    let hole = phrase.holes.count
+    let values = sorts[sort].values
     let contains = test(phrase, element: sort, { ".contains(\($0[hole]))" }) { [terms] holes, bytes in
       terms.any(
         (0..<list.capacity).map { index in
@@ -156,12 +159,14 @@ extension Phrases {
       var atom = test(phrase, { _ in "" }) { [terms] in tag.isSet(in: $1, terms) }
       if enumeration.isOptional {
         guard enumCase.payload == nil else { return nil }
-        (atom.text, atom.negation) = ({ "\(phrase.text($0)) == nil" }, { "\(phrase.text($0)) != nil" })
+        atom.text = { "\(phrase.text($0)) == nil" }
+        atom.negation = { "\(phrase.text($0)) != nil" }
       } else {
         let text = { (names: [String]) in
           "{ if case .\(enumCase.name) = \(phrase.text(names)) { true } else { false } }()"
         }
-        (atom.text, atom.negation) = ({ "(\(text($0)))" }, { "!(\(text($0)))" })
+        atom.text = { "(\(text($0)))" }
+        atom.negation = { "!(\(text($0)))" }
       }
       return atom
     }
@@ -196,7 +201,8 @@ extension Phrases {
       holes: first.holes + second.holes, cost: cost, kind: first.isNumber && cost > 1 ? .arithmetic : .plain,
       text: { both($0).0 }, negation: { both($0).1 },
       term: { [terms] holes, state in
-        let (one, other) = (first.value(holes, state), second.value(Array(holes[split...]), state))
+        let one = first.value(holes, state)
+        let other = second.value(Array(holes[split...]), state)
         let result = holds(first.number(one.bytes, terms), second.number(other.bytes, terms))
         let areAbsent = terms.all([terms.boolean(isTrueOfNil), terms.not(one.isPresent), terms.not(other.isPresent)])
         return terms.or(terms.all([one.isPresent, other.isPresent, result]), areAbsent)
@@ -267,8 +273,9 @@ extension Phrases {
       relation(
         a, b, cost: cost,
         { one, other in
-          let (one, other) = isSameType ? (one, other) : (asInt(a, one), asInt(b, other))
-          return ("\(one) \(symbols.0) \(other)", "\(one) \(symbols.1) \(other)")
+          let left = isSameType ? one : asInt(a, one)
+          let right = isSameType ? other : asInt(b, other)
+          return ("\(left) \(symbols.0) \(right)", "\(left) \(symbols.1) \(right)")
         }, isTrueOfNil: true, holds)
     }
 

@@ -28,7 +28,8 @@ struct Phrase {
 
   func part(_ suffix: String, _ layout: Layout, at offset: Int) -> Phrase {
     var part = self
-    (part.layout, part.chaining) = (layout, "")
+    part.layout = layout
+    part.chaining = ""
     part.text = { "\(text($0))\(chaining)\(suffix)" }
     part.value = { holes, state in
       let (isPresent, bytes) = value(holes, state)
@@ -49,7 +50,9 @@ struct Phrases {
   let generality: Generality?
 
   init(_ layout: Layout, _ source: SourceText, _ terms: Terms, _ generality: Generality? = nil) {
-    (self.terms, self.source, self.generality) = (terms, source, generality)
+    self.terms = terms
+    self.source = source
+    self.generality = generality
     add(Phrase(layout: layout, text: { _ in "s" }, value: { (terms.isTrue, $1) }))
   }
 
@@ -73,7 +76,7 @@ struct Phrases {
 
   /// Whether majorities are meaningful for a type. A majority of two values only says that both are present.
   func hasQuorums(_ layout: Layout) -> Bool {
-    guard let count = layout.identity?.count, source.speaksOfQuorums else { return false }
+    guard let count = layout.identity?.count, source.mentionsQuorums else { return false }
     return count > 2 || sorts.allSatisfy { $0.layout.identity?.count ?? 0 <= 2 }
   }
 
@@ -140,7 +143,9 @@ struct Phrases {
 
   private func entry(of map: Phrase, _ element: Layout, _ sort: Int) -> Phrase {
     var entry = map
-    (entry.layout, entry.chaining, entry.holes) = (element, "", map.holes + [sort])
+    entry.layout = element
+    entry.chaining = ""
+    entry.holes = map.holes + [sort]
     let hole = map.holes.count
     entry.text = { "\(map.text($0))\(map.chaining)[\($0[hole])]" }
     entry.value = { holes, state in
@@ -155,7 +160,9 @@ struct Phrases {
     var phrase = links
     let truths = Layout(typeName: "Bool", size: 1, stride: 1, kind: .ordinal([.boolean(false), .boolean(true)]))
     let hole = links.holes.count
-    (phrase.layout, phrase.chaining, phrase.holes) = (truths, "", links.holes + [sort, sort])
+    phrase.layout = truths
+    phrase.chaining = ""
+    phrase.holes = links.holes + [sort, sort]
     phrase.text = { "\(links.text($0))\(links.chaining).connects(\($0[hole]), \($0[hole + 1]))" }
     phrase.value = { [terms] holes, state in
       let (isPresent, bytes) = links.value(holes, state)
@@ -169,7 +176,9 @@ struct Phrases {
     let index = enumeration.cases.firstIndex { $0.payload != nil }!
     let tags = CaseTag.all(of: enumeration, size: optional.layout.size)
     var payload = optional
-    (payload.layout, payload.isOptional, payload.chaining) = (enumeration.cases[index].payload!, true, "?")
+    payload.layout = enumeration.cases[index].payload!
+    payload.isOptional = true
+    payload.chaining = "?"
     let size = payload.layout.size
     payload.value = { [terms] holes, state in
       let bytes = optional.value(holes, state).bytes

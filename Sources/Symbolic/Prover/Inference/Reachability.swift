@@ -30,7 +30,9 @@ final class Reachability {
     var frame: Int
 
     init(_ state: [UInt64], frame: Int, successor: Obligation?) {
-      (self.state, self.frame, self.successor) = (state, frame, successor)
+      self.state = state
+      self.frame = frame
+      self.successor = successor
     }
   }
 
@@ -44,7 +46,9 @@ final class Reachability {
   private var terms: Terms { relation.terms }
 
   init(_ relation: TransitionRelation, initial: [[UInt64]], goal: Induction.Claim) {
-    (self.relation, self.initial, self.goal) = (relation, initial, goal)
+    self.relation = relation
+    self.initial = initial
+    self.goal = goal
     let isInitial = initial.map { values in
       terms.all(relation.state.variables.map { equals($0, values[$0]) })
     }
@@ -55,7 +59,7 @@ final class Reachability {
     do {
       while true {
         let last = frames.count - 1
-        relation.progress("no run of \(last) steps is a violation; looking at longer ones")
+        relation.progress("no violation within \(last) \(last == 1 ? "step" : "steps"); trying longer runs")
         while let state = try predecessor(in: last, [goal.value, terms.not(goal.next)]) {
           if let run = try exclude(Obligation(state, frame: last, successor: nil)) { return .run(run) }
         }
@@ -169,12 +173,15 @@ final class Reachability {
   /// gives a natural generalisation.
   private func cube(of state: [UInt64]) -> Cube {
     zip(relation.state.variables, relation.next.variables).flatMap { number, nextNumber -> Cube in
-      let (variable, next, value) = (terms.variables[number].term, terms.variables[nextNumber].term, state[number])
+      let variable = terms.variables[number].term
+      let next = terms.variables[nextNumber].term
+      let value = state[number]
       func literal(_ test: (Term) -> Term, holds: @escaping (UInt64) -> Bool) -> Literal {
         Literal(value: test(variable), next: test(next)) { holds($0[number]) }
       }
 
-      let (width, high) = (terms.width(variable), terms.facts(of: variable).high)
+      let width = terms.width(variable)
+      let high = terms.facts(of: variable).high
       if width == 64, high < .max {
         return (0..<high.nonzeroBitCount).map { bit in
           let wanted = value >> UInt64(bit) & 1

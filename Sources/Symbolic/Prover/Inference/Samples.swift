@@ -10,7 +10,8 @@ final class Samples {
   private(set) var chosen: [[UInt64]]
 
   init(_ states: [[UInt64]], _ terms: Terms) {
-    (all, self.terms) = (states, terms)
+    all = states
+    self.terms = terms
     chosen = stride(from: 0, to: states.count, by: max(1, states.count / 200)).map { states[$0] }
   }
 

@@ -51,7 +51,9 @@ final class Separation {
 
   /// Fails if it is stopped, or if there are too many atoms.
   init?(_ vocabulary: Vocabulary, _ relation: TransitionRelation, _ language: Language) {
-    (self.vocabulary, self.relation, self.language) = (vocabulary, relation, language)
+    self.vocabulary = vocabulary
+    self.relation = relation
+    self.language = language
     let counts = vocabulary.sorts.map(\.values.count)
     let atoms = vocabulary.atoms.filter { language.kinds.contains($0.kind) }
     guard atoms.reduce(0, { $0 + $1.holes.reduce(1) { $0 * counts[$1] } }) < 2_000_000 else { return nil }
@@ -73,7 +75,8 @@ final class Separation {
     }
 
     let evaluation = ColumnEvaluation(of: roots, vocabulary.terms)
-    (self.evaluation, columns) = (evaluation, roots.map(evaluation.bytes))
+    self.evaluation = evaluation
+    columns = roots.map(evaluation.bytes)
     for variables in variableLists(atMost: language.variables) {
       if relation.isStopped() { return nil }
       templates.append(template(variables, tables, roots))
@@ -82,7 +85,8 @@ final class Separation {
 
   /// All lists of up to `limit` variables, with the shortest first.
   private func variableLists(atMost limit: Int) -> [[Int]] {
-    var (all, last) = ([[Int]()], [[Int]()])
+    var all = [[Int]()]
+    var last = [[Int]()]
     for _ in 0..<limit {
       last = last.flatMap { list in vocabulary.sorts.indices.dropFirst(list.last ?? 0).map { list + [$0] } }.filter {
         list in
@@ -96,7 +100,8 @@ final class Separation {
 
   private func template(_ variables: [Int], _ tables: [[Int32]], _ roots: [Term]) -> Template {
     let template = Template(variables)
-    let (assignments, terms) = (vocabulary.assignments(of: variables), vocabulary.terms)
+    let assignments = vocabulary.assignments(of: variables)
+    let terms = vocabulary.terms
     let counts = variables.map { vocabulary.sorts[$0].values.count }
     var seen: Set<[Term]> = [assignments.map { _ in terms.isTrue }, assignments.map { _ in terms.isFalse }]
     template.ground = assignments.map { _ in [] }

@@ -5,7 +5,7 @@ struct SourceText {
   /// The type aliases, with the longest types first, since they can contain shorter ones.
   private let aliases: [(type: String, name: String)]
   /// Whether the source appears to count the elements of a set, other than to say that there is at most one.
-  let speaksOfQuorums: Bool
+  let mentionsQuorums: Bool
 
   /// The first few numbers above 1 that occur in the source.
   let numbers: [Int]
@@ -17,7 +17,7 @@ struct SourceText {
   ///   - specification: The name of the type into which lemmas are pasted.
   init(source: String, sizes: [String: Int], specification: String = "") {
     text = source
-    speaksOfQuorums = ["isMajority", "isQuorum", ".count >", ".count *", "/ 2"].contains { source.contains($0) }
+    mentionsQuorums = ["isMajority", "isQuorum", ".count >", ".count *", "/ 2"].contains { source.contains($0) }
 
     let words = Self.words(of: source)
     var seen: Set<Int> = [0, 1]
@@ -54,7 +54,8 @@ struct SourceText {
   private static func statements(of source: String, in specification: String) -> [(words: [Substring], scope: String)] {
     // The prefix of each enclosing scope. It is nil inside a function or a generic type.
     var scopes: [String?] = [""]
-    var (found, statement) = ([(words: [Substring], scope: String)](), "")
+    var found: [(words: [Substring], scope: String)] = []
+    var statement = ""
     let code = source.replacing(
       /(?s)""".*?"""|"(?:[^"\\\n]|\\.)*"|\/\*.*?\*\/|\/\/[^\r\n]*/.matchingSemantics(.unicodeScalar), with: "")
 

@@ -13,7 +13,8 @@ struct Vocabulary {
   private let hasQuorums: [Bool]
 
   init(_ phrases: Phrases) {
-    (terms, sorts) = (phrases.terms, phrases.sorts)
+    terms = phrases.terms
+    sorts = phrases.sorts
     rejected = phrases.generality?.rejected ?? []
     let basic = phrases.basicAtoms()
     hasQuorums = phrases.sorts.map { phrases.hasQuorums($0.layout) }

@@ -91,7 +91,7 @@ struct DeadFieldAnalysis {
       }
       found.append((.replace(alike), live(from: read, uses.survives)))
     }
-    return found.filter { $1 != DecisionDiagrams.always && diagrams.parts(of: $1).count <= SystemCircuit.mostTests }
+    return found.filter { $1 != DecisionDiagrams.always && diagrams.parts(of: $1).count <= SystemCircuit.maxTests }
   }
 
   /// The states in which a field is read and, for each step, the states in which its value survives. Nil if the field

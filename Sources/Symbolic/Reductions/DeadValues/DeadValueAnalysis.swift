@@ -10,7 +10,7 @@ struct DeadValueAnalysis {
 
   /// - Parameter translation: A validated translation that covers everything that reads a state.
   init(_ translation: TranslatedSystem, isStopped: @escaping () -> Bool) throws(StepAnalysis.Obstacle) {
-    do { try find(translation, isStopped) } catch { shortfalls.append("nothing is taken for dead: \(error.reason)") }
+    do { try find(translation, isStopped) } catch { shortfalls.append("dead values are not removed: \(error.reason)") }
     guard !values.isEmpty else { return }
     let trial = DeadValueTrial(translation.system, isStopped: isStopped)
     values = trial.occurring(values)
@@ -39,7 +39,7 @@ struct DeadValueAnalysis {
     values.fields = fields.dead
     givenUp = (givenUp + fields.givenUp).withoutRepetitions
     if !givenUp.isEmpty {
-      shortfalls.append("it took too long to find out what is dead in \(givenUp.joined(separator: ", "))")
+      shortfalls.append("the analysis took too long to find the dead values in \(givenUp.joined(separator: ", "))")
     }
   }
 
@@ -47,11 +47,11 @@ struct DeadValueAnalysis {
     let isGrowing = translation.system.initialStates[0].withUnsafeBytes {
       network.list.isSet($0.baseAddress! + network.bytes.lowerBound)
     }
-    var reason = isGrowing ? "it only grows" : "it has to do with a ghost field"
+    var reason = isGrowing ? "it is a growing network" : "it is part of a ghost field"
     if !isGrowing && SystemCircuit.ghostBytes(of: translation.system.layout).isDisjoint(with: network.bytes) {
       do { return try NetworkFormulas(network, translation) } catch { reason = error.reason }
     }
-    let sentence = "no message of \(network.name) is taken for dead: \(reason)"
+    let sentence = "dead messages are not removed from \(network.name): \(reason)"
     if !shortfalls.contains(sentence) { shortfalls.append(sentence) }
     return nil
   }
@@ -74,6 +74,6 @@ struct DeadValueAnalysis {
     let matters = bounds.projection(of: bounds.truth(of: !isIdle), onto: diagrams.variables(Set(system.places.keys)))
     let isTaken = system.steps.map { bounds.truth(of: $0.isEnabled) }
     let live = system.closure(of: matters, by: isTaken, bounds, givesUp: isExhausted)
-    return isExhausted() || diagrams.parts(of: live).count > SystemCircuit.mostTests ? nil : live
+    return isExhausted() || diagrams.parts(of: live).count > SystemCircuit.maxTests ? nil : live
   }
 }

@@ -33,7 +33,7 @@ struct NetworkFormulas {
     }
 
     variables = Array(first..<terms.variables.count)
-    if let reader = try Self.reader(of: network, translation) { throw Untranslatable("\(reader) looks into it") }
+    if let reader = try Self.reader(of: network, translation) { throw Untranslatable("\(reader) reads its contents") }
     isIdle = try Self.isIdle(single, without: empty, network, translation)
   }
 

@@ -30,9 +30,9 @@ struct SystemCircuit {
   /// For each input, whether its variable is in range.
   private var isInRange: [Int32: Literal] = [:]
 
-  private static let mostGates = 3_000_000
+  private static let maxGates = 3_000_000
   /// The maximum size of a condition that a search evaluates for each successor.
-  static let mostTests = 5_000
+  static let maxTests = 5_000
 
   /// - Parameter translation: A translation without gaps.
   init(_ translation: TranslatedSystem, _ networks: [NetworkFormulas], isStopped: () -> Bool) throws(Untranslatable) {
@@ -56,12 +56,12 @@ struct SystemCircuit {
 
     let masks = StateWires.masks(system.layout)
     func byte(_ term: Term, at offset: Int) throws(Untranslatable) -> BitBlaster.Bits {
-      try blaster.bits(of: term, mostGates: Self.mostGates).enumerated().map {
+      try blaster.bits(of: term, maxGates: Self.maxGates).enumerated().map {
         masks[offset] >> $0 & 1 == 1 ? $1 : .off
       }
     }
     func literal(_ term: Term) throws(Untranslatable) -> Literal {
-      try blaster.bits(of: term, mostGates: Self.mostGates)[0]
+      try blaster.bits(of: term, maxGates: Self.maxGates)[0]
     }
 
     for (offset, term) in formulas.state.bytes.enumerated() { source.append(try byte(term, at: offset)) }

@@ -28,7 +28,7 @@ struct StateValues {
   /// For each atom, the number of times that pairs involving it were added.
   private(set) var changes: [Int] = []
 
-  static let mostValues = 64
+  static let maxValues = 64
 
   /// - Parameter uses: The sets of bits that are read or written together.
   init(_ parts: StateParts, _ uses: [PartBits]) {
@@ -54,7 +54,7 @@ struct StateValues {
   }
 
   private mutating func add(_ part: Int, _ bits: UInt64) {
-    let images = parts.images(of: part, bits, atMost: Self.mostValues)
+    let images = parts.images(of: part, bits, atMost: Self.maxValues)
     let isNumber = parts.parts[part].isNumber
     let masks = parts.parts[part].bytes.indices.map {
       isNumber ? UInt8(truncatingIfNeeded: bits >> UInt64(8 * $0)) : 0xFF

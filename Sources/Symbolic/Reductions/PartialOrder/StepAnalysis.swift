@@ -82,25 +82,30 @@ public struct StepAnalysis {
       var sentences: [String] = []
       let groups = steps.filter(\.isGroup).map { system.actions[$0.action].name }
       if !groups.isEmpty {
-        sentences.append("all instances of each of these actions count as one step: \(groups.joined(separator: ", "))")
+        let names = groups.joined(separator: ", ")
+        sentences.append("the instances of each of these actions are analysed together, as one step: \(names)")
       }
-      if probe.hasGivenUpValues { sentences.append("it took too long to find out which values occur together") }
+      if probe.hasGivenUpValues {
+        sentences.append("the analysis took too long to find out which values occur together")
+      }
       let open = undecided + (queries?.unanswered ?? 0)
       if open > 0 {
-        let reason = queries.map { $0.obstacle ?? "their code has no formulas for Z3" } ?? "Z3 is not installed"
-        sentences.append("\(open) \(open == 1 ? "dependency" : "dependencies") of steps had to be assumed: \(reason)")
+        let reason =
+          queries.map { $0.obstacle ?? "their code cannot be translated into SMT queries" } ?? "Z3 is not installed"
+        sentences.append(
+          "\(open) \(open == 1 ? "dependency" : "dependencies") between steps had to be assumed: \(reason)")
       }
       return sentences
     }
   }
 
   /// The maximum number of steps that can be analysed.
-  static let mostSteps = 2_000
+  static let maxSteps = 2_000
 
   init(_ system: TransitionSystem, _ program: ProgramCode, _ isStopped: @escaping () -> Bool) {
     self.system = system
     self.isStopped = isStopped
-    translation = TranslatedSystem(system, program, mostInstances: Self.mostSteps, patience: 30, isStopped: isStopped)
+    translation = TranslatedSystem(system, program, maxInstances: Self.maxSteps, patience: 30, isStopped: isStopped)
     finder = UseFinder(translation.formulas)
     probe = StepProbe(system, finder.parts, [])
     accesses = system.erasure == nil ? nil : StateAccesses()

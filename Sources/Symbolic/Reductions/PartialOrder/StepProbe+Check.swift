@@ -30,16 +30,16 @@ extension StepProbe {
             let isKnown =
               relation.enablers[second].contains(first)
               && relation.guards[second].allSatisfy { isTrue[$0] || relation.conditions[$0].enablers.contains(first) }
-            if !isKnown { return "step \(first) enables step \(second)" }
+            if !isKnown { return "step \(first) unexpectedly enables step \(second)" }
           } else if !relation.conflicts[first].contains(second) && !relation.conflicts[second].contains(first) {
             if outcomes[second] == .fails {
-              if after != .fails { return "step \(first) saves step \(second)" }
+              if after != .fails { return "step \(first) unexpectedly prevents an evaluation error in step \(second)" }
               continue
             }
             _ = outcome(of: steps[second]!, from: 0, to: 2)
             let back = outcome(of: steps[first]!, from: 2, to: 4)
             if back != after || back == .disabled || back == .taken && !areEqual(3, 4) {
-              return "steps \(first) and \(second) do not commute"
+              return "steps \(first) and \(second) were found to be independent, but do not commute"
             }
           }
         }

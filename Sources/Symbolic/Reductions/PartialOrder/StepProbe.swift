@@ -28,7 +28,7 @@ final class StepProbe {
   typealias Step = (action: Int, ordinal: Int)
 
   /// The maximum number of states to try for one query.
-  static let mostStates = 1 << 15
+  static let maxStates = 1 << 15
 
   /// - Parameter uses: The sets of bits that are read or written together.
   init(_ system: TransitionSystem, _ parts: StateParts, _ uses: [PartBits]) {
@@ -72,7 +72,7 @@ final class StepProbe {
     }
 
     let tracked = atoms.filter { values.atoms[$0].isTracked }
-    let limit = min(Self.mostStates, budget)
+    let limit = min(Self.maxStates, budget)
     var count = 0
     var isDone = false
     values.forEachChoice(of: tracked) { chosen in
@@ -102,7 +102,7 @@ final class StepProbe {
   func images(of part: Int, _ bits: UInt64) -> [StateParts.Image]? {
     let key = ImageKey(part: part, bits: parts.parts[part].isNumber ? bits : .max)
     if let known = images[key] { return known }
-    let found = parts.images(of: part, key.bits, atMost: Self.mostStates)
+    let found = parts.images(of: part, key.bits, atMost: Self.maxStates)
     images[key] = .some(found)
     return found
   }

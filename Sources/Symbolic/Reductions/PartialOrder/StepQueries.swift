@@ -22,7 +22,7 @@ final class StepQueries {
   private(set) var unanswered = 0
   /// The reason for the first unanswered query.
   private(set) var obstacle: String?
-  private let mostQueries: Int
+  private let maxQueries: Int
   /// The largest query to ask. This is many times the size of the queries that a solver has answered in time.
   private static let largestShape = 1 << 17
 
@@ -47,8 +47,8 @@ final class StepQueries {
     self.isStopped = isStopped
     // All steps that receive from a network depend on each other, so more answers would seldom allow a step to be
     // postponed.
-    mostQueries = formulas.system.layout.networks.isEmpty ? 1_000 : 50
-    budget = mostQueries
+    maxQueries = formulas.system.layout.networks.isEmpty ? 1_000 : 50
+    budget = maxQueries
     afterFirst = formulas.newState(named: "first")
     afterSecond = formulas.newState(named: "second")
     afterBoth = formulas.newState(named: "both")
@@ -137,10 +137,10 @@ final class StepQueries {
     }
     if let known = answers[shape] { return known }
     budget -= 1
-    if isExhausted { return giveUp("Z3 is asked \(mostQueries) times at most") }
+    if isExhausted { return giveUp("the limit of \(maxQueries) SMT queries was reached") }
     guard let answer = formulas.solver.check(term).isPossible else {
       remainingFailures -= 1
-      return giveUp("Z3 has not answered in time")
+      return giveUp("Z3 timed out")
     }
     answers[shape] = answer
     return answer

@@ -18,8 +18,8 @@ struct BitBlaster {
 
   mutating func define(_ variable: Term, as bits: Bits) { known[variable] = bits }
 
-  /// - Parameter mostGates: Gives up when the circuit has more gates than this.
-  mutating func bits(of root: Term, mostGates: Int = .max) throws(Untranslatable) -> Bits {
+  /// - Parameter maxGates: Gives up when the circuit has more gates than this.
+  mutating func bits(of root: Term, maxGates: Int = .max) throws(Untranslatable) -> Bits {
     var stack = [root]
     while let term = stack.last {
       if known[term] != nil {
@@ -32,7 +32,7 @@ struct BitBlaster {
       node.forEachPart { if known[$0] == nil { stack.append($0) } }
       guard stack.count == count else { continue }
 
-      guard node.operation != .variable, circuit.gates.count <= mostGates else {
+      guard node.operation != .variable, circuit.gates.count <= maxGates else {
         throw Untranslatable(Reason.tooLarge, kind: .limit)
       }
       let possible = terms.facts(of: term).bits
@@ -45,6 +45,7 @@ struct BitBlaster {
     let a = known[node.a] ?? []
     let b = known[node.b] ?? []
     let width = Int(node.width)
+
     switch node.operation {
     case .constant, .variable: return Self.constant(node.value, width)
     case .not: return a.map(!)
@@ -55,6 +56,7 @@ struct BitBlaster {
     case .multiply: return multiply(a, b)
     case .unsignedDivide: return divide(a, b).quotient
     case .unsignedRemainder: return divide(a, b).remainder
+
     case .signedDivide, .signedRemainder:
       let first = a[width - 1]
       let second = b[width - 1]
@@ -62,6 +64,7 @@ struct BitBlaster {
       return node.operation == .signedDivide
         ? choose(circuit.any(b), negate(quotient, if: circuit.xor(first, second)), negate(a, if: .on))
         : negate(remainder, if: first).map { circuit.and($0, circuit.any(b)) }
+
     case .shiftLeft: return shiftRight(a.reversed(), by: b, filling: .off).reversed()
     case .shiftRight: return shiftRight(a, by: b, filling: .off)
     case .shiftRightSigned: return shiftRight(a, by: b, filling: a[width - 1])
@@ -75,6 +78,7 @@ struct BitBlaster {
     case .choose: return choose(a[0], b, known[node.c] ?? [])
     case .trailingZeros: return trailingZeros(a)
     case .leadingZeros: return trailingZeros(a.reversed())
+
     case .population:
       return a.reduce(Self.constant(0, width)) { $1 == .off ? $0 : add($0, Self.resized([$1], to: width)) }
     }

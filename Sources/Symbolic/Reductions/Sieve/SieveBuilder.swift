@@ -12,8 +12,8 @@ package struct SieveBuilder {
   private static let gatesForGuard = 1_500.0
   /// The number of gates that take as long for one state as the compiled code takes to generate and check a successor.
   private static let gatesForSuccessor = 30_000.0
-  private static let mostInstances = 8_192
-  private static let mostGates = 4_000_000
+  private static let maxInstances = 8_192
+  private static let maxGates = 4_000_000
 
   private let formulas: SystemFormulas
   private let circuit: Circuit
@@ -44,7 +44,7 @@ package struct SieveBuilder {
     for index in system.actions.indices {
       var action = Sieve.Action()
       defer { sieve.actions.append(action) }
-      guard var runs = try? builder.guards(of: index, atMost: mostInstances - outputs.count) else { continue }
+      guard var runs = try? builder.guards(of: index, atMost: maxInstances - outputs.count) else { continue }
       var skipsAny = Literal.off
       for ordinal in runs.indices {
         guard let skip = try? builder.skip(index, ordinal), skip != .off else { continue }
@@ -76,14 +76,14 @@ package struct SieveBuilder {
     var blaster = BitBlaster(formulas.terms, circuit)
     let any = StateWires(formulas, first: 0, circuit, &blaster)
     let isWithin = try? formulas.holds(system.isWithinConstraint, in: any.bytes)
-    let constraint = isWithin.flatMap { try? blaster.bits(of: $0, mostGates: 20_000)[0] }
+    let constraint = isWithin.flatMap { try? blaster.bits(of: $0, maxGates: 20_000)[0] }
     source = StateWires(formulas, first: 0, constraint: constraint, circuit, &blaster)
     self.blaster = blaster
     sample = SieveSample(system)
   }
 
   private mutating func literal(_ term: Term) throws(Untranslatable) -> Literal {
-    try blaster.bits(of: term, mostGates: Self.mostGates)[0]
+    try blaster.bits(of: term, maxGates: Self.maxGates)[0]
   }
 
   /// Marks the gates of some outputs as used. Throws if that takes more new gates than the outputs are worth.
@@ -126,7 +126,7 @@ package struct SieveBuilder {
   private mutating func packed(_ state: [Term]) throws(Untranslatable) -> [Literal] {
     var packed: [Literal] = []
     for (byte, mask) in zip(state, StateWires.masks(system.layout)) where mask != 0 {
-      let bits = try blaster.bits(of: byte, mostGates: Self.mostGates)
+      let bits = try blaster.bits(of: byte, maxGates: Self.maxGates)
       packed += bits.indices.filter { mask >> $0 & 1 == 1 }.map { bits[$0] }
     }
     return packed
