@@ -53,7 +53,7 @@ extension LogTracker {
     }
 
     let dropped = drawn.count - Self.mostDrawnNodes
-    return dropped > 0 ? ["… \(dropped) steps before these"] + lines : lines
+    return dropped > 0 ? ["… \(dropped) earlier step\(dropped == 1 ? "" : "s")"] + lines : lines
   }
 
   /// Reconstructs the state at a node. It returns nil if the beginning of the behaviour has been forgotten.

@@ -497,6 +497,7 @@ public final class LogTracker {
       let sources = level.map { (index: $0, note: set.note($0)) }
       for (number, source) in sources.enumerated() {
         if number & 63 == 63 && options.isStopped() { return (false, fault) }
+
         workerState.pointee = WorkerState(parent: source.note.node, broken: source.note.broken, isHidden: true)
         // Copy the state, since the set's storage may move as it grows.
         let origin = set.state(source.index)

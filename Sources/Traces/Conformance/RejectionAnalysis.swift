@@ -119,7 +119,7 @@ final class RejectionAnalysis {
             return add(
               agreement + 2, tracker.shown.title(of: choice, in: state),
               .field(
-                name: "the steps after it", logged: rest.map { name(of: $0) }.joined(separator: ", "),
+                name: "the line's remaining steps", logged: rest.map { name(of: $0) }.joined(separator: ", "),
                 specified: "not enabled"))
           }
           for (index, field) in observation.fields.enumerated() where !field.isBefore {

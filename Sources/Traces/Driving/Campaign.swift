@@ -96,7 +96,8 @@ package final class Campaign {
     guard let name = options.weights.keys.sorted().first(where: { !actions.contains($0) }) else { return }
     throw .init(
       code: Status.usage.rawValue,
-      message: "--weight \(name): is not one of \(actions.withoutRepetitions.joined(separator: ", "))")
+      message: "--weight \(name): there is no such action; "
+        + "the actions are \(actions.withoutRepetitions.joined(separator: ", "))")
   }
 
   private func trackerOptions() throws(Event.Failure) -> LogTracker.Options {
@@ -108,7 +109,8 @@ package final class Campaign {
       guard let action = system.actions.firstIndex(where: { $0.name == name }) else {
         throw .init(
           code: Status.usage.rawValue,
-          message: "--hidden \(name): is not one of \(system.actionNames.joined(separator: ", "))")
+          message:
+            "--hidden \(name): there is no such action; the actions are \(system.actionNames.joined(separator: ", "))")
       }
       tracking.hidden = HiddenSteps(actions: tracking.hidden.actions + [action], limit: options.hiddenSteps)
     }
@@ -145,7 +147,7 @@ package final class Campaign {
 
   private func noteStop(during work: String) {
     lock.withLock {
-      report.stopReason = report.stopReason ?? "\(isInterrupted() ? "interrupted" : "the time was up") during \(work)"
+      report.stopReason = report.stopReason ?? "\(isInterrupted() ? "interrupted" : "time ran out") during \(work)"
     }
   }
 
@@ -167,7 +169,8 @@ package final class Campaign {
       })
     else { return }
     let text =
-      "\(counted(plan.steps.count - session.run.steps.count, "step")) could not be taken, first step \(index + 1), \(plan.steps[index].title)"
+      "\(counted(plan.steps.count - session.run.steps.count, "step")) could not be taken, "
+        + "starting with step \(index + 1), \(plan.steps[index].title)"
     // A thin driver refuses a step by taking it off its list.
     let isRefused =
       index == plan.steps.count - 1 && session.coverage.endings.isEmpty
@@ -232,7 +235,7 @@ package final class Campaign {
         continue
       }
 
-      let origin = source.isScenario ? "the scenario" : "the counterexample of"
+      let origin = source.isScenario ? "the scenario" : "the counterexample for"
       guard
         attempt("\(origin) \"\(source.name)\"", in: sessions[0], { () throws(Halt) in try sessions[0].follow(plan) })
       else { return false }
@@ -242,17 +245,19 @@ package final class Campaign {
 
     for (names, text) in [
       (missed, "no execution was found in time for"),
-      (partial, "steps that this model does not enable were left out of"),
+      (partial, "steps that are not enabled in this model were skipped in"),
     ] where !names.isEmpty {
-      report.notes.append(
-        "\(text) \(names.prefix(3).map { "\"\($0)\"" }.joined(separator: ", "))\(names.count > 3 ? " and \(names.count - 3) more" : "")"
-      )
+      let shown = names.prefix(3).map { "\"\($0)\"" }.joined(separator: ", ")
+      let more = names.count > 3 ? " and \(names.count - 3) more" : ""
+      report.notes.append("\(text) \(shown)\(more)")
     }
     return true
   }
 
   private func findGraph() {
-    guard system.renumber == nil else { return report.notes.append("no tour, since the counters of the model grow") }
+    guard system.renumber == nil else {
+      return report.notes.append("the transition tour was skipped, because the model's counters are unbounded")
+    }
     do {
       graph = try StateGraph(system, limit: options.maxStates, memory: 4 << 30) {
         show("exploring the model")
@@ -266,7 +271,8 @@ package final class Campaign {
 
     graph = nil
     report.notes.append(
-      "no tour, since the model has more than \(counted(options.maxStates, "state")) or 4 GB; see --max-states")
+      "the transition tour was skipped, because the model exceeds \(counted(options.maxStates, "state")) or 4 GB; "
+        + "see --max-states")
   }
 
   private func follow(_ tour: Tour, _ graph: StateGraph, in session: DriverSession) {
@@ -295,7 +301,7 @@ package final class Campaign {
     deadline = deadline.map { $0 + .seconds(1) }
     let plan = session.run
     let replies = session.replies
-    if attempt("the repetition of a run", in: session, { () throws(Halt) in try session.follow(plan) }) {
+    if attempt("a repeated run", in: session, { () throws(Halt) in try session.follow(plan) }) {
       report.nondeterminism = session.firstDifference(from: replies)
     }
   }
@@ -308,13 +314,13 @@ package final class Campaign {
       lock.withLock {
         if case .failed(let finding) = ending {
           sessions[number].endsEachRun = true
-          failure = failure ?? (.found(finding), sessions[number], "the end of the driver")
+          failure = failure ?? (.found(finding), sessions[number], "the driver's shutdown")
         } else if case .killed = ending, isInterrupted(), report.agrees {
           report.verdict = .inconclusive
-          report.stopReason = "interrupted during the end of the driver"
+          report.stopReason = "interrupted during the driver's shutdown"
         } else if case .killed = ending {
           report.notes.append(
-            "driver \(number) did not end when its input was closed, so it was killed and has no exit status")
+            "driver \(number) did not exit when its input was closed, so it was killed and has no exit status")
         }
       }
     }
@@ -331,7 +337,7 @@ package final class Campaign {
     var first = first
     if session.endsEachRun {
       guard options.replay != nil || (try? session.repeatRun(thatEndsWith: first)) == true else {
-        first.details.append("no single run was found that repeats this, so none is saved")
+        first.details.append("no single run reproduces this failure, so no replay file is saved")
         return first
       }
       first.trace = session.judge.trace(then: nil)
@@ -387,7 +393,8 @@ package final class Campaign {
       if first.kind == .hangs { finding.message = first.message }
       if !isDone { finding.details.append("shrinking was cut short") }
       if results.count < 3, !isStopped() {
-        report.nondeterminism = report.nondeterminism ?? "the shrunk run fails in \(results.count) of 3 new processes"
+        report.nondeterminism =
+          report.nondeterminism ?? "the shrunk run fails in only \(results.count) of 3 fresh driver processes"
       }
     }
 
@@ -395,8 +402,9 @@ package final class Campaign {
       if repeated(plan) ?? repeated(plan) ?? repeated(plan) != nil {
         shrink()
       } else if !isStopped() {
-        report.nondeterminism = report.nondeterminism ?? "the same requests pass in a new process"
-        finding.details.append("three new processes do not repeat the failure; does reset clear everything?")
+        report.nondeterminism = report.nondeterminism ?? "the same requests pass in a fresh driver process"
+        finding.details.append(
+          "the failure did not recur in three fresh driver processes; check that reset clears all state")
       }
     }
 

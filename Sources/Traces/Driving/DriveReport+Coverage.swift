@@ -42,25 +42,25 @@ extension DriveReport {
     }
 
     addNotes(all, system, judge, isReplay: isReplay)
-    if !hidden.isEmpty { notes.append("hidden, and never asked: \(hidden.joined(separator: ", "))") }
+    if !hidden.isEmpty { notes.append("hidden actions, which are never requested: \(hidden.joined(separator: ", "))") }
     stopReason = stopReason ?? all.lazy.compactMap(\.unchecked).first
     if isMapped, !system.results.isEmpty {
-      stopReason = stopReason ?? "the mapping reads the replies, so Returns was not checked"
+      stopReason = stopReason ?? "Returns was not checked, because the replies are read by a log mapping"
     }
     guard stopReason == nil else { return }
 
     if steps == 0 && !isReplay {
-      stopReason = "no step could be asked"
+      stopReason = "there was no step to request from the driver"
     } else if fieldsCompared.isEmpty, resultsCompared == 0, actions.allSatisfy({ $0.refused == 0 }),
       steps > 0 || !sessions[0].hasReportedState
     {
-      stopReason = "no reply to a step has a part of the state"
+      stopReason = "the driver's replies to steps contain no state fields"
     } else if steps > 0, actions.allSatisfy({ $0.taken + $0.refused == 0 }) {
-      stopReason = "no reply stands for a step"
+      stopReason = "none of the replies corresponds to a step"
     } else if isThin, resultsCompared == 0,
       !system.properties.contains(where: { $0.kind == .always || $0.kind == .step || $0.refinement != nil })
     {
-      stopReason = "the driver lists its steps, and the model has no Always, Step, Refines or Returns"
+      stopReason = "the driver lists its steps, but the model has no Always, Step, Refines or Returns to check"
     }
     verdict = stopReason == nil ? .agrees : .nothingCompared
   }
@@ -75,7 +75,7 @@ extension DriveReport {
       notes.append("\(counted(same.map(\.value).reduce(0, +), "run")) ended early: \(reason)")
     }
     if let most = all.map(\.mostStates).max(), most > 1 {
-      notes.append("up to \(grouped(most)) states fit the replies; each transition that fits counts as taken")
+      notes.append("up to \(grouped(most)) states match the replies; every matching transition counts as taken")
     }
     if isThin, !system.isThin {
       notes.append("the driver lists its steps, so the actions of the specification were not used")
@@ -83,7 +83,7 @@ extension DriveReport {
 
     guard !isReplay else { return }
     if judge?.isRefusable.contains(true) == false {
-      notes.append("no forbidden step was asked; a driver can allow that with \"refuses\"")
+      notes.append("disabled steps were not tested; to test them, add \"refuses\" to the driver's first reply")
     }
     for name in system.results.map(\.action) where isThin && !actions.contains(where: { $0.name == name }) {
       stopReason = stopReason ?? "the driver never listed the action of Returns(\"\(name)\")"
@@ -91,6 +91,6 @@ extension DriveReport {
     list("never reached") { index, property in
       isThin && property.kind == .sometimes && !all.contains { $0.reachedGoals.contains(index) }
     }
-    list("not checked, since runs are finite") { $1.isTemporal || $1.kind == .possible }
+    list("not checked, because test runs are finite") { $1.isTemporal || $1.kind == .possible }
   }
 }

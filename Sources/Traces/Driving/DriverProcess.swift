@@ -118,7 +118,7 @@ package final class DriverProcess: DriverConnection {
           return UnsafeRawBufferPointer(start: buffer, count: count - 1)
         }
         guard count < Self.longestReply else {
-          throw fail(.malformed("it floods its output: 16 MB without a line feed"))
+          throw fail(.malformed("it wrote 16 MB of output without a newline"))
         }
       }
 
@@ -131,7 +131,7 @@ package final class DriverProcess: DriverConnection {
       guard .now - since! > patience else { continue }
       let advice =
         if count > 0 {
-          "end each reply with a line feed"
+          "end each reply with a newline"
         } else if hasAnswered {
           "see --reply-timeout"
         } else {
@@ -160,7 +160,7 @@ package final class DriverProcess: DriverConnection {
 
   private static func surplus(_ bytes: UnsafeRawPointer, _ count: Int) -> String {
     let text = String(decoding: UnsafeRawBufferPointer(start: bytes, count: min(count, 120)), as: UTF8.self)
-    return "it writes more than one line for a request: \(JSON.string(text)); print other text to standard error"
+    return "it wrote more than one line for a single request: \(JSON.string(text)); print other text to standard error"
   }
 
   private func readErrors() { keepTail(of: 1, in: &errorTail) }
@@ -188,7 +188,7 @@ package final class DriverProcess: DriverConnection {
   private func death() -> Halt {
     .found(
       Finding(
-        .died, end(grace: .seconds(1)).map { "the driver dies with \($0.text)" } ?? "the driver closes its output"))
+        .died, end(grace: .seconds(1)).map { "the driver died with \($0.text)" } ?? "the driver closed its output"))
   }
 
   private func fail(_ halt: Halt) -> Halt {
@@ -217,9 +217,9 @@ package final class DriverProcess: DriverConnection {
 
     var finding: Finding
     if let ending, ending != .exited(0) {
-      finding = Finding(.died, "the driver ends with \(ending.text) when its input is closed, and not with 0")
+      finding = Finding(.died, "the driver ended with \(ending.text) when its input was closed; expected exit code 0")
     } else if lastOutput.split(separator: 10).contains(where: Self.isReply) {
-      finding = Finding(malformed: "it writes a reply for which there is no request")
+      finding = Finding(malformed: "it wrote a reply without a request")
     } else {
       return ending == nil ? .killed : .clean
     }

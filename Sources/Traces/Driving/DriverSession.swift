@@ -58,7 +58,8 @@ final class DriverSession {
       if isThin, mapping != nil || tracking.hidden.limit > 0 {
         throw .failed(
           .init(
-            code: Status.usage.rawValue, message: "the driver lists its steps, so --log and --hidden have no meaning"))
+            code: Status.usage.rawValue,
+            message: "--log and --hidden cannot be used with a driver that lists its own steps"))
       }
       coverage = Coverage(PlainDecoder(system.layout, hasDefaults: !isThin))
       judge =
@@ -105,10 +106,11 @@ final class DriverSession {
     guard mapping == nil else { return }
     if let key = reply.fields.other ?? reply.fields.lines.map({ $0 - 1 }) {
       throw .malformed(
-        "its reply has \"\(reply.string(key).prefix(60))\", which is not one of state, partial, result, note, refused, error, action, args, refuses and steps"
+        "its reply has the unknown key \"\(reply.string(key).prefix(60))\"; "
+          + "the valid keys are state, partial, result, note, refused, error, action, args, refuses and steps"
       )
     }
-    if reply.fields.state.map(reply.kind) ?? .object != .object { throw .malformed("its \"state\" is no object") }
+    if reply.fields.state.map(reply.kind) ?? .object != .object { throw .malformed("\"state\" must be a JSON object") }
   }
 
   /// Resets the driver and requests the steps of a plan, skipping those that cannot be requested.
@@ -198,7 +200,7 @@ final class DriverSession {
     func describe(_ one: JSON, _ other: JSON, _ path: String) -> String {
       let keys = one.members.isEmpty || other.members.isEmpty ? [] : (one.members + other.members).map(\.key)
       guard let key = keys.first(where: { one[$0].sorted(arrays: true) != other[$0].sorted(arrays: true) }) else {
-        return "\(path.isEmpty ? "the reply" : path) was \(one.brief), and then \(other.brief)"
+        return "\(path.isEmpty ? "the reply" : path) was \(one.brief) in one run and \(other.brief) in another"
       }
       return describe(one[key], other[key], Value.path(path, key, 0))
     }
@@ -210,8 +212,8 @@ final class DriverSession {
         (JSON(parsing: String(decoding: $0, as: UTF8.self)) ?? .null).replacing("error", by: true).without("note")
       }
       guard both[0].sorted(arrays: true) != both[1].sorted(arrays: true) else { continue }
-      return
-        "after \(index == 0 ? "reset" : "request \(index), \(run.steps[index - 1].title)"), \(describe(both[0], both[1], ""))"
+      let request = index == 0 ? "reset" : "request \(index), \(run.steps[index - 1].title)"
+      return "after \(request), \(describe(both[0], both[1], ""))"
     }
     return nil
   }

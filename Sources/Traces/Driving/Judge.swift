@@ -40,7 +40,7 @@ extension Reply {
   /// The step that the code has taken in place of the one that was asked.
   func step(insteadOf asked: Step) throws(Halt) -> Step? {
     guard fields.action != nil || fields.args != nil else { return nil }
-    guard fields.args.map(kind) ?? .array == .array else { throw .malformed("\"args\" is no array") }
+    guard fields.args.map(kind) ?? .array == .array else { throw .malformed("\"args\" must be an array") }
     return Step(fields.action.map(string) ?? asked.action, fields.args.map(json)?.array ?? [])
   }
 }

@@ -139,7 +139,7 @@ final class ModelJudge: Judge {
 
   private func halt(_ error: EvaluationError, _ ending: (String) -> Halt = Halt.unchecked) -> Halt {
     system.renumber == nil
-      ? .evaluation(error) : ending("with counters that grow, the specification fails: \(error.message)")
+      ? .evaluation(error) : ending("the specification fails once its counters grow: \(error.message)")
   }
 
   func canAsk(_ step: Step) throws(Halt) -> Bool {
@@ -209,7 +209,8 @@ final class ModelJudge: Judge {
     let names = system.actions.map { JSON.string($0.name) }
     guard refuses == true || refuses == .array(refuses.array.filter(names.contains)) else {
       throw .malformed(
-        "\"refuses\" is neither true nor an array with some of \(system.actionNames.joined(separator: ", "))")
+        "\"refuses\" must be true or an array of action names; "
+          + "the actions are \(system.actionNames.joined(separator: ", "))")
     }
     isHidden = names.indices.map(tracker.options.hidden.actions.contains)
     isRefusable = names.indices.map {
@@ -219,9 +220,11 @@ final class ModelJudge: Judge {
 
   /// Rejects a reply that changes the settings, since only the first reply decides which steps are requested.
   private func refuseLateSettings() throws(Halt) {
-    if mapping == nil, reply.fields.steps != nil { throw .malformed("it lists \"steps\", and its first reply did not") }
+    if mapping == nil, reply.fields.steps != nil {
+      throw .malformed("this reply has \"steps\", but the first reply did not")
+    }
     if let later = reply.fields.refuses, reply.json(later).sorted(arrays: true) != refuses.sorted(arrays: true) {
-      throw .malformed("its \"refuses\" is not that of its first reply")
+      throw .malformed("\"refuses\" has changed since the first reply")
     }
   }
 
@@ -265,7 +268,7 @@ final class ModelJudge: Judge {
     try evaluate { [self] in
       isWithin = (0..<tracker.stateCount).contains { system.isWithinConstraint(tracker.current[$0]) }
     }
-    if !isWithin { throw .outOfBounds("the state leaves the constraint") }
+    if !isWithin { throw .outOfBounds("the state is outside the state constraint") }
   }
 
   /// - Parameter named: The step that the code has taken in place of the one that was asked.
@@ -305,9 +308,9 @@ final class ModelJudge: Judge {
   }
 
   private func followLines(by follower: LogFollower, asked pattern: [[StepPattern]]) throws(Halt) {
-    guard reply.fields.lines.map(reply.kind) ?? .array == .array else { throw .malformed("\"lines\" is no array") }
+    guard reply.fields.lines.map(reply.kind) ?? .array == .array else { throw .malformed("\"lines\" must be an array") }
     if reply.fields.lines != nil, reply.fields.state != nil {
-      coverage.unchecked = "the mapping reads only \"lines\", and not the \"state\" beside them"
+      coverage.unchecked = "the mapping reads only \"lines\", and ignores \"state\" in the same reply"
     }
 
     let record = LogRecord()
@@ -380,7 +383,7 @@ final class ModelJudge: Judge {
     case .fits: return true
     case .rejected: return false
     case .stopped: throw .stopped
-    case .tooMany: throw .unchecked("more than \(grouped(tracker.options.maxStates)) states fit")
+    case .tooMany: throw .unchecked("more than \(grouped(tracker.options.maxStates)) states match the replies")
     case .fails(let error, _): throw halt(error)
     case .broken(let property):
       // If the code has not followed the specification into the violating state, the finding is a difference.
@@ -407,16 +410,17 @@ final class ModelJudge: Judge {
       " in " + all[nearest].prefix(3).map(\.path).joined(separator: ", ") + (all[nearest].count > 3 ? ", …" : "")
 
     if tracker.stateCount > 1 {
-      finding.details = ["this is the nearest of \(grouped(tracker.stateCount)) states that were possible"]
+      finding.details = ["this is the closest of \(grouped(tracker.stateCount)) possible states"]
     }
     if let state = reply.fields.state,
       system.shownValue(of: tracker.current.state(nearest)).agrees(with: reply.json(state))
     {
       finding.details.append(
-        "the reply lacks that key; a driver that leaves keys out on purpose says \"partial\": true")
+        "that key is missing from the reply; if the driver omits keys on purpose, add \"partial\": true to the reply")
     }
     if hasHidden {
-      finding.details.append("hidden steps do not explain it, up to \(tracker.options.hidden.limit) in a row")
+      finding.details.append(
+        "no sequence of up to \(counted(tracker.options.hidden.limit, "hidden step")) explains the difference")
     }
     return .found(finding)
   }

@@ -44,6 +44,7 @@ extension PlainDecoder {
     func complete(_ index: Int, _ json: JSON, _ initial: JSON = .null) -> JSON {
       parts[index]?.completed(json, initial: initial, isPartial: isPartial) ?? json
     }
+
     switch (form, json) {
     case (.hidden, _): return complete(0, json, initial)
     case (.list, .null), (.subset, .null): return .array([])

@@ -143,7 +143,7 @@ final class PlainDecoder {
         var word: UInt64 = 0
         try part.decode(element, of: reply, to: &word, isNew: true)
         let bit: UInt64 = 1 << UInt64(part.form == .ordinal ? Int(word) : domain.ordinal(&word))
-        guard bits & bit == 0 else { throw Failure(reason: "the set has \(reply.json(element)) twice") }
+        guard bits & bit == 0 else { throw Failure(reason: "the set contains \(reply.json(element)) twice") }
         bits |= bit
       }
       target.storeBytes(of: bits, as: UInt64.self)
@@ -151,7 +151,7 @@ final class PlainDecoder {
   }
 
   private func typeMismatch(_ value: Int, _ reply: Reply) -> Failure {
-    Failure(reason: "\(reply.json(value).description.prefix(80)) is no \(layout.typeName)")
+    Failure(reason: "\(reply.json(value).description.prefix(80)) is not a valid \(layout.typeName)")
   }
 
   func index(of name: Int, _ reply: Reply) -> Int? {
@@ -196,7 +196,7 @@ final class PlainDecoder {
 
     var count = 0
     for key in impliedKeys(in: value, of: reply) {
-      guard canBeEmpty else { throw Failure(reason: "it lacks the key \(names[key])") }
+      guard canBeEmpty else { throw Failure(reason: "the key \(names[key]) is missing") }
       parts[key]!.empty(target + offsets[key])
       count += 1
     }
@@ -207,7 +207,7 @@ final class PlainDecoder {
       guard let index = isArray ? count : index(of: child, reply), index < parts.count else {
         throw Failure(
           reason: isArray
-            ? "it has more than \(parts.count) values"
+            ? "the array has more than \(counted(parts.count, "value"))"
             : "\"\(reply.string(child))\" is not one of \(names.joined(separator: ", "))")
       }
       do {
@@ -221,7 +221,7 @@ final class PlainDecoder {
     }
 
     if isNew || isArray, count < parts.count {
-      throw Failure(reason: "it needs all of \(names.joined(separator: ", "))")
+      throw Failure(reason: "the value is incomplete; it needs all of \(names.joined(separator: ", "))")
     }
   }
 
@@ -265,7 +265,7 @@ final class PlainDecoder {
     var count = 0
     for element in reply.children(value) {
       guard count < list.capacity else {
-        throw Failure(reason: "it has more than \(list.capacity) elements", isTooLarge: true)
+        throw Failure(reason: "the array has more than \(counted(list.capacity, "element"))", isTooLarge: true)
       }
       try part.decode(element, of: reply, to: first + count * stride, isNew: true)
       // Containers without an order keep their elements sorted.

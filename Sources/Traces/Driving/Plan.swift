@@ -86,10 +86,10 @@ extension Plan {
     else {
       throw refusal(
         lines.first?.number ?? 0,
-        #"is no reset such as {"reset": {"seed": 7, "initial": {…}}}, in JSON and with a whole number"#)
+        #"must be a JSON reset request with an integer seed, such as {"reset": {"seed": 7, "initial": {…}}}"#)
     }
     guard let initial = system.index(ofInitial: first["reset"]["initial"]) else {
-      throw refusal(number, "has no initial state of this model; see --model and -D")
+      throw refusal(number, "does not match any initial state of this model; check --model and -D")
     }
 
     self.init(seed: seed, initial: initial)
@@ -97,7 +97,7 @@ extension Plan {
     for (number, line) in lines.dropFirst() {
       let step = Array(line.utf8).withUnsafeBytes { (try? reply.read($0)).flatMap { Step(0, of: reply) } }
       guard let step else {
-        throw refusal(number, #"is no step such as {"action": "Grant", "args": [1]}"#)
+        throw refusal(number, #"is not a valid step; expected JSON such as {"action": "Grant", "args": [1]}"#)
       }
       steps.append(step)
     }

@@ -47,7 +47,8 @@ final class Reply {
     fields = Fields()
     guard (try? text.parse(line)) != nil, kind(0) == .object else {
       throw .malformed(
-        "\(JSON.string(String(decoding: line.prefix(120), as: UTF8.self))) is no JSON object; print other text to standard error"
+        "\(JSON.string(String(decoding: line.prefix(120), as: UTF8.self))) is not a JSON object; "
+          + "print other text to standard error"
       )
     }
 

@@ -21,10 +21,11 @@ final class ResultCheck {
     for result in system.results {
       let decoders = result.parameters.compactMap(system.describeParameter).map { PlainDecoder($0.layout) }
       guard decoders.count == result.parameters.count else {
-        throw Self.mistake(result, "a parameter has no finite type")
+        throw Self.mistake(result, "every parameter must have a finite type")
       }
       guard system.isThin || system.actions.contains(where: { $0.name == result.action }) else {
-        throw Self.mistake(result, "the actions are \(system.actionNames.joined(separator: ", "))")
+        throw Self.mistake(
+          result, "there is no such action; the actions are \(system.actionNames.joined(separator: ", "))")
       }
       guard declared.updateValue((result, decoders), forKey: fnv1a(result.action.utf8)) == nil else {
         throw Self.mistake(result, "it is declared twice")
@@ -45,7 +46,7 @@ final class ResultCheck {
     guard let (result, decoders) = declared[step.actionHash] else {
       if reply.fields.result != nil {
         coverage.unchecked =
-          coverage.unchecked ?? "\(step.action) has a result, and the specification has no Returns for it"
+          coverage.unchecked ?? "\(step.action) returned a result, but the specification has no Returns for it"
       }
       return false
     }

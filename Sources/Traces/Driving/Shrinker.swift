@@ -64,6 +64,7 @@ final class Shrinker {
     var steps = plan.steps
     let one = random.below(steps.count)
     let other = random.below(steps.count - 1)
+
     switch random.below(8) {
     case 0, 1: steps.remove(at: one)
     case 2:
@@ -90,6 +91,7 @@ final class Shrinker {
       return try judge { () throws(Halt) in try runWithAnotherStep(at: one, without: random.below(2) == 0 ? one : other)
       }
     }
+
     try attempt(steps)
   }
 

@@ -47,19 +47,19 @@ final class ThinJudge: Judge {
     try read()
     for property in system.properties
     where unlessFailing({ [states] in property.refinement?.begins(in: states) }) == false {
-      throw violation(of: property, "the state is no initial state of \(property.refinement!.name)")
+      throw violation(of: property, "the state is not an initial state of \(property.refinement!.name)")
     }
     try check()
   }
 
   func follow(_ step: Step) throws(Halt) {
     guard reply.fields.refused == nil else {
-      throw .found(Finding(.refused, "the driver refuses \(step.title), which it has listed"))
+      throw .found(Finding(.refused, "the driver refuses \(step.title), although it listed that step"))
     }
     let actual = try reply.step(insteadOf: step) ?? step
     if !system.results.isEmpty, !actionHashes.contains(actual.actionHash) {
       coverage.unchecked =
-        "a reply names \(actual.action), which the driver has not listed, so its Returns is not known"
+        "a reply names \(actual.action), which the driver has not listed, so it cannot be matched to a Returns"
     }
 
     for _ in 0..<words { states.append(states[states.count - words]) }
@@ -77,9 +77,9 @@ final class ThinJudge: Judge {
 
   private func read() throws(Halt) {
     guard reply.fields.hasSteps, reply.fields.steps.map(reply.kind) ?? .array == .array else {
-      throw .malformed("with a thin specification, each reply needs the array \"steps\"")
+      throw .malformed("with a thin specification, every reply must include a \"steps\" array")
     }
-    if reply.fields.refuses != nil { coverage.unchecked = "the driver lists its steps, so \"refuses\" has no meaning" }
+    if reply.fields.refuses != nil { coverage.unchecked = "the driver lists its steps, so \"refuses\" is ignored" }
 
     if known.count > 100_000 { known = [:] }
     offered.removeAll(keepingCapacity: true)
@@ -97,7 +97,7 @@ final class ThinJudge: Judge {
             in: state, of: reply, all.baseAddress! + all.count - words, initial: initialState)
         else { return }
         coverage.unchecked =
-          "a reply lacks \(key.dropFirst()), which cannot be nil; report all keys, or say \"partial\": true"
+          "a reply omits \(key.dropFirst()), which cannot be nil; report all keys, or add \"partial\": true"
       }
     } catch {
       guard error.isTooLarge else { throw .malformed("state\(error.path): \(error.reason)") }
@@ -111,7 +111,8 @@ final class ThinJudge: Judge {
     let key = fnv1a(reply.source(value))
     if let step = known[key] { return step }
     guard let step = Step(value, of: reply) else {
-      throw .malformed(#"\#(reply.json(value).brief) is no step such as {"action": "Deliver", "args": [1]}"#)
+      throw .malformed(
+        #"\#(reply.json(value).brief) is not a valid step; expected JSON such as {"action": "Deliver", "args": [1]}"#)
     }
     known[key] = step
     if !actionHashes.contains(step.actionHash) {
@@ -150,12 +151,12 @@ final class ThinJudge: Judge {
     if let step, !isRight { throw results.difference(after: step, trace: trace(then: nil)) }
     if isStuck {
       var finding = Finding(
-        .deadlock, "the code deadlocks: its driver lists no step\(offered.isEmpty ? "" : " but faults")")
-      finding.details = ["if the code may end in this state, say so in mayStop"]
+        .deadlock, "the code deadlocks: its driver lists no steps\(offered.isEmpty ? "" : " other than faults")")
+      finding.details = ["if the code is allowed to stop in this state, declare that in mayStop"]
       finding.trace = trace(then: nil)
       throw .found(finding)
     }
-    if !isWithin { throw .outOfBounds("the state leaves the constraint") }
+    if !isWithin { throw .outOfBounds("the state is outside the state constraint") }
   }
 
   private func holds(_ index: Int, in state: UnsafePointer<UInt64>, isFirst: Bool) -> Bool {

@@ -70,7 +70,7 @@ public struct HistoryCheck {
       known[index] = Finding(model: entry.model, verdict: verdict)
       if case .unknown = verdict {
         known[index]?.isStopped = wasStopped
-        if isFull { known[index]?.verdict = .unknown("there was not enough memory: see --memory") }
+        if isFull { known[index]?.verdict = .unknown("the check ran out of memory; raise --memory") }
       }
 
       for (other, weaker) in lattice.entries.enumerated() where known[other]?.verdict.isOpen ?? true {

@@ -15,7 +15,7 @@ final class HistoryChecker {
   private static let noBeginnings = "the file has only completions, and does not say when operations began"
   private static let noFinalRead =
     "no read is marked as final, so nothing shows whether the replicas converge; mark the last reads with "
-    + "\"final\": true or :final? true, or say --field final=NAME"
+    + "\"final\": true or :final? true, or pass --field final=NAME"
 
   init(_ history: RecordedHistory) {
     self.history = history
@@ -53,7 +53,8 @@ final class HistoryChecker {
     if let reason = history.unchecked ?? lackOfEvidence { return reason }
     guard Lattice.workloads[model] != nil else {
       return history.hasUncheckedDrain
-        ? "a value is enqueued twice, so the order within a drain was not checked; record dequeues" : nil
+        ? "a value is enqueued twice, so the order within a drain was not checked; "
+          + "record individual dequeues instead" : nil
     }
     let list = anomalies(isStopped)
     return list.isVacuous || list.gap == Verdict.noTime ? list.gap : nil
@@ -116,7 +117,7 @@ final class HistoryChecker {
     if history.hasTransactions { return isolation(model, isStopped) }
     let verdict = ObjectChecks().verdict(of: history, for: model, isStopped: isStopped)
     if history.hasUnorderedDrains, verdict.violation != nil {
-      return .unknown("a drain returned a set, which does not say in which order it dequeued; record a list")
+      return .unknown("a drain returned a set, so the order of its dequeues is unknown; record a list instead")
     }
 
     guard model.name == "eventual", lackOfEvidence == nil, verdict.isHolding,
@@ -130,7 +131,7 @@ final class HistoryChecker {
 
   private func isolation(_ model: ConsistencyModel, _ isStopped: () -> Bool) -> Verdict {
     guard let level = IsolationLevel(named: model.name) else {
-      return .unknown("\(model.name) is no model of transactions")
+      return .unknown("\(model.name) does not apply to transactions")
     }
     if let known = levelVerdicts[level] { return known }
     guard let relations = relations(isStopped) else { return .unknown(Verdict.noTime) }

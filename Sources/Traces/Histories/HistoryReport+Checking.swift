@@ -29,7 +29,7 @@ extension HistoryReport {
     let lattice = models.isEmpty ? Lattice.models(of: history) : .models(of: history, named: models)
     self.init(file: file, history: history, lattice: lattice, findings: [], isSelective: !models.isEmpty, seconds: 0)
     if let line = history.reading.stoppedAtLine {
-      let verdict = Verdict.unknown("the reading was stopped at line \(line)")
+      let verdict = Verdict.unknown("reading was stopped at line \(line)")
       findings = lattice.entries.map { HistoryCheck.Finding(model: $0.model, verdict: verdict, isStopped: true) }
       return
     }

@@ -3,21 +3,21 @@ extension Lattice {
   public static let objects = Lattice([
     Entry(
       "linearizable", "linearizability", "Herlihy, Wing 1990", implies: ["sequential", "regular"], needsRealTime: true,
-      "Each operation takes effect at one moment between its beginning and its end."),
+      "Each operation takes effect at a single instant between its invocation and its response."),
     Entry(
       "sequential", "sequential consistency", "Lamport 1979",
       implies: ["causal-memory", "causal-convergence", "processor"],
-      "All operations have one order, in which those of each process stand as it issued them."),
+      "All operations have one total order that respects the program order of each process."),
     Entry(
       "causal-memory", "causal memory", "Ahamad et al. 1995", implies: ["causal", "pram"],
-      "Each process sees all writes in an order of its own, in which a cause comes before its effects."),
+      "Each process sees all writes in its own order, in which causes come before their effects."),
     Entry(
       "causal-convergence", "causal convergence", "Bouajjani et al. 2017", implies: ["causal", "cache"],
-      "All writes have one order, and a read returns the last of those that are among its causes."),
+      "All writes have one total order, and a read returns the last write that causally precedes it."),
     Entry(
       "causal", "causal consistency", "Bouajjani et al. 2017; Perrin et al. 2016",
       implies: ["read-your-writes", "monotonic-reads", "writes-follow-reads"],
-      "Each read returns what some order of its causes gives."),
+      "Each read can be explained by some order of the operations that causally precede it."),
     Entry(
       "processor", "processor consistency", "Ahamad et al. 1993", implies: ["pram", "cache"],
       "PRAM, and all processes see the writes of each key in the same order."),
@@ -30,24 +30,24 @@ extension Lattice {
     Entry(
       "regular", "regular register semantics", "Lamport 1986; Viotti, Vukolić 2016",
       implies: ["safe", "eventual", "read-your-writes"], needsRealTime: true,
-      "A read returns the last write that was over when it began, or one that overlaps it."),
+      "A read returns the last write that completed before the read began, or a concurrent write."),
     Entry(
       "safe", "safe register semantics", "Lamport 1986; Viotti, Vukolić 2016", implies: [], needsRealTime: true,
-      "A read that overlaps no write returns the last one. Another read may return anything."),
+      "A read that overlaps no write returns the latest write. Other reads may return anything."),
     Entry(
       "eventual", "eventual consistency", "Viotti, Vukolić 2016", implies: ["writes-follow-reads"],
-      "The final reads of a key, marked as such, agree on one last write."),
+      "The reads of a key that are marked as final agree on the last write."),
     Entry(
       "read-your-writes", "read your writes", "Terry et al. 1994", implies: ["monotonic-writes"],
       "A process sees what it has written."),
     Entry(
       "monotonic-reads", "monotonic reads", "Terry et al. 1994", implies: ["monotonic-writes"],
-      "A process does not lose sight of what it has read."),
+      "Once a process has seen a write, its later reads also see that write."),
     Entry(
       "writes-follow-reads", "writes follow reads", "Terry et al. 1994", implies: ["monotonic-writes"],
       "A process that sees a write also sees every write that the writer had read."),
     Entry(
       "monotonic-writes", "monotonic writes", "Terry et al. 1994", implies: [],
-      "A process that sees a write also sees the earlier writes of the writer."),
+      "A process that sees a write also sees the writer's earlier writes."),
   ])
 }

@@ -8,38 +8,38 @@ extension Lattice {
     Entry(
       "strong-session-serializable", "strong session serializability", "Daudjee, Salem 2004",
       implies: ["serializable", "strong-session-snapshot-isolation"],
-      "Serializability, in an order that has the transactions of each process as they were issued."),
+      "Serializability, in an order that respects the program order of each process."),
     Entry(
       "strong-snapshot-isolation", "strong snapshot isolation", "Daudjee, Salem 2006",
       implies: ["strong-session-snapshot-isolation"], needsRealTime: true,
-      "Snapshot isolation, in which a snapshot has all that committed before the transaction began."),
+      "Snapshot isolation, where a snapshot includes everything committed before the transaction began."),
     Entry(
       "strong-session-snapshot-isolation", "strong session snapshot isolation", "Daudjee, Salem 2006",
       implies: ["snapshot-isolation", "strong-session-parallel-snapshot-isolation", "strong-session-prefix"],
-      "Snapshot isolation, in which a snapshot has the earlier transactions of its process."),
+      "Snapshot isolation, where a snapshot includes the earlier transactions of the same process."),
     Entry(
       "strong-session-parallel-snapshot-isolation", "strong session parallel snapshot isolation", "Sovran et al. 2011",
       implies: ["parallel-snapshot-isolation", "transactional-causal"],
-      "Parallel snapshot isolation, in which a transaction sees the earlier ones of its process."),
+      "Parallel snapshot isolation, where a transaction sees the earlier transactions of its process."),
     Entry(
       "strong-session-prefix", "strong session prefix consistency", "Biswas, Enea 2019",
       implies: ["prefix", "transactional-causal"],
-      "Prefix consistency, in which a transaction sees the earlier ones of its process."),
+      "Prefix consistency, where a transaction sees the earlier transactions of its process."),
     Entry(
       "transactional-causal", "transactional causal consistency", "Biswas, Enea 2019",
       implies: ["strong-session-read-atomic"],
-      "A transaction sees the earlier ones of its process, what it reads from, and all that those see."),
+      "A transaction sees its process's earlier transactions, those it reads from, and everything they see."),
     Entry(
       "strong-session-read-atomic", "strong session read atomic", "Biswas, Enea 2019",
       implies: ["read-atomic", "strong-session-monotonic-atomic-view"],
-      "Read atomic, and a transaction sees the earlier ones of its process."),
+      "Read atomic, and a transaction sees the earlier transactions of its process."),
     Entry(
       "strong-session-monotonic-atomic-view", "strong session monotonic atomic view", "Biswas, Enea 2019",
       implies: ["monotonic-atomic-view", "strong-session-read-committed"],
-      "Monotonic atomic view, in an order that has the transactions of each process as they were issued."),
+      "Monotonic atomic view, in an order that respects the program order of each process."),
     Entry(
       "strong-session-read-committed", "strong session read committed", "Adya 1999", implies: ["read-committed"],
-      "Read committed, in an order that has the transactions of each process as they were issued."),
+      "Read committed, in an order that respects the program order of each process."),
     Entry(
       "serializable", "serializability", "Papadimitriou 1979; Adya 1999: PL-3",
       implies: ["snapshot-isolation", "update-serializable", "repeatable-read"],
@@ -47,32 +47,32 @@ extension Lattice {
     Entry(
       "repeatable-read", "repeatable read", "Adya 1999: PL-2.99",
       implies: ["cursor-stability", "monotonic-atomic-view", "item-cut-isolation"],
-      "Serializability, but for reads of predicates. Histories have none, so the two verdicts agree."),
+      "Serializability, except for predicate reads. Histories have none, so the two verdicts agree."),
     Entry(
       "update-serializable", "update serializability", "Hansdah, Patnaik 1986; Adya 1999: PL-3U",
       implies: ["parallel-snapshot-isolation"],
-      "Transactions that write are serializable, each together with any one that only reads."),
+      "The transactions that write, together with any single read-only transaction, are serializable."),
     Entry(
       "snapshot-isolation", "snapshot isolation", "Berenson et al. 1995; Crooks et al. 2017",
       implies: ["parallel-snapshot-isolation", "prefix"],
-      "A transaction reads one earlier state, and nobody else has written its keys since then."),
+      "A transaction reads from one snapshot, and no concurrent transaction writes the keys that it writes."),
     Entry(
       "parallel-snapshot-isolation", "parallel snapshot isolation", "Sovran et al. 2011; Adya 1999: PL-2+",
       implies: ["non-monotonic-snapshot-isolation"],
-      "As snapshot isolation, but transactions without a cause in common are seen in different orders."),
+      "Like snapshot isolation, but causally unrelated transactions may be seen in different orders."),
     Entry(
       "non-monotonic-snapshot-isolation", "non-monotonic snapshot isolation", "Ardekani et al. 2013",
       implies: ["read-atomic", "cursor-stability"],
-      "As parallel snapshot isolation, but a snapshot may have later transactions without earlier ones."),
+      "Like parallel snapshot isolation, but a snapshot may include later transactions and miss earlier ones."),
     Entry(
       "prefix", "prefix consistency", "Burckhardt et al. 2015; Biswas, Enea 2019", implies: ["read-atomic"],
-      "A transaction reads one earlier state. Others may have written its keys since then."),
+      "A transaction reads from one snapshot. Concurrent transactions may write the same keys."),
     Entry(
       "read-atomic", "read atomic", "Bailis et al. 2014", implies: ["monotonic-atomic-view", "item-cut-isolation"],
-      "Of each other transaction a transaction sees all or nothing."),
+      "A transaction sees either all or none of another transaction's writes."),
     Entry(
       "monotonic-atomic-view", "monotonic atomic view", "Bailis et al. 2013", implies: ["read-committed"],
-      "Once a transaction has seen something of another, it sees all of it."),
+      "Once a transaction has seen one write of another transaction, it sees all of them."),
     Entry(
       "cursor-stability", "cursor stability", "Adya 1999: PL-CS", implies: ["read-committed"],
       "Read committed, and nobody writes a key between a transaction's read and its write of that key."),
@@ -81,9 +81,9 @@ extension Lattice {
       "A transaction that reads a key twice gets the same value."),
     Entry(
       "read-committed", "read committed", "Adya 1999: PL-2", implies: ["read-uncommitted"],
-      "Only what committed is read, and nothing is its own cause."),
+      "Only committed values are read, and information never flows in a cycle."),
     Entry(
       "read-uncommitted", "read uncommitted", "Adya 1999: PL-1", implies: [],
-      "Writes of two transactions are not interleaved."),
+      "The writes of two transactions are never interleaved."),
   ])
 }

@@ -57,7 +57,7 @@ extension Lattice {
   private static let bank = Lattice(
     transactions.entries.map { entry in
       var entry = entry
-      if entry.model.name != "strict-serializable" { entry.title = "the balances of \(entry.title)" }
+      if entry.model.name != "strict-serializable" { entry.title = "the balance guarantees of \(entry.title)" }
       return entry
     })
 
@@ -65,16 +65,16 @@ extension Lattice {
     "set-full", "durability of the set's elements", "Jepsen", implies: [], needsRealTime: true,
     "No element is lost, duplicated or unexpected. A read may be stale.")
   private static let totalQueue = Entry(
-    "total-queue", "delivery at least once", "Jepsen", implies: [], needsRealTime: true,
-    "No element is lost or unexpected. Elements may be duplicated, and come in any order.")
+    "total-queue", "at-least-once delivery", "Jepsen", implies: [], needsRealTime: true,
+    "No element is lost or unexpected. Elements may be duplicated, and may arrive in any order.")
   private static let counterBounds = Entry(
     "counter-bounds", "the counter's bounds", "Jepsen", implies: [], needsRealTime: true,
-    "A read has all adds that were over when it began, and none that began after it.")
+    "A read includes every add that completed before it began, and no add that began after it ended.")
   private static let convergence: Entry = Entry(
     "eventual", "eventual consistency", "Maelstrom", implies: [],
-    "The final reads agree. They have all adds that succeeded, and some whose outcome is unknown.")
+    "The final reads agree. They include every successful add, and may include adds with unknown outcome.")
   private static let echo: Entry = Entry(
-    "echo", "the echo", "Maelstrom", implies: [], "Each reply repeats its request.")
+    "echo", "the echo guarantee", "Maelstrom", implies: [], "Each reply repeats its request.")
   private static let uniqueIDs = Entry(
     "unique-ids", "uniqueness of ids", "Jepsen", implies: [], "No id is returned twice.")
   private static let kafka = Entry(

@@ -137,7 +137,8 @@ struct DerivedModel {
     }
     if model(impliedBy).isHolding { return .holds }
     return .unknown(
-      anomalies.gap ?? "\(name) would follow from \(impliedBy), which is not shown, and nothing refutes it")
+      anomalies.gap
+        ?? "\(name) would follow from \(impliedBy), which could not be confirmed, and no violation was found")
   }
 }
 

@@ -23,9 +23,10 @@ public final class LogNames {
   /// The number of a name. A new name gets the next number.
   func number(of name: String) throws(LogError) -> Int {
     if let number = numbers[name] { return noting(number) }
-    if isDeclared { throw LogError("\"\(name)\" is not one of \(type): \(list)") }
+    if isDeclared { throw LogError("\"\(name)\" is not one of the names declared for \(type): \(list)") }
     guard names.count < capacity else {
-      throw LogError("\"\(name)\" would be number \(names.count + 1) of \(type), and there are \(capacity): \(list)")
+      throw LogError(
+        "\"\(name)\" is one name too many for \(type), whose size is \(capacity); the names so far are \(list)")
     }
     numbers[name] = names.count
     names.append(name)
@@ -72,7 +73,7 @@ public final class LogNames {
       self.names.append(name)
     }
     guard self.names.count <= capacity else {
-      throw LogError("there are \(self.names.count) names, and \(capacity) of \(type)")
+      throw LogError("\(self.names.count) names were given for \(type), but its size is only \(capacity)")
     }
     isDeclared = true
   }

@@ -19,7 +19,7 @@ extension LogReader {
         if splitter.open != nil { try giveUpObject(record) }
         if splitter.isInArray {
           _ = splitter.abandon()
-          pendingCutOff = cutOff("the array does not end", line: lines.number + 1)
+          pendingCutOff = cutOff("the array is not closed", line: lines.number + 1)
         }
         return nil
       }
@@ -74,7 +74,7 @@ extension LogReader {
     let wasBetween = splitter.open == nil
     if let offset = splitter.feed(line, number: lines.number) {
       guard wasBetween, line[..<offset].isBlank else {
-        throw LogError("there is something behind the value (column \(offset + 1))", file: name, line: lines.number)
+        throw LogError("unexpected text after the value (column \(offset + 1))", file: name, line: lines.number)
       }
       noteOther(line, line: lines.number)
     }
@@ -142,7 +142,7 @@ extension LogReader {
     var brackets = JSONSplitter()
     _ = brackets.feed(object, number: line.number)
     guard brackets.open != nil, try lines.peek() == nil else {
-      throw LogError("the JSON behind the prefix is damaged: \(failure.reason)", file: name, line: line.number)
+      throw LogError("the JSON after the line's prefix is invalid: \(failure.reason)", file: name, line: line.number)
     }
     throw cutOff(failure.reason, line: line.number)
   }

@@ -16,7 +16,7 @@ extension LogReader {
         record.madeExtras.prefix = LinePrefix(plain[..<start]).bytes
         return .logfmt
       }
-      if line.isUnfinished, !forms.isEmpty { throw cutOff("it ends within quotes", line: line.number) }
+      if line.isUnfinished, !forms.isEmpty { throw cutOff("it ends inside a quoted string", line: line.number) }
     }
 
     if forms.isEmpty, try beginsTable(line) { return nil }
@@ -36,7 +36,7 @@ extension LogReader {
       if line.isUnfinished, line.bytes.reversed().starts(with: value.bytes.reversed()), let known,
         !known.contains(value.bytes), let whole = known.first(where: { $0.starts(with: value.bytes) })
       {
-        throw cutOff("\"\(value.bytes.text)\" is the beginning of \"\(whole.text)\"", line: line.number)
+        throw cutOff("\"\(value.bytes.text)\" looks like the start of \"\(whole.text)\"", line: line.number)
       }
       if known?.count ?? 0 < 100, known?.contains(value.bytes) != true, knownValues.count < 100 {
         knownValues[field, default: []].insert(value.bytes)
@@ -103,7 +103,7 @@ extension LogReader {
     while cells == nil {
       let unclosed = LogError("a quote is never closed", file: name, line: first.number)
       guard let bytes = try lines.next() else {
-        throw parts.count == 1 ? cutOff("it ends within quotes", line: first.number) : unclosed
+        throw parts.count == 1 ? cutOff("it ends inside a quoted string", line: first.number) : unclosed
       }
       parts.append(lines.keep(bytes))
       row.bytes += [10] + bytes
@@ -118,7 +118,7 @@ extension LogReader {
     }
     if parts.count > 1, !csv.hasProperQuotes(row.bytes) {
       throw LogError(
-        "a cell begins with a quote that line \(lines.number) closes in the midst of a cell", file: name,
+        "a quote opens in this line, but closes in the middle of a cell in line \(lines.number)", file: name,
         line: first.number)
     }
 
@@ -129,7 +129,9 @@ extension LogReader {
       return .csv
     }
 
-    let reason = "it has \(cells.count) cells, and the header in line \(header.number) has \(csv.names.count)"
+    let reason =
+      "the row has \(cells.count) cell\(cells.count == 1 ? "" : "s"), "
+      + "but the header in line \(header.number) has \(csv.names.count)"
     if !forms.contains(.csv) {
       table = nil
       noteOther(header.bytes, line: header.number)
@@ -137,7 +139,7 @@ extension LogReader {
     } else if row.isUnfinished, cells.count < needed {
       throw cutOff(reason, line: first.number)
     } else if cells.count == 1, csv.fitsWithAnotherSeparator(row.bytes) {
-      throw LogError("its cells have another separator than those of the header", file: name, line: first.number)
+      throw LogError("the row uses a different separator from the header", file: name, line: first.number)
     } else if zip(csv.names, cells).contains(where: { !$1.bytes.isEmpty && knownValues[$0]?.contains($1.bytes) == true }
     ) {
       throw LogError(reason, file: name, line: first.number)

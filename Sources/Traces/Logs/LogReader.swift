@@ -144,7 +144,8 @@ public final class LogReader {
         if OpenTelemetry.isBatch(record.root) {
           try batches.add(record)
         } else if ["resource_logs", "resource_spans"].contains(where: { record.root[$0].isPresent }) {
-          throw record.error("OpenTelemetry's JSON has names such as resourceLogs, without underscores")
+          throw record.error(
+            "OpenTelemetry's JSON uses camel-case field names such as resourceLogs, without underscores")
         } else {
           noteOther(record)
         }
@@ -205,7 +206,7 @@ public final class LogReader {
   }
 
   func pollStop() throws(LogError) {
-    if line & 255 == 255, isStopped() { throw LogError("the reading was stopped", file: name) }
+    if line & 255 == 255, isStopped() { throw LogError("reading was stopped", file: name) }
   }
 
   func cutOff(_ reason: String, line: Int) -> LogError {
@@ -221,7 +222,7 @@ public final class LogReader {
       let name =
         switch form {
         case .json, .jsonValue, .splitJSON: "JSON"
-        case .prefixedJSON: "JSON behind a prefix"
+        case .prefixedJSON: "JSON after a prefix"
         case .logfmt: "logfmt"
         case .csv: "CSV"
         case .pattern, .envelope: "text"

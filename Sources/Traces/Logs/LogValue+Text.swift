@@ -28,7 +28,7 @@ extension LogValue {
       if let failure = bytes.withUnsafeBytes({
         part.parse($0, file: record.file, line: record.line, isTolerant: false)
       }) {
-        throw error("\(shown) is no JSON: \(failure.reason)")
+        throw error("\(shown) is not valid JSON: \(failure.reason)")
       }
       return attached(part).root
     }

@@ -23,7 +23,8 @@ extension LogValue {
       if let seconds = date { return seconds }
       let number = try timeNumber
       guard let unit = TimeUnit.allCases.first(where: { (1e8..<1e10).contains(number / $0.perSecond) }) else {
-        throw error("\(shown) is no time since 1970 in any unit; name its unit, as in time(in: .milliseconds)")
+        throw error(
+          "\(shown) does not look like a Unix timestamp in any unit; specify the unit, as in time(in: .milliseconds)")
       }
       return number / unit.perSecond
     }

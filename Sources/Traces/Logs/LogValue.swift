@@ -37,7 +37,9 @@ public struct LogValue {
   }
 
   private func validate() {
-    precondition(generation == record.generation, "a value of a line of a log was kept for a later line")
+    precondition(
+      generation == record.generation,
+      "a LogValue was used after the next log line was read; convert it before storing it")
   }
 
   /// State that the reader of the log attaches to it.
@@ -108,7 +110,7 @@ public struct LogValue {
   public var elements: [LogValue] {
     get throws(LogError) {
       let token = try existing()
-      guard record.tokens[token].kind == .array else { throw error("\(shown) is no array") }
+      guard record.tokens[token].kind == .array else { throw error("\(shown) is not an array") }
       var found: [LogValue] = []
       var child = token + 1
       while child < Int(record.tokens[token].next) {
@@ -125,7 +127,7 @@ public struct LogValue {
   public var fields: [(name: String, value: LogValue)] {
     get throws(LogError) {
       let token = try existing()
-      guard record.tokens[token].kind == .object else { throw error("\(shown) is no object") }
+      guard record.tokens[token].kind == .object else { throw error("\(shown) is not an object") }
       var found: [(name: String, value: LogValue)] = []
       found.reserveCapacity(4)
       record.extras?.wasListed = true
@@ -161,7 +163,7 @@ public struct LogValue {
   public var string: String {
     get throws(LogError) {
       let token = record.tokens[try existing()]
-      guard token.kind == .string || token.kind == .escapedString else { throw error("\(shown) is no string") }
+      guard token.kind == .string || token.kind == .escapedString else { throw error("\(shown) is not a string") }
       return record.string(token)
     }
   }
@@ -180,7 +182,7 @@ public struct LogValue {
           return value
         }
       }
-      throw error(token.kind == .integer ? "\(shown) has more than 64 bits" : "\(shown) is not an integer")
+      throw error(token.kind == .integer ? "\(shown) does not fit in 64 bits" : "\(shown) is not an integer")
     }
   }
 
@@ -194,7 +196,7 @@ public struct LogValue {
       if token.kind == .number, let value = record.shortDecimal(token) { return value }
       let isNumber = token.kind == .integer || token.kind == .number || token.kind == .string
       guard isNumber, let value = Double(record.string(token)), !value.isNaN else {
-        throw error("\(shown) is no number")
+        throw error("\(shown) is not a number")
       }
       guard value.isFinite else { throw error("\(shown) is too large") }
       return value

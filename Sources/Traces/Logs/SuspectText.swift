@@ -29,8 +29,8 @@ package struct SuspectText {
       let named = fields.filter(keys.map(\.text).contains)
       guard named.count >= min(2, fields.count) else { continue }
       return LogError(
-        "it has fields that the mapping reads (\(named.joined(separator: ", "))), but is no event in the form of the "
-          + "others; mend or remove the line, or give --pattern", file: file, line: line)
+        "the line has fields that the mapping reads (\(named.joined(separator: ", "))), but is not in the same "
+          + "format as the other events; fix or remove the line, or pass --pattern", file: file, line: line)
     }
     return found
   }

@@ -173,7 +173,8 @@ final class LineVerification {
     -> VerificationReport
   {
     if line.isUnfinished {
-      pass.draft.notes.append("line \(line.place.line) ends the file without a line feed; if it is cut off, remove it")
+      pass.draft.notes.append(
+        "line \(line.place.line) is the last line and has no newline; if it was cut off, remove it")
     }
 
     var report = concluding {
@@ -272,7 +273,7 @@ private struct UnusedOrder {
     for id in event.sent {
       sent.insert(id.hashValue)
       guard let line = early[id] else { continue }
-      contradiction = "message \(id) is received in line \(line), before line \(record.line) sends it"
+      contradiction = "message \(id) is received in line \(line), before it is sent in line \(record.line)"
     }
     for id in event.received where !sent.contains(id.hashValue) && early[id] == nil { early[id] = record.line }
   }
@@ -280,8 +281,8 @@ private struct UnusedOrder {
   var notes: [String] {
     guard !kinds.isEmpty else { return [] }
     let note =
-      "the mapping's \(kinds.sorted().joined(separator: " and ")) order nothing, since the lines count in the order of the "
-      + "file; if it has several processes, set `order` to .partial(skew:)"
+      "the mapping's \(kinds.sorted().joined(separator: " and ")) are ignored, because the lines are "
+      + "checked in file order; if the log has several processes, set `order` to .partial(skew:)"
     return [note]
   }
 }

@@ -92,7 +92,9 @@ package final class LogContext {
     guard position < action.types.count else {
       // A surplus argument that the line leaves out may be meant for another action.
       if kind.optional?.isNil(value) == true { return .unknown }
-      note("the mapping gives action \(action.action) \(position + 1) arguments; it has \(action.types.count)")
+      note(
+        "the mapping passes too many arguments to action \(action.action): "
+          + "\(position + 1) instead of \(action.types.count)")
       return .unknown
     }
     let type = action.types[position]
@@ -104,7 +106,7 @@ package final class LogContext {
       // The wrapped value has the same address as the optional.
       return isNil(value) ? .unknown : argument(value, wrapped, argumentKind(wrapped), position, of: action)
     }
-    note("the mapping gives action \(action.action) a \(given) where it has a \(type)")
+    note("the mapping passes a value of type \(given) to action \(action.action), which expects \(type)")
     return .unknown
   }
 

@@ -23,22 +23,26 @@ struct LogDecoder {
     case .enumeration(let enumeration): try decode(value, enumeration, of: layout, to: target)
     case .record, .packet: try decodeFields(value, of: layout, to: target)
     case .subset:
-      guard let domain = layout.domain else { throw value.error("a \(layout.typeName) cannot be read") }
+      guard let domain = layout.domain else {
+        throw value.error("a value of type \(layout.typeName) cannot be read from a log")
+      }
       var bits: UInt64 = 0
       for element in try value.elements { bits |= 1 << UInt64(try ordinal(of: element, in: domain)) }
       target.storeBytes(of: bits, as: UInt64.self)
     case .map(let keys, let values): try decodeMap(value, keys, layout.domain?.layout.identity, values, to: target)
     case .list(let list):
-      guard list.isOrdered else { throw value.error("a \(layout.typeName), whose order means nothing, cannot be read") }
+      guard list.isOrdered else {
+        throw value.error("the unordered collection \(layout.typeName) cannot be read from a log")
+      }
       let elements = try value.elements
       guard elements.count <= list.capacity else {
-        throw value.error("it has \(elements.count) elements, and there is room for \(list.capacity)")
+        throw value.error("the array has \(elements.count) elements, but the capacity is \(list.capacity)")
       }
       target.storeBytes(of: UInt16(elements.count), toByteOffset: list.countOffset, as: UInt16.self)
       for (index, element) in elements.enumerated() {
         try decode(element, as: list.element, to: target + list.offset(of: index))
       }
-    case .hidden: throw value.error("a \(layout.typeName) cannot be read")
+    case .hidden: throw value.error("a value of type \(layout.typeName) cannot be read from a log")
     }
   }
 
@@ -81,7 +85,8 @@ struct LogDecoder {
       return values.firstIndex(of: .integer(integer))
     case .boolean: return values.firstIndex(of: .boolean(try value.boolean))
     default:
-      throw value.error(value.kind == .missing ? "the field is missing" : "\(value.shown) is no \(layout.typeName)")
+      throw value.error(
+        value.kind == .missing ? "the field is missing" : "\(value.shown) is not a valid \(layout.typeName)")
     }
   }
 
@@ -96,7 +101,7 @@ struct LogDecoder {
       guard let some = enumeration.cases.firstIndex(where: { $0.payload != nil }),
         let none = enumeration.cases.firstIndex(where: { $0.payload == nil }),
         let wrapped = enumeration.cases[some].payload
-      else { throw value.error("a \(layout.typeName) cannot be read") }
+      else { throw value.error("a value of type \(layout.typeName) cannot be read from a log") }
       guard value.kind != .null else { return enumeration.inject(target, none) }
       do throws(LogError) { try decode(value, as: wrapped, to: target) } catch {
         // Also accept the two ways in which ITF traces write an optional: ours and Quint's.
@@ -110,7 +115,7 @@ struct LogDecoder {
 
     let fields = value.kind == .object ? try value.fields : nil
     if let fields, fields.count != 1 {
-      throw value.error("it is no case of \(layout.typeName), an object of one field")
+      throw value.error("a case of \(layout.typeName) must be a string, or an object with exactly one field")
     }
     let name: String
     if let fields { name = fields[0].name } else { name = try value.string }
@@ -132,7 +137,7 @@ struct LogDecoder {
     let fields = layout.storedFields
     let given = try value.fields
     for (name, value) in given where !fields.contains(where: { $0.name == name }) {
-      throw value.error("there is no such field of \(layout.typeName)")
+      throw value.error("\(layout.typeName) has no field with this name")
     }
     for field in fields { try decode(value[field.name], as: field.layout, to: target + field.offset) }
   }
@@ -143,7 +148,7 @@ struct LogDecoder {
     if value.kind == .array {
       let elements = try value.elements
       guard elements.count == keys.count else {
-        throw value.error("it has \(elements.count) values, and there are \(keys.count) keys")
+        throw value.error("expected one value per key (\(keys.count) in total), but found \(elements.count)")
       }
       for (index, element) in elements.enumerated() {
         try decode(element, as: layout, to: target + index * layout.stride)
@@ -153,7 +158,7 @@ struct LogDecoder {
 
     let fields = try value.fields
     guard fields.count == keys.count else {
-      throw value.error("it has \(fields.count) values, and there are \(keys.count) keys")
+      throw value.error("expected one value per key (\(keys.count) in total), but found \(fields.count)")
     }
     for (name, value) in fields {
       let index: Int? =

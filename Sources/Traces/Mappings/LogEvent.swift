@@ -162,8 +162,8 @@ public struct LogEvent<Spec: Specification> {
           .agrees(
             holds(
               before.assumingMemoryBound(to: State.self).pointee, after.assumingMemoryBound(to: State.self).pointee))
-        case .logged: .text("so")
-        case .specified: .text("not so")
+        case .logged: .text("true")
+        case .specified: .text("false")
         }
       })
   }

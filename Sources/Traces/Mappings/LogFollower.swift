@@ -101,7 +101,8 @@ package final class LogFollower {
     if current.pointee.isSkipped || current.pointee.observation.parameters.isEmpty { return }
     if let field = current.pointee.observation.parameters.first(where: { !hasParameter(for: $0) }) {
       throw .mapping(
-        "the mapping says \"\(field.name)\" of a parameter of type \(field.type), and no step of the line has one",
+        "the mapping checks \"\(field.name)\" on a parameter of type \(field.type), "
+          + "but none of the line's steps has such a parameter",
         at: record.error(""))
     }
   }

@@ -126,7 +126,7 @@ public struct LogPreview {
   public func distinct(_ field: (LogValue) throws -> LogValue?) throws -> [String] {
     guard isComplete else {
       throw LogError(
-        "its lines are not known beforehand; give the sizes of the mapping with -D", file: "standard input")
+        "the log cannot be scanned in advance; set the mapping's sizes with -D", file: "standard input")
     }
     var names: [String] = []
     var seen: Set<String> = []
@@ -134,7 +134,9 @@ public struct LogPreview {
       if let value = try field(line), value.isPresent, seen.insert(try value.name).inserted {
         names.append(try value.name)
         // Reading on would take minutes for millions of names, and no size can hold them.
-        if names.count > 65_535 { throw value.error("has more than 65,535 different names, the greatest size") }
+        if names.count > 65_535 {
+          throw value.error("the field has more than 65,535 distinct names, which is the maximum size")
+        }
       }
       return true
     }

@@ -120,7 +120,8 @@ package final class LogSource {
     guard let doubt = record.doubt, let reader else { return false }
     if doubt == .unfinished, let failure, file.counts.matched > 0 {
       let reason =
-        "the last line has no line feed and may be cut off: \(failure.error.path.isEmpty ? "" : "\(failure.error.path): ")\(failure.error.reason)"
+        "the last line has no newline and may be cut off: "
+          + "\(failure.error.path.isEmpty ? "" : "\(failure.error.path): ")\(failure.error.reason)"
       file.counts.cutOff = .init(file: record.file, line: record.line, text: reason)
       return true
     }
@@ -185,16 +186,17 @@ package final class LogSource {
       return .log(LogError(cutOff.text, file: cutOff.file, line: cutOff.line))
     }
 
-    let lines = "its \(grouped(matched > 0 ? matched : read)) lines"
+    let lines = "the log's \(counted(matched > 0 ? matched : read, "line"))"
     let reason =
       if matched > 0 {
-        "nothing was checked: the mapping \(sum(\.skipped) == matched ? "skips all" : "finds no step and no value in") \(lines)"
+        "nothing was checked: "
+          + "the mapping \(sum(\.skipped) == matched ? "skips all of" : "finds no step or value in") \(lines)"
       } else if sum(\.other) == 0 {
-        read == 0 ? "the log is empty" : "it has no event in \(lines)"
+        read == 0 ? "the log is empty" : "there are no events in \(lines)"
       } else if pattern != nil {
-        "the pattern matches none of \(lines)"
+        "the pattern matches nothing in \(lines)"
       } else {
-        "none of \(lines) is JSON, logfmt or CSV with a field that the mapping reads; for text, give --pattern"
+        "found no JSON, logfmt or CSV with a field that the mapping reads in \(lines); for plain text, pass --pattern"
       }
     return .log(LogError(reason, file: name))
   }

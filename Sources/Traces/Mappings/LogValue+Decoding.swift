@@ -13,7 +13,9 @@ extension LogValue {
   public func `as`<T: BitwiseCopyable>(_ type: T.Type) throws(LogError) -> T {
     let context = try logContext(for: type)
     let known: LogContext.KnownLayout
-    do { known = try context.layout(of: type) } catch { throw self.error("a \(type) cannot be read: \(error)") }
+    do { known = try context.layout(of: type) } catch {
+      throw self.error("a value of type \(type) cannot be read from a log: \(error)")
+    }
     let size = max(1, MemoryLayout<T>.size)
     let target = UnsafeMutableRawPointer.allocate(byteCount: size, alignment: 16)
     defer { target.deallocate() }
@@ -37,7 +39,9 @@ extension LogValue {
   }
 
   private func logContext(for type: Any.Type) throws(LogError) -> LogContext {
-    guard let context = context as? LogContext else { throw error("nobody knows how to read a \(type)") }
+    guard let context = context as? LogContext else {
+      throw error("a value of type \(type) can only be read while a mapping interprets a log line")
+    }
     return context
   }
 

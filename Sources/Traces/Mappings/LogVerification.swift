@@ -121,10 +121,10 @@ package final class LogVerification {
   private func namingGaps(in given: VerificationReport) -> VerificationReport {
     var report = given
     for missing in sources.compactMap({ RotatedFiles.firstMissing(among: $0.files.map(\.counts.name)) }) {
-      gaps.append((.missingLines, "\(missing) is missing between the rotated files, so its lines are lost"))
+      gaps.append((.missingLines, "\(missing) is missing from the rotated files, so its lines were not checked"))
     }
     for file in report.files where report.verdict == .accepted && file.matched == 0 && file.other > 0 {
-      gaps.append((.missingLines, "\(file.name) has text, but no event"))
+      gaps.append((.missingLines, "\(file.name) has text, but no events"))
     }
     report.notes += gaps.map(\.text)
 
@@ -133,7 +133,8 @@ package final class LogVerification {
     guard report.verdict == .accepted, !open.isEmpty else { return report }
     report.verdict = .inconclusive
     report.stopReason = "unchecked"
-    report.notes.append("to accept such a log, say " + open.map { "--allow \($0.rawValue)" }.joined(separator: " "))
+    report.notes.append(
+      "to accept the log anyway, pass " + open.map { "--allow \($0.rawValue)" }.joined(separator: " "))
     return report
   }
 
@@ -173,7 +174,8 @@ package final class LogVerification {
     report.notes += notesOnNames
     if blankLines > 0 {
       report.notes.append(
-        "the mapping says nothing of \(grouped(blankLines)) of the lines; each of them stands for one step of any action"
+        "the mapping gives no step or value for \(counted(blankLines, "line")); "
+          + "such a line matches one step of any action"
       )
     }
 
@@ -196,16 +198,16 @@ package final class LogVerification {
     follower.interpreter.context.names.byType.compactMap { type, name, table in
       if let repeated = table.repeated.first, table.names.count < table.capacity {
         return
-          "the name \"\(repeated)\" is given twice, so only \(table.names.count) of the \(table.capacity) of \(name) have "
-          + "a name; count the configuration's `names` in sizes(_:), not its `elements`"
+          "the name \"\(repeated)\" is given twice, so names cover only \(table.names.count) of the "
+          + "\(table.capacity) values of \(name); in sizes(_:), count the configuration's `names`, not its `elements`"
       }
       let isNumbered = table.names.enumerated().allSatisfy { $1 == "\($0)" }
       guard !table.isDeclared, !isNumbered, table.capacity > 1,
         !follower.system.interchangeable.contains(where: { $0.type == type })
       else { return nil }
       let numbers = table.names.enumerated().prefix(5).map { "\"\($1)\" as \($0)" }.joined(separator: ", ")
-      return "\(name) is not declared interchangeable, and its names were numbered as they appear: \(numbers)"
-        + "\(table.names.count > 5 ? ", …" : ""); if the numbers matter, give them with log.names(_:are:) in begin(_:)"
+      return "\(name) is not declared interchangeable, and its names were numbered in order of appearance: \(numbers)"
+        + "\(table.names.count > 5 ? ", …" : ""); if the numbering matters, set it with log.names(_:are:) in begin(_:)"
     }
   }
 
@@ -237,7 +239,8 @@ package final class LogVerification {
   /// Notes an evaluation error. A step that fails ends its behaviour, which might have continued with a larger range.
   func noteError(_ fault: EvaluationError, _ part: String, at place: (file: String, line: Int)) {
     draft.notes.append(
-      "at \(place.file):\(place.line), \(part) fails: \(fault.message); no behaviour through that step was followed")
+      "at \(place.file):\(place.line), \(part) fails: \(fault.message); "
+        + "behaviours that take this step were not checked")
   }
 
   /// Explains why a line fits none of the tracker's states.

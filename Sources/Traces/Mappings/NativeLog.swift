@@ -32,13 +32,13 @@ package final class NativeLog: LogInterpreter {
     event.removeAll()
     let line = record.root
     for (name, value) in try line.fields where !Self.fields.contains(name) {
-      throw value.error("an event has the fields \(Self.fields.dropLast().joined(separator: ", "))")
+      throw value.error("unknown field; an event can have the fields \(Self.fields.dropLast().joined(separator: ", "))")
     }
 
     if line["mutation"].isPresent || line["initial"].isPresent,
       Self.fields[..<3].contains(where: { line[$0].isPresent })
     {
-      throw line.error("a step needs a line of its own")
+      throw line.error("a step cannot be on the same line as \"initial\" or \"mutation\"")
     }
     if line["mutation"].isPresent { return event.isSkipped = true }
     if line["initial"].isPresent {
@@ -63,7 +63,7 @@ package final class NativeLog: LogInterpreter {
     let elements = try value.elements
     // Extra arguments after the parameters may say that a message stays in the network, and which values were drawn.
     guard elements.count <= types.count + (system.hasChance ? 2 : 1) else {
-      throw value.error("\(system.actions[number].name) has \(types.count) parameters")
+      throw value.error("too many arguments: \(system.actions[number].name) has \(counted(types.count, "parameter"))")
     }
     // For a fault, the extra argument names the lost message, or says that a message stays in the network.
     if elements.count > types.count, system.actions[number].fault != nil, !system.hasChance {
@@ -77,7 +77,8 @@ package final class NativeLog: LogInterpreter {
       let type = types[index]
       if let finite = type as? any Finite.Type {
         guard let ordinal = try table(finite)[json.description] else {
-          throw element.error("\(json) is no value of parameter \(index + 1) of \(system.actions[number].name)")
+          throw element.error(
+            "\(json) is not a valid value for parameter \(index + 1) of \(system.actions[number].name)")
         }
         pattern.arguments.append(.ordinal(ordinal))
       } else {
@@ -104,7 +105,7 @@ package final class NativeLog: LogInterpreter {
       guard
         paths.contains(path) || paths.contains(where: { $0.hasPrefix(path + ".") })
           || absent.contains(where: path.hasPrefix)
-      else { throw value.error("the state has no part \"\(path)\"") }
+      else { throw value.error("the state has no field \"\(path)\"") }
       let text = try value.string
       let layout = system.layout
       func part(_ state: UnsafeRawPointer) -> String {

@@ -23,7 +23,7 @@ final class ProcessVerification {
   /// - Parameter first: The first line of the only log, if it has been interpreted already.
   func run(isWhole: Bool, first: LogRecord?) throws -> VerificationReport {
     if let skew, !(skew >= 0) {
-      throw LogFailure.mapping("the skew of the mapping is \(skew); it cannot be negative", at: LogError(""))
+      throw LogFailure.mapping("the mapping's skew is \(skew), but it must be zero or more", at: LogError(""))
     }
 
     let isBreadthFirst = pass.request.strategy == .breadth || pass.request.explains
@@ -114,25 +114,27 @@ final class ProcessVerification {
 
     var notes: [String] = []
     if events.hasTimes, skew == nil, events.processCount > 1 {
-      pass.gaps.append(
-        (.unusedOrder, "the times order nothing, since the mapping has no skew; set its `order` to .partial(skew:)"))
+      let text = "the timestamps are ignored, because the mapping sets no skew; set its `order` to .partial(skew:)"
+      pass.gaps.append((.unusedOrder, text))
     }
-    if hasSpans { notes.append("the spans of one service count in the order in which they began") }
+    if hasSpans { notes.append("the spans of each service are ordered by their start times") }
     defer { pass.draft.notes += notes }
     if let misplaced = events.firstMisplaced {
       notes.append(
-        "lines stand behind later events of their process, first \(misplaced.file):\(misplaced.line); their clocks order them"
+        "some lines are out of order within their process, first at \(misplaced.file):\(misplaced.line); "
+          + "they were sorted by their clocks"
           + (pass.follower.interpreter.remembersLines
-            ? ", but the mapping has state, and has read them as they stand" : ""))
+            ? ", but the mapping keeps state and read them in file order" : ""))
     }
 
     guard events.isComplete else { return }
-    if isRejected { notes += events.clockGaps.prefix(5).map { "\($0), so a line may be lost or skipped there" } }
+    if isRejected { notes += events.clockGaps.prefix(5).map { "\($0), so a line may be missing or skipped there" } }
     if !events.unknownClockKeys.isEmpty {
       let keys = events.unknownClockKeys.prefix(8).joined(separator: ", ")
-      pass.gaps.append((.missingLines, "keys of clocks that name no process with a line, and order nothing: \(keys)"))
+      let text = "these vector clock entries are ignored, because they match no process in the log: \(keys)"
+      pass.gaps.append((.missingLines, text))
       let processes = events.unmentionedProcesses.prefix(8).joined(separator: ", ")
-      if !processes.isEmpty { notes.append("processes that no other clock names: \(processes)") }
+      if !processes.isEmpty { notes.append("processes that appear in no other process's clock: \(processes)") }
     }
 
     func examples(_ all: [(id: String, file: String, line: Int)]) -> String {
@@ -142,12 +144,12 @@ final class ProcessVerification {
     let unsent = events.unsentMessages
     let unreceived = events.unreceivedMessages
     if !unsent.isEmpty {
-      let text = "no line sends \(grouped(unsent.count)) of the messages that are received, so they order nothing"
+      let text = "no line sends \(grouped(unsent.count)) of the received messages, so these do not constrain the order"
       pass.gaps.append((.missingLines, text + examples(unsent)))
     }
     if unreceived.count > 0, !hasSpans {
       notes.append(
-        "no line receives \(grouped(unreceived.count)) of the messages that are sent" + examples(unreceived.known))
+        "no line receives \(grouped(unreceived.count)) of the sent messages" + examples(unreceived.known))
     }
   }
 
@@ -157,11 +159,11 @@ final class ProcessVerification {
     pass.draft.ordering.isReduced = search.isReduced
     if search.isReduced {
       pass.draft.notes.append(
-        "orders that differ only in events which commuted in trials were left out; see --all-orders")
+        "reorderings of events that commuted in sample runs were skipped; pass --all-orders to try them too")
     }
     if unfinished.contains(where: { $0 == (impasse.blamed.file, impasse.blamed.line) }) {
       pass.draft.notes.append(
-        "line \(impasse.blamed.line) ends its file without a line feed; if it is cut off, remove it")
+        "line \(impasse.blamed.line) is the last line of its file and has no newline; if it was cut off, remove it")
     }
 
     switch impasse.cause {
@@ -182,11 +184,13 @@ final class ProcessVerification {
       let reason: String? = if outcome == .stopped { nil } else if hasRoom { "orders" } else { "states" }
       report = pass.stopped(reason)
       let order =
-        skew == nil ? "order the events by times, clocks or messages" : "use a smaller skew if the clocks allow it"
-      report.notes.append("to settle it, \(order), or \(hasRoom ? "give --all-orders" : "raise --max-states")")
+        skew == nil
+        ? "order the events by timestamps, vector clocks or messages" : "use a smaller skew if the clocks allow it"
+      report.notes.append("to get a verdict, \(order), or \(hasRoom ? "pass --all-orders" : "raise --max-states")")
       if case .breaks(let property, let event?) = impasse.cause {
         report.notes.append(
-          "the best order breaks \"\(pass.follower.system.properties[property].name)\" at \(event.file):\(event.line)")
+          "the best order found violates \"\(pass.follower.system.properties[property].name)\" "
+            + "at \(event.file):\(event.line)")
       }
     }
 
@@ -203,7 +207,8 @@ final class ProcessVerification {
     rejection.recent.removeAll { $0.line == 0 }
     rejection.order = .init(followed: impasse.followed, total: total)
     if impasse.fitsWithoutTimes {
-      rejection.hints.insert("It would fit with a larger skew: the clocks may differ by more", at: 0)
+      rejection.hints.insert(
+        "The log would fit with a larger skew: the clocks may be further apart than the mapping allows", at: 0)
     }
 
     for (name, standing) in impasse.processes {

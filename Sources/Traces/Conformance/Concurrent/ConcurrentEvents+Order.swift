@@ -88,7 +88,7 @@ extension ConcurrentEvents {
     var seen: Set<Int> = []
     while seen.insert(event.process).inserted, let cause = obstacle(to: event, at: cut) { event = cause }
     let cause = obstacle(to: event, at: cut) ?? event
-    throw event.error("the order is impossible: it comes after \(cause.file):\(cause.line), which comes after it")
+    throw event.error("the events form a cycle: this line must come both before and after \(cause.file):\(cause.line)")
   }
 
   package var processCount: Int { processes.count }
@@ -111,7 +111,7 @@ extension ConcurrentEvents {
       if let (tick, file, line) = name.mention, let last = process.lastClock?[name.text], tick > last,
         process.followed == process.count
       {
-        return "the clock of \(name.text) ends at \(last), but \(file):\(line) knows of its event \(tick)"
+        return "the clock of \(name.text) ends at \(last), but \(file):\(line) refers to its event \(tick)"
       }
       let next = process[process.followed].flatMap { $0.followsGap ? $0 : nil }
       return (next ?? process.lastGap).map {

@@ -195,12 +195,13 @@ package final class ConcurrentEvents {
     guard let skew else { return }
     guard let time = event.time else {
       if event.isSkipped { return }
-      throw event.error("it has no time")
+      throw event.error("the line has no timestamp, but the mapping orders events by time")
     }
 
     if time < process.latestTime - skew {
       throw event.error(
-        "time runs backwards by more than the skew of \(skew): it is \(((process.latestTime - time) * 1e6).rounded() / 1e6) before that of an earlier line"
+        "time runs backwards by more than the skew of \(skew): this line's timestamp is "
+          + "\(((process.latestTime - time) * 1e6).rounded() / 1e6) less than that of an earlier line"
       )
     }
 
@@ -221,18 +222,21 @@ package final class ConcurrentEvents {
     // The next clock of the process includes everything in the clock of a skipped line.
     if event.isSkipped { return }
     if event.given.clock == nil { firstWithoutClock = firstWithoutClock ?? event } else { hasClocks = true }
-    if hasClocks, let firstWithoutClock { throw firstWithoutClock.error("it has no clock, and other lines have one") }
+    if hasClocks, let firstWithoutClock {
+      throw firstWithoutClock.error("this line has no vector clock, but other lines do")
+    }
     guard let clock = event.given.clock else { return }
 
     guard let tick = clock[process.name] else {
-      throw event.error("the clock has no entry of its own process, \(process.name)")
+      throw event.error("the vector clock has no entry for the line's own process, \(process.name)")
     }
     if let last = process.lastClock?[process.name], tick <= last {
       throw event.error(
-        "the clock stands still: \(process.name) is \(tick) in another line too; if the log has several runs, split it")
+        "the vector clock does not advance: \(process.name) is \(tick) in another line too; "
+          + "if the log has several runs, split it")
     }
     for (name, count) in process.lastClock ?? [:] where clock[name, default: 0] < count {
-      throw event.error("the clock runs backwards: \(name) is \(clock[name, default: 0]) after \(count)")
+      throw event.error("the vector clock runs backwards: \(name) drops from \(count) to \(clock[name, default: 0])")
     }
 
     event.previousTick = process.lastClock?[process.name] ?? 0

@@ -28,7 +28,7 @@ struct MessageTable {
       let message = self.message(id)
       guard let message, message.sender == nil else {
         throw event.error(
-          "message \(id) is sent twice" + (message?.sender.map { ": before in \($0.file):\($0.line)" } ?? ""))
+          "message \(id) is sent twice" + (message?.sender.map { ", first at \($0.file):\($0.line)" } ?? ""))
       }
       if message.earlyReceivers.contains(event.process) {
         throw event.error("message \(id) is sent here, but an earlier line of the same process receives it")

@@ -7,7 +7,7 @@ struct CycleExplainer {
   func violation() -> Violation {
     let accesses = order.accesses
     guard let cycle = PrecedenceGraph(count: accesses.count, edges: order.edges).shortCycle() else {
-      return Violation(core: [], summary: "the operations have no order")
+      return Violation(core: [], summary: "the operations cannot be ordered")
     }
 
     // An edge that follows from others is explained by a path that was known before it.
@@ -57,8 +57,8 @@ struct CycleExplainer {
 
   private func reason(_ edge: PrecedenceGraph.Edge, _ accesses: RegisterAccesses) -> String {
     switch CausalOrder.reason(edge) {
-    case .process: "\(history.process(accesses.historyIndex(edge.from))) did them in this order"
-    case .reads: "the read returned what was written"
+    case .process: "\(history.process(accesses.historyIndex(edge.from))) issued them in this order"
+    case .reads: "the read returned the value of this write"
     case .overwritten(let read):
       "\(history.label(accesses.historyIndex(read))) came after both, and returned the value of the second"
     case .missed: "the read did not see the write"

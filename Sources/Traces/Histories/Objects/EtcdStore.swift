@@ -69,7 +69,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       })
     else {
       throw LogError(
-        "this is no request of etcd's robustness tests; --object reads other types", file: file, line: line)
+        "this is not a request from etcd's robustness tests; use --object for other types", file: file, line: line)
     }
 
     operations.append((request, reply))
@@ -261,8 +261,9 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     let pairs = ([reply["Range"]] + reply["Txn"]["Results"].array).flatMap { $0["KVs"].array }.map {
       "\($0["Value"].stored) at \($0["ModRevision"]), "
     }
-    return
-      "\(head) → \(reply["Txn"]["Failure"] == true ? "no, " : "")\(pairs.prefix(3).joined())\(pairs.count > 3 ? "…, " : "")revision \(reply["Revision"].whole)"
+    let failure = reply["Txn"]["Failure"] == true ? "no, " : ""
+    let more = pairs.count > 3 ? "…, " : ""
+    return "\(head) → \(failure)\(pairs.prefix(3).joined())\(more)revision \(reply["Revision"].whole)"
   }
 }
 
@@ -282,12 +283,13 @@ extension RecordedHistory {
     let overlaps = (0..<count).dropFirst().contains { span($0 - 1).outcome == .ok && span($0).begin < span($0 - 1).end }
     guard overlaps || store.lastRevision <= 1 + calls.count(where: { $0.function != "range" }) else {
       throw LogError(
-        "it has too few writes for revision \(store.lastRevision); join the files of all clients: cat client-*/operations.json | distcheck history -",
+        "the history has too few writes to reach revision \(store.lastRevision); combine the files of all clients: "
+          + "cat client-*/operations.json | distcheck history -",
         file: file)
     }
     reading.initial = "empty"
     remarks.append(
-      "Watches are not checked, nor the revisions in replies to compact and defragment."
+      "Watches are not checked, and neither are the revisions in replies to compact and defragment."
     )
   }
 }

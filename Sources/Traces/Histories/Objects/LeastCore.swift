@@ -8,7 +8,7 @@ struct LeastCore {
   private(set) var core: [Int]
 
   /// Text to append to a summary if the core may not be minimal.
-  var caveat: String { isLeast ? "" : "; fewer may be enough, which there was no time to try" }
+  var caveat: String { isLeast ? "" : "; there was no time to reduce this example further" }
 
   /// - Parameters:
   ///   - elements: The impossible set. Earlier elements are removed in preference to later ones.

@@ -30,7 +30,7 @@ struct LinearizabilityCheck {
 
     guard let first else {
       return open.isEmpty
-        ? .holds : .unknown("there was not enough time to find an order of the operations, or that there is none")
+        ? .holds : .unknown("there was not enough time to find a valid order of the operations or to rule one out")
     }
     guard explains else { return .violated(Violation(core: [], summary: "")) }
     let explainer = LinearizabilityExplainer(check: self)

@@ -20,14 +20,14 @@ struct LinearizabilityExplainer {
     let historyIndices = Set(least.core + sources(of: least.core, in: part)).map { Int(part.historyIndices[$0]) }
       .sorted()
 
-    var summary = "no order within their times explains what they returned"
+    var summary = "no order that respects real time explains these results"
     if let last, isFirst {
-      summary += "; all that was over before \(objects.history.label(last)) ended can be explained"
+      summary += "; the history is linearizable until \(objects.history.label(last)) ends"
     }
     if unknown > 0 {
       summary +=
         objects.type == .stack
-        ? "; \(counted(unknown, "pop")) with unknown outcome cannot take all that is in the way in time"
+        ? "; \(counted(unknown, "pop")) with unknown outcome cannot remove all the values on top in time"
         : "; older values account for \(counted(unknown, "dequeue")) with unknown outcome"
     }
 

@@ -11,7 +11,7 @@ public struct ObjectChecks {
     "safe", "eventual", "read-your-writes", "monotonic-reads", "writes-follow-reads", "monotonic-writes",
   ].map(ConsistencyModel.init)
 
-  private static let onlyRegisters: String = "this is only defined for registers that are read and written"
+  private static let onlyRegisters: String = "this model is only defined for read/write registers"
 
   public init() {}
 
@@ -24,7 +24,7 @@ public struct ObjectChecks {
     guard let objects = ObjectHistory(history) else { return .unknown("the history has transactions") }
     if model.name == "linearizable" { return LinearizabilityCheck(objects: objects).verdict(isStopped: isStopped) }
     if model.name == "sequential" { return SequentialCheck(objects: objects).verdict(isStopped: isStopped) }
-    guard Self.models.contains(model) else { return .unknown("\(model.name) is no model of single objects") }
+    guard Self.models.contains(model) else { return .unknown("\(model.name) does not apply to single objects") }
     guard objects.hasRegisters else { return .unknown(Self.onlyRegisters) }
     return RegisterCheck(objects, model: model.name).verdict(isStopped: isStopped)
   }

@@ -72,6 +72,7 @@ struct ObjectHistory {
     guard [.register, .casRegister, .queue, .stack].contains(type), history.object == nil,
       part.intervals.contains(where: { !$0.isRequired })
     else { return part }
+
     var part = part
     while true {
       var needed: Set<Int32> = []

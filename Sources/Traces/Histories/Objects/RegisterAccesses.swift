@@ -107,7 +107,8 @@ struct RegisterAccesses {
       } else if let write = writes[name] {
         sources[index] = write
       } else if values[index] != Names.none, unwritten == nil {
-        unwritten = Violation(core: [Int(historyIndices[index])], summary: "the read returned what nobody wrote")
+        unwritten = Violation(
+          core: [Int(historyIndices[index])], summary: "the read returned a value that was never written")
       }
     }
   }

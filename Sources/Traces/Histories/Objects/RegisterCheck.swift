@@ -46,11 +46,11 @@ struct RegisterCheck {
 
   private var summary: String {
     switch model {
-    case "regular", "safe": "no order of the writes within their times explains what was read"
+    case "regular", "safe": "no order of the writes that respects real time explains the reads"
     case "cache": "no order of this key's values agrees with what each process saw"
     case "read-your-writes": "the read returned the initial value, though its process had written the key"
-    case "monotonic-reads": "the read returned the initial value, though its process had read another one"
-    case "eventual": "the final reads show no common last write"
+    case "monotonic-reads": "the read returned the initial value, though its process had already read a newer value"
+    case "eventual": "the final reads do not agree on the last write"
     default: "these operations contradict each other"
     }
   }

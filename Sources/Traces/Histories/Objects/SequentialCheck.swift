@@ -1,7 +1,7 @@
 /// Checks sequential consistency (Lamport 1979): there is one order of all operations that keeps the order of each
 /// process. The problem is NP-complete.
 struct SequentialCheck {
-  static let summary: String = "no order that keeps that of each process explains what they returned"
+  static let summary: String = "no order that respects program order explains these results"
 
   let objects: ObjectHistory
 

@@ -119,7 +119,8 @@ struct SerialSearch<Object: SequentialSpecification> {
   }
 
   private mutating func tryNext(after tried: (begin: Int32, isSkipped: Bool)) -> Bool {
-    var (begin, isSkipped) = tried
+    var begin = tried.begin
+    var isSkipped = tried.isSkipped
     while true {
       if !isSkipped {
         // Try skipping the operation that was executed last, since it may not have happened.
@@ -132,6 +133,7 @@ struct SerialSearch<Object: SequentialSpecification> {
           }
         }
       }
+
       guard begin < .max, let process = next(from: begin + 1) else { return false }
       let call = processes[process][positions[process]]
       begin = call.begin
@@ -140,6 +142,7 @@ struct SerialSearch<Object: SequentialSpecification> {
         isSkipped = true
         continue
       }
+
       let state = object.state(after: Int(call.operation), in: states[Int(call.key)])
       guard state != impossible, !isStillNeeded(call),
         readOnlyLeft[Int(call.key)] == 0 || !object.isLost(state)

@@ -153,13 +153,13 @@ struct SetOrder {
     let head = observations.count
     var seen = FingerprintSet()
     var blocked = next[head]
-    var rounds = 0
+    var iterations = 0
     while next[head] != head {
-      rounds += 1
-      if rounds & 63 == 0, seen.count >= most || isStopped() { return .stopped }
+      iterations += 1
+      if iterations & 63 == 0, seen.count >= most || isStopped() { return .stopped }
       let ready = ready()
       let urgent = ready.min { observations[$0].interval.end < observations[$1].interval.end }!
-      if rounds == 1 || observations[urgent].interval.end > observations[blocked].interval.end { blocked = urgent }
+      if iterations == 1 || observations[urgent].interval.end > observations[blocked].interval.end { blocked = urgent }
       var moves = moves(ready, before: observations[urgent].interval.end)
       if moves.count > 1 {
         var fingerprint = configuration

@@ -33,7 +33,9 @@ extension RecordedHistory {
   /// The search is exponential in the number of concurrent transactions, and linear in the length of the history. It
   /// supports only registers and banks.
   func strictSerializability(isStopped: () -> Bool) -> Verdict {
-    guard case .registerTransactions(let transactions) = content else { return .unknown("these are no registers") }
+    guard case .registerTransactions(let transactions) = content else {
+      return .unknown("the transactions do not operate on registers")
+    }
     let historyIndices = transactions.indices.filter { historyIndex in
       let transaction = transactions[historyIndex]
       return transaction.span.outcome == .ok || transaction.span.outcome == .unknown && writes(transaction)
@@ -55,7 +57,7 @@ extension RecordedHistory {
       return .violated(
         Violation(
           core: core.core,
-          summary: "no order of the transactions, in which each takes effect while it runs, explains what these read"))
+          summary: "no order that respects real time explains what these transactions read"))
     }
   }
 

@@ -43,18 +43,18 @@ struct Answers {
       }
     } else if function == .cas, let (old, new) = event.pair(reply) {
       if !isArgument(old, effect.value) || !isArgument(new, effect.other) {
-        noteStranger(reply, in: event, to: function)
+        noteUnrecognisedReply(reply, in: event, to: function)
       }
     } else if !repeats,
       (reply..<event.next(reply)).contains(where: { isEqualIgnoringCase(event.text($0), "false") })
         || function == .cas && !hasZeroValues && event.integer(reply) == 0
     {
-      noteStranger(reply, in: event, to: function)
+      noteUnrecognisedReply(reply, in: event, to: function)
       unrecognisedOperations.append((index, function))
     }
   }
 
-  mutating func noteStranger(_ reply: EventText.Value, in event: EventText, to function: Function) {
+  mutating func noteUnrecognisedReply(_ reply: EventText.Value, in event: EventText, to function: Function) {
     unrecognisedReplies[function] =
       unrecognisedReplies[function] ?? "\(event.shown(reply).prefix(60)) in line \(event.line)"
   }
@@ -93,7 +93,7 @@ struct Answers {
       if isSure {
         if !found.isEmpty, !function.isConditional {
           history.remarks.append(
-            "The replies to \(function.name) say whether it has changed something. See --ignore-reply.")
+            "The replies to \(function.name) are taken to say whether it changed anything. See --ignore-reply.")
         }
         for (index, answer) in found { sure[index].take(answer, of: history.type) }
       } else if !found.isEmpty {
@@ -112,9 +112,9 @@ struct Answers {
     var rival = history
     rival.content = .operations(strict)
     let question =
-      "it holds only if the replies to \(enumerated(doubted)) do not say "
-      + (history.type == .counter ? "the new total" : "whether something was changed")
-      + "; if they only acknowledge, say --ignore-reply \(doubted[0])"
+      "the model holds only if the replies to \(enumerated(doubted)) do not report "
+      + (history.type == .counter ? "the new total" : "whether anything changed")
+      + "; if they are just acknowledgements, pass --ignore-reply \(doubted[0])"
     history.rivals.append(.init(history: rival, question: question, isEssential: false, role: .moreAnswers))
   }
 
@@ -172,7 +172,8 @@ struct Answers {
 extension RecordedHistory {
   fileprivate mutating func leaveUnchecked(_ reply: String, to function: Function) {
     unchecked =
-      "the reply \(reply) to \(function.name) has no known meaning; if it only acknowledges, say --ignore-reply \(function.name)"
+      "the reply \(reply) to \(function.name) has no known meaning; "
+        + "if it is just an acknowledgement, pass --ignore-reply \(function.name)"
   }
 }
 

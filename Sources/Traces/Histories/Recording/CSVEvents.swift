@@ -19,7 +19,9 @@ struct CSVEvents {
   var hasTypeColumn: Bool { names.contains { ["type", "call"].contains($0.lowercased()) } }
 
   mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser) throws(LogError) {
-    let (row, first) = open.take().map { ($0.text + [10] + line, $0.line) } ?? (Array(line), number)
+    let earlier = open.take()
+    let row: [UInt8] = earlier.map { $0.text + [10] + line } ?? Array(line)
+    let first = earlier?.line ?? number
     guard let cells = table.cells(of: row) else {
       open = (row, first)
       if number - first > 1000 { try finish(events.builder) }
@@ -28,7 +30,8 @@ struct CSVEvents {
     guard cells.contains(where: { !$0.bytes.isEmpty }) else { return }
     guard cells.count <= names.count else {
       throw events.builder.error(
-        "the row has \(cells.count) cells, and the header \(names.count); a list needs quotes", first)
+        "the row has \(cells.count) cells, but the header has \(names.count); "
+          + "put quotes around a cell that contains a list", first)
     }
     let members = zip(names, cells).filter { !$0.0.isEmpty }.map { "\(JSON.string($0)) \(Self.edn($1.bytes))" }
     try events.take(Array("{\(members.joined(separator: " "))}".utf8)[...], first, isJSON: false)

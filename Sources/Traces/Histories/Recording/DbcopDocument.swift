@@ -19,7 +19,7 @@ struct DbcopDocument {
   func read(into builder: inout HistoryBuilder) throws(LogError) {
     var all: [(session: Int, isCommitted: Bool, accesses: [Access])] = []
     func damaged(_ value: EventText.Value, _ what: String) -> LogError {
-      builder.error("\(text.json(value).prefix(60)) is no \(what) of dbcop", text.line)
+      builder.error("\(text.json(value).prefix(60)) is not a valid dbcop \(what)", text.line)
     }
 
     for (number, session) in text.elements(data).enumerated() {
@@ -56,7 +56,7 @@ struct DbcopDocument {
         transaction: accesses, process: String(transaction.session), line: index + 1,
         outcome: transaction.isCommitted ? .ok : .failed)
     }
-    builder.remarks.append("The file is one document, so each transaction counts as a line.")
+    builder.remarks.append("The file is a single document, so line numbers refer to transactions.")
   }
 
   private func flag(_ name: StaticString, of object: EventText.Value) -> Bool? {

@@ -20,7 +20,8 @@ struct DbcopFile {
     var builder = HistoryBuilder(file: input.name, options: options)
     func damaged(_ reason: String) -> LogError {
       LogError(
-        "as a history of dbcop, it \(reason) after \(counted(builder.transactions.count, "transaction"))",
+        "the file looks like a dbcop history, "
+          + "but \(reason) after \(counted(builder.transactions.count, "transaction"))",
         file: input.name)
     }
     func number(size: Int = 8) throws(LogError) -> UInt64 {
@@ -51,12 +52,12 @@ struct DbcopFile {
         let outcome: RecordedHistory.Outcome = try flag() ? .ok : .failed
         try builder.add(
           transaction: accesses, process: String(session), line: builder.transactions.count + 1, outcome: outcome)
-        if builder.transactions.count % 1024 == 0, isStopped() { throw damaged("was stopped") }
+        if builder.transactions.count % 1024 == 0, isStopped() { throw damaged("reading was stopped") }
       }
     }
 
-    guard try input.bytes(1).isEmpty else { throw damaged("has more bytes") }
-    builder.remarks.append("The file is binary, so each transaction counts as a line.")
+    guard try input.bytes(1).isEmpty else { throw damaged("has extra bytes") }
+    builder.remarks.append("The file is binary, so line numbers refer to transactions.")
     var history = try builder.finish()
     if options.initial == nil {
       history.begin(with: "0")

@@ -23,10 +23,10 @@ struct EDNText {
       var rest: [Token] = []
       if try parser.value(&rest, level: 0) {
         parser.offset = end
-        throw parser.failure("there is something behind the value")
+        throw parser.failure("unexpected text after the value")
       }
     }
-    if parser.offset < bytes.count { throw parser.failure("a closing bracket has no opening one") }
+    if parser.offset < bytes.count { throw parser.failure("a closing bracket has no matching opening bracket") }
   }
 
   /// The offset at which the first value of a text ends, or nil if the text does not begin with a value.
@@ -63,7 +63,9 @@ private struct EDNParser {
 
   /// - Returns: False if there is no value, because the text ends or a closing bracket follows.
   mutating func value(_ tokens: inout [Token], level: Int) throws(Failure) -> Bool {
-    guard level < JSONText.mostLevels else { throw failure("it is nested more than \(JSONText.mostLevels) deep") }
+    guard level < JSONText.mostLevels else {
+      throw failure("the value is nested more than \(JSONText.mostLevels) levels deep")
+    }
     skipSpace()
     guard offset < bytes.count else { return false }
     switch bytes[offset] {
@@ -93,7 +95,7 @@ private struct EDNParser {
       throw failure("a bracket is not closed")
     }
     guard bytes[offset] == closing else {
-      throw failure("\(text(offset..<offset + 1)) closes what \(text(start..<start + 1)) has opened")
+      throw failure("\(text(offset..<offset + 1)) does not match the opening \(text(start..<start + 1))")
     }
     if kind == .object, count % 2 == 1 { throw failure("the last key of a map has no value") }
     offset += 1
@@ -118,7 +120,7 @@ private struct EDNParser {
     case UInt8(ascii: "_"):
       offset += 1
       let count = tokens.count
-      guard try value(&tokens, level: level + 1) else { throw failure("there is nothing behind #_") }
+      guard try value(&tokens, level: level + 1) else { throw failure("expected a value after #_") }
       tokens.removeSubrange(count...)
       return try value(&tokens, level: level + 1)
     case UInt8(ascii: "#"):  // ##Inf, ##NaN
@@ -126,7 +128,7 @@ private struct EDNParser {
       try atom(&tokens)
     default:
       skipAtom()
-      guard try value(&tokens, level: level + 1) else { throw failure("there is nothing behind a tag") }
+      guard try value(&tokens, level: level + 1) else { throw failure("expected a value after the tag") }
     }
     return true
   }
@@ -161,10 +163,10 @@ private struct EDNParser {
   }
 
   private mutating func escape() throws(Failure) {
-    guard "\"\\bfnrtu".utf8.contains(byte(offset)) else { throw failure("there is no such escape") }
+    guard "\"\\bfnrtu".utf8.contains(byte(offset)) else { throw failure("invalid escape sequence") }
     let length = byte(offset) == UInt8(ascii: "u") ? 5 : 1
     for distance in 1..<length where !Character(Unicode.Scalar(byte(offset + distance))).isHexDigit {
-      throw failure("a digit of an escape is missing")
+      throw failure("a Unicode escape needs four hexadecimal digits")
     }
     offset += length
   }
@@ -192,7 +194,7 @@ private struct EDNParser {
     let start = offset
     skipAtom()
     let range = start..<offset
-    guard !range.isEmpty else { throw failure("there is no value") }
+    guard !range.isEmpty else { throw failure("expected a value") }
     switch bytes[start] {
     case UInt8(ascii: ":"):
       guard range.count > 1 else { throw failure("a keyword has no name") }

@@ -12,18 +12,18 @@ struct EventClock {
 
   var remark: String? {
     stepBack.map {
-      "In line \($0) the clock runs backwards. What counts is the order of the events, and their times do not."
+      "The clock runs backwards in line \($0), so timestamps are ignored and events are taken in file order."
     }
   }
 
   /// - Returns: A description of what is wrong with the time, or nil if nothing is.
   mutating func take(_ value: EventText.Value?, _ event: EventText, index: Int, isStrict: Bool) -> String? {
     guard stepBack == nil else { return nil }
-    guard let value else { return all.isEmpty ? nil : "the event has no time, and earlier ones have" }
+    guard let value else { return all.isEmpty ? nil : "this event has no timestamp, but earlier events do" }
     guard let time = event.integer(value) ?? Self.nanoseconds(value, event).flatMap({ Int64(exactly: $0) }) else {
-      return "the time is neither a number nor a date; --field time=none leaves it out"
+      return "the time is neither a number nor a date; pass --field time=none to ignore it"
     }
-    guard all.count == index else { return "the event has a time, and earlier ones have not" }
+    guard all.count == index else { return "this event has a timestamp, but earlier events do not" }
     if let last = all.last, time < last {
       if isStrict { return "the clock runs backwards: \(time) comes after \(last)" }
       stepBack = event.line

@@ -18,18 +18,18 @@ struct EventFields {
     for (token, value) in event.members(0) {
       let name = event.text(token)
       // If the event has a field `type`, then `Type` is a different field.
-      func hasTwin(_ wanted: String) -> Bool {
+      func hasExact(_ wanted: String) -> Bool {
         event.members(0).contains { $0.name != token && event.string($0.name) == wanted }
       }
       if let field = Self.standardField(name), !renamed.contains(where: { $0.field == field }) {
-        if name[0] & 0x20 != 0 || !hasTwin(field.rawValue) { set(field, value, event) }
+        if name[0] & 0x20 != 0 || !hasExact(field.rawValue) { set(field, value, event) }
       } else if isEqualIgnoringCase(name, "index") {
         index = value
       } else if isEqualIgnoringCase(name, "error") || isEqualIgnoringCase(name, "err"), event.kind(value) != .null {
         error = value
       }
       for (field, own) in renamed
-      where own.utf8.elementsEqual(name) || own.lowercased() == event.string(token).lowercased() && !hasTwin(own) {
+      where own.utf8.elementsEqual(name) || own.lowercased() == event.string(token).lowercased() && !hasExact(own) {
         set(field, value, event)
       }
     }
@@ -90,7 +90,7 @@ struct UnusedFields {
   }
 
   var remarks: [String] {
-    (names.isEmpty ? [] : ["Fields that are not used: \(names.joined(separator: ", ")). See --field."])
-      + (stepBack.map { ["In line \($0) the index decreases. What counts is the order of the lines."] } ?? [])
+    (names.isEmpty ? [] : ["Unused fields: \(names.joined(separator: ", ")). See --field."])
+      + (stepBack.map { ["The index decreases in line \($0). Events are taken in file order."] } ?? [])
   }
 }

@@ -42,7 +42,7 @@ struct EventParser {
   }
 
   private mutating func add(_ event: EventText) throws(LogError) {
-    if builder.hasEvents == false { throw builder.error("there is something behind dbcop's history", event.line) }
+    if builder.hasEvents == false { throw builder.error("unexpected text after the dbcop history", event.line) }
     if isFirst, try DbcopDocument(event)?.read(into: &builder) != nil { return }
     if isFirst {
       isFirst = false
@@ -77,7 +77,7 @@ struct EventParser {
       {
         var parser = self
         for (text, line) in (other ?? records).events(order, heedsAllFlags: heedsAllFlags, &parser.builder) {
-          if isStopped() { throw builder.error("the reading was stopped", line) }
+          if isStopped() { throw builder.error("reading was stopped", line) }
           try parser.take(ArraySlice(text.utf8), line, isJSON: true)
         }
         return try parser.finish()
@@ -86,7 +86,8 @@ struct EventParser {
       var history = try read(overlapping ?? clientOrder)
       if overlapping != nil {
         let question =
-          "it depends on the order of events with the same time; record finer times, or say --field process=none to go by times alone"
+          "the verdict depends on the order of events with the same timestamp; "
+            + "record more precise times, or pass --field process=none to order by time alone"
         history.rivals.insert(
           .init(history: try read(clientOrder), question: question, isEssential: false, role: .finerTimes), at: 0)
       }
@@ -97,7 +98,8 @@ struct EventParser {
       }
       if let strict = records.withRefusals, case let orders = strict.orders() {
         let question =
-          "it holds only if a false ok is no answer of the store; give such records an error or a status, or say --ignore-reply FUNCTION"
+          "the model holds only if ok=false is not an answer from the store; "
+            + "give such records an error or a status, or pass --ignore-reply FUNCTION"
         history.rivals.append(
           .init(
             history: try read(orders.overlapping ?? orders.clients, of: strict), question: question, isEssential: false,
@@ -109,9 +111,11 @@ struct EventParser {
 
     guard var other = keyed.take(), let withKeys = try? other.finish() else { return try builder.finish() }
     guard let plain = try? builder.finish() else { return withKeys }
-    var (history, rival) = other.areAllPairs && !other.isStrict ? (withKeys, plain) : (plain, withKeys)
+    let prefersKeys = other.areAllPairs && !other.isStrict
+    var history = prefersKeys ? withKeys : plain
+    var rival = prefersKeys ? plain : withKeys
     rival.rivals.removeAll { $0.role == .alternative }
-    let question = "each value is a pair, which may or may not begin with a key; say --keys pairs or --keys none"
+    let question = "each value is a pair, whose first element may or may not be a key; pass --keys pairs or --keys none"
     history.rivals.append(RecordedHistory.Rival(history: rival, question: question, isEssential: true))
     return history
   }

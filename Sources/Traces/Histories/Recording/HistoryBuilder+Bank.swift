@@ -5,7 +5,7 @@ import DistCheckLogs
 ///
 /// Until the end of the file, each operation refers to a list of its accounts and amounts.
 extension HistoryBuilder {
-  static let noBalances = "what this read of a bank returned is no map of balances"
+  static let noBalances = "a read of a bank must return a map of balances"
 
   /// Stores the accounts and balances of a read as one alternating list, and returns its number. In an array, accounts
   /// are numbered from 0. A balance of nil is left out.
@@ -32,7 +32,7 @@ extension HistoryBuilder {
     guard let value, let from = event.member("from", of: value), let to = event.member("to", of: value),
       let amount = event.member("amount", of: value).flatMap(event.integer), amount != .min
     else {
-      throw error("the value of a transfer is to have from, to and amount", event.line)
+      throw error("the value of a transfer must have the fields from, to and amount", event.line)
     }
     lists.append([
       number(ofKey: from, event), names.number(of: String(-amount)), number(ofKey: to, event),

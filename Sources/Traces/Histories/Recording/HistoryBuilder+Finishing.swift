@@ -55,7 +55,7 @@ extension HistoryBuilder {
     if history.count > 0 { try setInitialValue(of: &history) }
     if namesProcesses == false, options.fields[.process] != ReadingOptions.absent, history.count > 1 {
       let question =
-        "the events name no process; \(processAdvice), or --field process=none if each operation has its own"
+        "the events name no process; \(processAdvice), or --field process=none if each operation has its own process"
       history.rivals.append(
         .init(history: history.inOneProcess, question: question, isEssential: !unused.names.isEmpty))
     }
@@ -66,17 +66,19 @@ extension HistoryBuilder {
   private var allRemarks: [String] {
     var all = remarks + unused.remarks + [clock.remark, valueKinds.remark].compactMap { $0 }
     if let text = keys.respelled ?? names.respelled ?? processes.respelled {
-      all.append("Composed and decomposed accents count as the same, as in \(text.prefix(40)).")
+      all.append("Composed and decomposed accents are treated as equal, as in \(text.prefix(40)).")
     }
     if arePairs == true { all.append("Values are pairs of a key and a value, as jepsen.independent writes them.") }
     if !transactionNames.isEmpty {
       all.append("The values of \(enumerated(transactionNames)) are read as transactions.")
     }
     if firstCompletion != nil { all.append("The file has only completions, so it does not say when operations began.") }
-    if namesProcesses == false { all.append("The events name no process, so each operation has one of its own.") }
+    if namesProcesses == false {
+      all.append("The events name no process, so each operation is treated as a separate process.")
+    }
     if !options.ignored.isEmpty, ignoredCount > 0 {
       all.append(
-        "Left out: \(counted(ignoredCount, "event")) of \(enumerated(options.ignored.sorted())), or of faults.")
+        "Ignored \(counted(ignoredCount, "event")) (\(enumerated(options.ignored.sorted())), and any injected faults).")
     }
     return all
   }
@@ -106,7 +108,8 @@ extension RecordedHistory {
     }
     guard let first = changing.min() else { return }
     remarks.append(
-      "Clients go on after unknown outcomes, first after line \(span(first).line). Such an operation counts as a process of its own."
+      "Some clients continue after an operation with unknown outcome, first after line \(span(first).line). "
+        + "Each such operation is treated as a separate process."
     )
 
     let unchanged = self
@@ -126,7 +129,8 @@ extension RecordedHistory {
 
     rivals.append(Rival(history: other, question: "", isEssential: false, role: .fewerOrders))
     let question =
-      "an operation that timed out would have to take effect after later ones of its client; give such a client a new process"
+      "an operation that timed out would have to take effect after its client's later operations; "
+        + "give a client a new process id after a timeout"
     rivals.append(Rival(history: unchanged, question: question, isEssential: false, role: .moreOrders))
   }
 

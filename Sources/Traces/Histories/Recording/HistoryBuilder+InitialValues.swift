@@ -5,7 +5,7 @@ extension HistoryBuilder {
   /// Applies the initial value that the user has given or that the file implies, and notes it for the report.
   func setInitialValue(of history: inout RecordedHistory) throws(LogError) {
     guard let text = options.initial else { return inferInitialValue(of: &history) }
-    let unfit = LogError("--initial \(text): is not how a \(history.typeName) can begin", file: file)
+    let unfit = LogError("--initial \(text): not a valid initial value for type \(history.typeName)", file: file)
     // The text may not parse, since a shell removes the quotes of a string.
     let saved = SavedEvent(parsing: Array(text.utf8))
     let (shown, isNil) = try saved?.withText { ($0.shown(0), $0.kind(0) == .null) } ?? (text, false)
@@ -22,10 +22,11 @@ extension HistoryBuilder {
       let byAccount = Dictionary(given ?? []) { first, _ in first }
       let balances = (0..<Int32(keys.count)).compactMap { byAccount[keys[$0]] ?? Int(shown) }
       guard balances.count == keys.count else {
-        throw LogError("--initial \(text): write one balance for all accounts, or a map with each account", file: file)
+        throw LogError(
+          "--initial \(text): give either one balance for all accounts, or a map that lists every account", file: file)
       }
       if let unread = Set(byAccount.keys).subtracting((0..<Int32(keys.count)).map { keys[$0] }).min() {
-        history.unchecked = "--initial names the account \(unread), which no read has"
+        history.unchecked = "--initial names the account \(unread), which appears in no read"
       }
       history.initialBalances = balances
     default: throw unfit
@@ -46,10 +47,12 @@ extension HistoryBuilder {
     if value == "0", history.type == .rwRegister, !isStrict {
       history.begin(with: value)
       history.reading.initial = "0 (inferred)"
-      history.remarks.append("0 was read before anybody wrote it, and nil never: see --initial.")
+      history.remarks.append(
+        "The initial value is assumed to be 0, because 0 was read before it was written and nil was never read. "
+          + "See --initial.")
     } else {
       history.remarks.append(
-        "\(value) was read before anybody wrote it. If the store begins with it, say --initial \(value).")
+        "\(value) was read before it was written. If it is the store's initial value, pass --initial \(value).")
     }
   }
 }

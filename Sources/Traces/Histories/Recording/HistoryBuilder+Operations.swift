@@ -14,7 +14,8 @@ extension HistoryBuilder {
       event.kind(pair.1) == .null
     {
       throw error(
-        "\(function.name) begins with a key, and other values have none; say --keys pairs or --keys none", event.line)
+        "this \(function.name) seems to have a key, but other operations do not; pass --keys pairs or --keys none",
+        event.line)
     }
     if function == .drain { drains[operations.count] = [] }
     let key = named ?? Self.openKey
@@ -36,7 +37,9 @@ extension HistoryBuilder {
     let (named, value) = isReply ? (nil, fields.value) : try keyAndValue(event, fields)
     if let named, named != operations[index].key, hasResult || fields.key != nil || lacksArgument {
       guard operations[index].key == Self.openKey else {
-        throw error("the operation of line \(line(of: index)) ends with another key than it began with", event.line)
+        throw error(
+          "the operation from line \(line(of: index)) completes with a different key than it was invoked with",
+          event.line)
       }
       operations[index].key = named
     }
@@ -60,8 +63,8 @@ extension HistoryBuilder {
     guard arePairs == true, let whole = fields.value, event.kind(whole) != .null else { return (nil, fields.value) }
     guard let (key, value) = event.pair(whole), !event.isSet(whole) else {
       throw error(
-        "\(event.shown(whole).prefix(60)) is no pair of a key and a value, as "
-          + (options.keys == nil ? "earlier values are; see --keys" : "--keys pairs says"), event.line)
+        "\(event.shown(whole).prefix(60)) is not a key-value pair, "
+          + (options.keys == nil ? "but earlier values are; see --keys" : "which --keys pairs requires"), event.line)
     }
     return (number(ofKey: key, event), value)
   }
@@ -74,6 +77,7 @@ extension HistoryBuilder {
       guard let value, event.kind(value) != .null else { return Names.unknown }
       return try number(event, value, key)
     }
+
     switch function {
     case .write, .put:
       guard let value else { return .write(Names.unknown) }
@@ -86,7 +90,7 @@ extension HistoryBuilder {
     case .push: return .push(try argument(value))
     case .cas:
       guard let value, let (expected, new) = event.pair(value) else {
-        throw error("the value of a cas is to be [OLD NEW]", event.line)
+        throw error("the value of a cas must be [OLD NEW]", event.line)
       }
       return .compareAndSet(expected: try number(event, expected, key), new: try number(event, new, key))
     case .contains: return .contains(try argument(value.flatMap { event.membership($0)?.element } ?? value))
@@ -108,14 +112,14 @@ extension HistoryBuilder {
       var call = operations[index].call
       if let pair { call = .contains(try number(event, pair.element, key)) }
       guard let answer = pair?.answer ?? value, event.kind(answer) == .boolean, call == operations[index].call else {
-        throw error("the value of contains is to be [ELEMENT true] or [ELEMENT false]", event.line)
+        throw error("the value of contains must be [ELEMENT true] or [ELEMENT false]", event.line)
       }
       return event.isFalse(answer) ? 0 : 1
     }
 
     guard let value, event.kind(value) != .null else { return Names.none }
     if function == .drain {
-      guard event.kind(value) == .array else { throw error("what this drain returned is no list", event.line) }
+      guard event.kind(value) == .array else { throw error("a drain must return a list", event.line) }
       drains[index] = try numbers(event, value, key)
       // Values are numbered as they are enqueued, so sorting them gives the likeliest order.
       if event.isSet(value) {
@@ -131,7 +135,7 @@ extension HistoryBuilder {
       earlyReads.append((index, SavedEvent(event), value))
       return Names.none
     }
-    if isOpen, event.isComposite(value) { try narrow(to: [.set], "a read of a list", event.line) }
+    if isOpen, event.isComposite(value) { try narrow(to: [.set], "a read that returns a list", event.line) }
     if types.count > 1, earlySimpleRead == nil { earlySimpleRead = line(of: index) }
     return try readResult(event, value, key)
   }
@@ -145,7 +149,7 @@ extension HistoryBuilder {
     return try list(event, value, key)
   }
 
-  static let noSet = "what this read of a set returned is no list; see --type and --keys"
+  static let noSet = "a read of a set must return a list; see --type and --keys"
 
   /// The answer that the store has given in the form of an error, or nil if the error only explains why there is no
   /// answer.
@@ -154,11 +158,12 @@ extension HistoryBuilder {
     if workload != nil { return workload == .object && service == nil && meaning?.isAnswer == true ? meaning : nil }
     if function == .txn, meaning == .absent {
       unchecked =
-        "the transaction of line \(line(of: index)) did not find some key; record that read, or say --error TEXT=fail"
+        "the transaction in line \(line(of: index)) reports a missing key, but not which one; "
+          + "record that read, or pass --error TEXT=fail"
     }
     guard meaning?.answers(function) == true else { return nil }
     if operations[index].key != Self.openKey || arePairs != true && !hasKeyField { return meaning }
-    unchecked = "the operation of line \(line(of: index)) gets an error as its answer, but begins without a key"
+    unchecked = "the operation in line \(line(of: index)) is answered with an error, but its invocation has no key"
     return nil
   }
 
@@ -175,7 +180,7 @@ extension HistoryBuilder {
       answers.add(.truth(false), to: function, at: index)
     }
     guard !remarks.contains(where: { $0.hasPrefix("Errors") }) else { return }
-    remarks.append("Errors such as \(json.prefix(60)) count as answers. See --error.")
+    remarks.append("Errors such as \(json.prefix(60)) are checked as answers from the store. See --error.")
   }
 
   /// Processes the reply to an update. The invocation has said what was written, but the reply may say what the
@@ -189,14 +194,16 @@ extension HistoryBuilder {
       case .write(let value) where function != .transfer && names[value] == "false": break
       case .enqueue(let value) where names[value] == "false", .push(let value) where names[value] == "false": break
       default:
-        throw error("this \(function.name) is ok and returned false; if it had no effect, its type is fail", event.line)
+        throw error(
+          "this \(function.name) has type ok but returned false; if it had no effect, record it with type fail",
+          event.line)
       }
     } else if call == .write(Names.none), event.kind(reply) != .null,
       !["ok", "true"].contains(event.shown(reply).lowercased())
     {
       throw error(
-        "the write of line \(line(of: index)) begins with nil and ends with \(event.shown(reply).prefix(60)); "
-          + "its first line is to say what it writes", event.line)
+        "the write in line \(line(of: index)) is invoked with nil but completes with \(event.shown(reply).prefix(60)); "
+          + "record the written value in the invocation", event.line)
     }
   }
 
@@ -211,11 +218,12 @@ extension HistoryBuilder {
 
     if type != .bank { try settleKeys() }
     if type == .bank, hasKeyField || arePairs == true {
-      throw error("the operations have keys, and a file can have only one bank; see --keys", line(of: 0))
+      throw error("the operations have keys, but a file can hold only one bank; see --keys", line(of: 0))
     }
     if let incomplete = operations.first(where: { $0.call.lacksArgument && $0.span.outcome != .failed }) {
       throw error(
-        "the operation has no value; if its field has another name, say --field value=NAME", Int(incomplete.span.line))
+        "the operation has no value; if the field has a different name, pass --field value=NAME",
+        Int(incomplete.span.line))
     }
 
     switch type {
@@ -224,7 +232,7 @@ extension HistoryBuilder {
       let repeating = isBroadcast ? lists.indices.filter { Set(lists[$0]).count < lists[$0].count } : []
       for index in repeating { lists[index] = Set(lists[index]).sorted() }
       if !repeating.isEmpty {
-        remarks.append("A message is there twice in \(counted(repeating.count, "read")), which a broadcast allows.")
+        remarks.append("A message appears twice in \(counted(repeating.count, "read")), which a broadcast allows.")
       }
     case .counter: try settleCounter()
     case .queue where !drains.isEmpty:
@@ -252,7 +260,7 @@ extension HistoryBuilder {
       // A read that returned nothing says nothing, whatever its key is.
       let isSilent = operation.span.outcome == .failed || operation.call == .read && operation.span.outcome != .ok
       if arePairs == true, !isSilent, workload == nil {
-        throw error("the operation has no key, and others have; see --keys", Int(operation.span.line))
+        throw error("this operation has no key, but others do; see --keys", Int(operation.span.line))
       }
       single = single ?? ((arePairs == true || workload == .kafka) && keys.count > 0 ? 0 : keys.number(of: ""))
       operations[index].key = single!
@@ -266,13 +274,13 @@ extension HistoryBuilder {
       switch operation.call {
       case .add(let value):
         guard let amount = value == Names.unknown ? 0 : Int64(names[value]) else {
-          throw error("\(names[value]), which is added to a counter, is not an integer", Int(operation.span.line))
+          throw error("cannot add \(names[value]) to a counter, because it is not an integer", Int(operation.span.line))
         }
         operations[index].call = .increment(by: amount)
       default:
         guard operation.result < 0 || Int64(names[operation.result]) != nil else {
           throw error(
-            "\(names[operation.result]), which a counter returned, is not an integer", Int(operation.span.line))
+            "the counter returned \(names[operation.result]), which is not an integer", Int(operation.span.line))
         }
       }
     }

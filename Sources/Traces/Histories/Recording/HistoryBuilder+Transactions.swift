@@ -16,11 +16,12 @@ extension HistoryBuilder {
     }
     guard transactions[index].span.outcome == .ok else { return }
     guard let value = fields.value, event.kind(value) == .array else {
-      throw error("the transaction has no value; if its field has another name, say --field value=NAME", event.line)
+      throw error(
+        "the transaction has no value; if the field has a different name, pass --field value=NAME", event.line)
     }
 
     var slots = transactions[index].accesses.makeIterator()
-    let changed = "the transaction ends with other reads and writes than it began with"
+    let changed = "the transaction completes with different reads and writes than it was invoked with"
     for part in event.elements(value) {
       guard let (kind, key, value) = event.access(part) else { throw noAccess(part, event) }
       guard let slot = slots.next().map(Int.init), accesses[slot].kind == kind,
@@ -31,7 +32,7 @@ extension HistoryBuilder {
         event.kind(value) == .integer || !["nil", "ok", "true"].contains(event.shown(value).lowercased()),
         try number(event, value, accesses[slot].key) != accesses[slot].value
       {
-        answers.noteStranger(part, in: event, to: .txn)
+        answers.noteUnrecognisedReply(part, in: event, to: .txn)
       }
     }
     guard slots.next() == nil else { throw error(changed, event.line) }
@@ -41,7 +42,7 @@ extension HistoryBuilder {
   private mutating func appendAccesses(_ event: Event, _ value: Value?) throws(LogError) -> Range<Int32> {
     let first = Int32(accesses.count)
     guard let value, event.kind(value) != .null else { return first..<first }
-    guard event.kind(value) == .array else { throw error("the value of a transaction is to be a list", event.line) }
+    guard event.kind(value) == .array else { throw error("the value of a transaction must be a list", event.line) }
     for part in event.elements(value) {
       guard let (kind, name, value) = event.access(part) else { throw noAccess(part, event) }
       let key = number(ofKey: name, event)
@@ -62,10 +63,10 @@ extension HistoryBuilder {
   private mutating func result(_ event: Event, _ value: Value?, _ key: Int32) throws(LogError) -> Int32 {
     guard let value, event.kind(value) != .null else { return Names.none }
     if event.kind(value) == .array, types.contains(.listAppend) {
-      try require(.listAppend, "a list that is read", event)
+      try require(.listAppend, "a read that returns a list", event)
       return try list(event, value, key)
     }
-    try require(.rwRegister, "a read that returns no list", event)
+    try require(.rwRegister, "a read that returns a single value", event)
     return try number(event, value, key)
   }
 
@@ -74,7 +75,7 @@ extension HistoryBuilder {
   }
 
   private func noAccess(_ part: Value, _ event: Event) -> LogError {
-    error("\(event.shown(part).prefix(60)) is no part of a transaction, such as [r x nil] or [w x 1]", event.line)
+    error("\(event.shown(part).prefix(60)) is not a valid transaction step, such as [r x nil] or [w x 1]", event.line)
   }
 }
 

@@ -18,7 +18,8 @@ extension HistoryBuilder {
     if let workload {
       guard function.workload == workload || function == .txn && workload == .kafka else {
         throw error(
-          "the operation \(function.name) does not belong to \(service?.rawValue ?? workload.rawValue); \(Self.ignore(function))",
+          "the operation \(function.name) is not part of the \(service?.rawValue ?? workload.rawValue) workload; "
+            + "\(Self.ignore(function))",
           event.line
         )
       }
@@ -30,9 +31,10 @@ extension HistoryBuilder {
     return function
   }
 
-  private static let noFunction = "the event has no f; if its field has another name, say --field f=NAME"
+  private static let noFunction =
+    "the event has no field f to name its operation; if the field has a different name, pass --field f=NAME"
 
-  private static func ignore(_ function: Function) -> String { "--ignore \(function.name) leaves it out" }
+  private static func ignore(_ function: Function) -> String { "pass --ignore \(function.name) to skip it" }
 
   private mutating func declaredFunction(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
     guard let name = fields.f else {
@@ -48,8 +50,8 @@ extension HistoryBuilder {
       let name = event.shown(name)
       guard operations.isEmpty, types.contains(.rwRegister) || types.contains(.listAppend) else {
         throw error(
-          "the value of this \(name) looks like a transaction, and other operations are none; "
-            + "say --function \(name)=txn, or --function \(name)=\(function.map { "\($0.name)" } ?? "write")",
+          "the value of this \(name) looks like a transaction, but other operations are not transactions; "
+            + "pass --function \(name)=txn, or --function \(name)=\(function.map { "\($0.name)" } ?? "write")",
           event.line)
       }
       if !transactionNames.contains(name) { transactionNames.append(name) }
@@ -59,12 +61,14 @@ extension HistoryBuilder {
     let shown = function == nil || !transactions.isEmpty ? event.shown(name) : ""
     if !transactions.isEmpty {
       throw error(
-        "this \(shown) is no transaction, and earlier operations are; say --function \(shown)=txn, or --ignore \(shown)",
+        "this \(shown) is not a transaction, but earlier operations are; "
+          + "pass --function \(shown)=txn, or --ignore \(shown)",
         event.line)
     }
     guard let function else {
       throw error(
-        "there is no operation \"\(shown)\"; say what it does, as in --function \(shown)=write, or --ignore \(shown)",
+        "unknown operation \"\(shown)\"; "
+          + "map it to a known one, as in --function \(shown)=write, or pass --ignore \(shown)",
         event.line)
     }
     return function
@@ -79,7 +83,9 @@ extension HistoryBuilder {
     guard let name = fields.f, begun != .txn, workload != .object else { return }
     let function = renamed(name, event) ?? (event.isText(name) ? Function(event.text(name)) : nil)
     guard let function, function.isSame(as: begun) || begun.isSame(as: function) else {
-      throw error("\"\(event.shown(name))\" ends what began in line \(line(of: index)) as \(begun.name)", event.line)
+      throw error(
+        "the operation completes as \"\(event.shown(name))\", "
+          + "but was invoked as \(begun.name) in line \(line(of: index))", event.line)
     }
   }
 
@@ -88,8 +94,8 @@ extension HistoryBuilder {
     if left.isEmpty {
       let known = ObjectType.allCases.filter(types.contains).map(\.rawValue)
       let other = known.dropLast().joined(separator: ", ") + (known.count > 1 ? " or " : "") + known[known.count - 1]
-      let source = options.type != nil ? "--type says" : "earlier lines have; see --type, --function and --ignore"
-      throw error("\(what) does not belong to a \(other), which \(source)", line)
+      let source = options.type != nil ? "--type specifies" : "earlier lines imply; see --type, --function and --ignore"
+      throw error("\(what) is not valid for a \(other), which \(source)", line)
     }
     types = left
   }
@@ -108,7 +114,8 @@ extension HistoryBuilder {
     }
     let names = asked.map(\.rawValue)
     throw LogError(
-      "the operations fit a \(names.joined(separator: " and a ")); say --type \(names.joined(separator: " or --type "))",
+      "the operations could belong to a \(names.joined(separator: " or a ")); "
+        + "pass --type \(names.joined(separator: " or --type "))",
       file: file)
   }
 

@@ -62,16 +62,17 @@ struct ValueKinds {
     }
     remark =
       remark
-      ?? "Line \(line) has \(Self.name(kind)) after \(Self.name(known)). Values of different kinds are never equal."
+      ?? "Line \(line) has \(Self.name(kind)) where an earlier line has \(Self.name(known)). "
+        + "Values of different types are never equal."
     return false
   }
 
   static func name(_ kind: JSONText.Kind) -> String {
     switch kind {
     case .null: "nil"
-    case .boolean: "a truth value"
+    case .boolean: "a boolean"
     case .integer, .number: "a number"
-    case .string, .escapedString: "a text"
+    case .string, .escapedString: "a string"
     case .array: "a list"
     case .object: "a map"
     }

@@ -81,7 +81,7 @@ struct HistoryBuilder {
   /// The fields of an event, or nil if the event is ignored.
   func fields(_ event: Event) throws(LogError) -> EventFields? {
     guard event.kind(0) == .object else {
-      throw error("this is no event: it is to be a map with :type and :f", event.line)
+      throw error("expected an event, which is a map with :type and :f", event.line)
     }
     let fields = EventFields(event, renamed: renamedFields)
     // Jepsen records faults and diagnostics as events too, but they are not operations.
@@ -96,10 +96,10 @@ struct HistoryBuilder {
   mutating func add(_ event: Event, _ fields: EventFields?) throws(LogError) {
     guard let fields else { return ignoredCount += 1 }
     guard let type = fields.type, event.isText(type) else {
-      throw error("the event has no type; if its field has another name, say --field type=NAME", event.line)
+      throw error("the event has no type; if the field has a different name, pass --field type=NAME", event.line)
     }
     guard eventIndex < Int32.max - 2 else {
-      throw error("the history is longer than two thousand million events", event.line)
+      throw error("the history has more than two billion events", event.line)
     }
 
     unused.note(event, fields, options)
@@ -145,7 +145,8 @@ struct HistoryBuilder {
     case .gone(let index): abandoned.append(index)
     case .busy(let index, _):
       throw error(
-        "process \(processes[process]) begins an operation while that of line \(line(of: index)) is not over",
+        "process \(processes[process]) invokes an operation while its operation "
+          + "from line \(line(of: index)) is still pending",
         event.line)
     }
 
@@ -195,7 +196,8 @@ struct HistoryBuilder {
     } else if outcome != .ok, function == .drain, let value = try? keyAndValue(event, fields).value,
       event.next(value) > value + 1
     {
-      unchecked = "the drain that ends in line \(event.line) has elements, but is not ok; record them as dequeues"
+      unchecked =
+        "the drain that ends in line \(event.line) returned elements, but its type is not ok; record them as dequeues"
     } else if outcome != .failed {
       try endOperation(function, index, event, fields)
     }
@@ -217,13 +219,14 @@ struct HistoryBuilder {
   // MARK: Processes
 
   private func notRunning(_ process: String, _ line: Int) -> LogError {
-    error("process \(process) has no operation that could end: it never began, or ended before", line)
+    error(
+      "process \(process) has no pending operation to complete: it was never invoked, or has already completed", line)
   }
 
   private mutating func process(_ event: Event, _ fields: EventFields, begins: Bool) throws(LogError) -> Int32 {
     if namesProcesses == nil {
       if fields.process == nil, let name = options.fields[.process], name != ReadingOptions.absent {
-        throw error("the event has no field \(name), which --field names", event.line)
+        throw error("the event has no field \(name), which was given with --field", event.line)
       }
       namesProcesses = fields.process != nil
     }
@@ -250,8 +253,8 @@ struct HistoryBuilder {
 
   var processAdvice: String {
     let names = unused.names
-    return "say which field does: --field process=\(names.count == 1 ? names[0] : "NAME")"
-      + (names.count > 1 ? " (they have \(names.joined(separator: ", ")))" : "")
+    return "specify the process field with --field process=\(names.count == 1 ? names[0] : "NAME")"
+      + (names.count > 1 ? " (candidates: \(names.joined(separator: ", ")))" : "")
   }
 }
 

@@ -102,7 +102,7 @@ struct HistoryReader {
         try events.take(event[...], number, isJSON: false)
       } else if format == .jepsenTable, line.contains(where: { $0 > 0x20 }) {
         if String(decoding: line.prefix(30), as: UTF8.self).contains(/^\d+(\t| +:)/) {
-          events.builder.unchecked = "line \(number) begins as an operation does, but is none; mend or remove it"
+          events.builder.unchecked = "line \(number) looks like an operation, but cannot be parsed; fix or remove it"
         }
         otherLines = (otherLines?.first ?? number, (otherLines?.count ?? 0) + 1)
       }
@@ -127,7 +127,7 @@ struct HistoryReader {
       history.reading.initial = PlumeText.initial
     }
     if let (first, count) = otherLines {
-      history.remarks.append("Left out: \(counted(count, "line")) without an operation; the first is line \(first).")
+      history.remarks.append("Ignored \(counted(count, "line")) without an operation, starting with line \(first).")
     }
     return history
   }
@@ -152,7 +152,8 @@ struct HistoryReader {
     table = CSVEvents(header: line)
     if table?.hasTypeColumn != true, JepsenLog.isLine(line) { return .jepsenLog }
     guard table != nil else {
-      throw events.builder.error("this is no history in JSON, EDN, CSV, or the text of Jepsen, Plume or AWDIT", number)
+      throw events.builder.error(
+        "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT", number)
     }
     return .csv
   }

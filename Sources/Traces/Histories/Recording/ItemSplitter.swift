@@ -53,7 +53,7 @@ struct ItemSplitter {
           isClosed = true
           continue
         }
-        if isClosed { throw error("there is something behind the end of the list of events", number) }
+        if isClosed { throw error("unexpected text after the list of events", number) }
         if wrapper == nil, notation == .unknown, byte == UInt8(ascii: "[") || byte == UInt8(ascii: "(") {
           wrapper = (byte == UInt8(ascii: "[") ? UInt8(ascii: "]") : UInt8(ascii: ")"), number)
           continue
@@ -67,7 +67,9 @@ struct ItemSplitter {
         guard !carried.isEmpty || byte == UInt8(ascii: "{") || byte == UInt8(ascii: "#") else {
           let isClosing = "])}".utf8.contains(byte)
           throw error(
-            isClosing ? "a closing bracket has no opening one" : "\"\(word(line, offset - 1))\" is no event", number)
+            isClosing
+              ? "a closing bracket has no matching opening bracket"
+              : "\"\(word(line, offset - 1))\" is not an event", number)
         }
         if notation == .unknown {
           recogniseNotation(line, after: offset, &events)
@@ -94,7 +96,9 @@ struct ItemSplitter {
     // In JSON lines an unfinished event is an error, which the parser reports at once.
     if hasWholeLines { try passCarried(&events) }
     if carried.count > Self.longestEvent {
-      throw error("the event that begins here is longer than \(Self.longestEvent >> 20) MB: is it closed?", firstLine)
+      throw error(
+        "the event that begins here is longer than \(Self.longestEvent >> 20) MB; is a closing bracket missing?",
+        firstLine)
     }
   }
 
@@ -115,7 +119,7 @@ struct ItemSplitter {
 
   /// - Throws: `LogError` if the file ends in the middle of an event or of the outer list.
   func finish() throws(LogError) {
-    if isInItem { throw error("the file ends in the midst of the event that begins here", firstLine) }
+    if isInItem { throw error("the file ends in the middle of the event that begins here", firstLine) }
     if let wrapper, !isClosed {
       throw error("the list that begins here is not closed: is the file cut off?", wrapper.line)
     }

@@ -28,7 +28,7 @@ struct KafkaReader {
   private(set) var values: Names = Names()
 
   private static let wrongForm: LogError = LogError(
-    "the value is to be a list of [send KEY [OFFSET VALUE]] and [poll {KEY [[OFFSET VALUE]]}]")
+    "the value must be a list of [send KEY [OFFSET VALUE]] and [poll {KEY [[OFFSET VALUE]]}]")
 
   mutating func begin(_ function: Function, _ event: EventText, _ value: EventText.Value?) throws(LogError) {
     switch function {
@@ -45,7 +45,7 @@ struct KafkaReader {
   mutating func end(_ index: Int, _ event: EventText, _ value: EventText.Value?, isSure: Bool) throws(LogError) {
     var ended = try parse(event, value)
     var sent = steps[index].compactMap { if case .send(let record) = $0 { record } else { nil } }[...]
-    let changed = LogError("the operation ends with other sends than it began with")
+    let changed = LogError("the operation completes with different sends than it was invoked with")
     for (position, token) in event.elements(value!).enumerated() {
       guard case .send(let whole) = ended[position] else { continue }
       guard let begun = steps[index].isEmpty ? whole : sent.popFirst(), begun.key == whole.key else { throw changed }

@@ -107,13 +107,13 @@ struct OperationRecords {
     func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
 
     guard let call = try time(record[Self.calls], event, builder) else {
-      throw fail("the record has no time of its call")
+      throw fail("the record has no call time")
     }
     let end = try time(record[Self.returns], event, builder).flatMap { $0 <= 0 && call > 0 ? nil : $0 } ?? .max
     guard call <= end else { throw fail("the operation returns before it is called") }
 
     let isWhole = builder.workload == .object
-    guard field(.f) != nil || isWhole else { throw fail("the record does not name its function; say --field f=NAME") }
+    guard field(.f) != nil || isWhole else { throw fail("the record does not name its function; pass --field f=NAME") }
     let name = field(.f).map(event.shown) ?? "call"
     let function = isWhole ? nil : Function(named: builder.options.functions[name] ?? name)
 
@@ -147,7 +147,8 @@ struct OperationRecords {
         outcome = meaning == .fail ? "fail" : "info"
         if meaning?.isAnswer != false, builder.service == nil, unchecked == nil {
           unchecked =
-            "the error \"\(error.prefix(60))\" in line \(event.line) may be an answer; say what it means, as in --error TEXT=info, or use --object"
+            "the error \"\(error.prefix(60))\" in line \(event.line) may be an answer from the store; "
+              + "specify what it means, as in --error TEXT=info, or use --object"
         }
       }
     }
@@ -201,15 +202,16 @@ struct OperationRecords {
       if function?.returnsValue == true, outcome == "ok" || unconfirmed != nil, output.name(names[.value]!) == nil,
         let other = output.others(than: known).min()
       {
-        throw fail("the output has no value; if that is its field \(other), rename it or say --field value=\(other)")
+        throw fail(
+          "the output has no value field; if \(other) holds the value, rename it or pass --field value=\(other)")
       }
       if let key = output[["key"]].map(event.shown), !Self.isZero(key), field(.key).map(event.shown) ?? key != key {
-        throw fail("the reply has another key than the request")
+        throw fail("the reply has a different key from the request")
       }
       if output[["exists", "found"]].map(event.isFalse) == true, function?.returnsValue == true, outcome == "ok",
         output[names[.value]!].map({ Self.isZero(event.shown($0)) }) == false
       {
-        unchecked = "the reply in line \(event.line) has a value, and says that it has found none"
+        unchecked = "the reply in line \(event.line) has a value, but also says that nothing was found"
       }
       let others = output.others(than: known).filter { !builder.options.ignored.contains($0) }
       unused.formUnion(others)
@@ -221,7 +223,8 @@ struct OperationRecords {
         }).min()
       {
         unchecked =
-          "the field \(other) of the reply in line \(event.line) is not checked; say --ignore \(other), or use --object"
+          "the field \(other) of the reply in line \(event.line) is not checked; "
+            + "pass --ignore \(other), or use --object"
       }
     }
 
@@ -229,7 +232,7 @@ struct OperationRecords {
     if function?.returnsValue == true {
       argument = nil
       if end == .max, let result, !Self.isZero(event.shown(result)) {
-        unchecked = "the record in line \(event.line) has a result, but no time of its return"
+        unchecked = "the record in line \(event.line) has a result, but no return time"
       }
       if outcome == "ok", result != nil, let chosen = builder.options.fields[.value],
         case let name = [Members.plain(chosen)],
@@ -237,7 +240,8 @@ struct OperationRecords {
       {
         // Outside a reply, the null may also be the missing argument of a read.
         guard reply != nil else {
-          throw fail("\(chosen) is null, but another field has a value; rename the one with the result to output")
+          throw fail(
+            "\(chosen) is null, but another field has a value; rename the field that holds the result to \"output\"")
         }
         result = nil
       }
@@ -339,7 +343,8 @@ struct OperationRecords {
   var question: String? {
     unset.isEmpty || confirmed.isEmpty
       ? nil
-      : "ok is never true for \(enumerated(unset.sorted())), so it has always failed or does not set that field; write a status of ok or fail in its place"
+      : "ok is never true for \(enumerated(unset.sorted())), so either every call failed or the field is not set; "
+        + "record a status of ok or fail instead"
   }
 
   /// The events as JSON.
@@ -373,30 +378,34 @@ struct OperationRecords {
     }
 
     if !unset.isEmpty {
-      builder.remarks.append("The field ok is never true for \(enumerated(unset.sorted())), and is ignored there.")
+      builder.remarks.append(
+        "The field ok is never true for \(enumerated(unset.sorted())), so it is ignored for those operations.")
     }
     if let bareRefusal {
       builder.remarks.append(
-        "A false ok counts as an unknown outcome, first in line \(bareRefusal); a status can say fail.")
+        "Records with ok=false are treated as unknown outcomes, first in line \(bareRefusal). "
+          + "Use the status fail for a definite failure.")
     }
     builder.renamedFields = []
     builder.unchecked = unchecked
     builder.answers.hasZeroValues = hasZeroValues
     if let firstAnswer {
-      builder.remarks.append("The type gets errors such as \"\(firstAnswer.prefix(60))\" as replies. See --error.")
+      builder.remarks.append(
+        "The --object type receives errors such as \"\(firstAnswer.prefix(60))\" as replies. See --error.")
     }
     let unknown = counted(records.count { $0.outcome == "info" }, "unknown outcome")
-    builder.remarks.append("Each record is an operation, ordered by the times of its call and its return; \(unknown).")
+    builder.remarks.append("Each record is an operation, ordered by its call and return times; \(unknown).")
     if let overlap {
       builder.remarks.append(
-        "Where operations of a client touch or overlap, first in line \(overlap), it goes on as a new process.")
+        "When a client's operations touch or overlap in time, first in line \(overlap), "
+          + "the client continues as a new process.")
     }
     if clientField == nil {
-      builder.remarks.append("The records name no client, so each operation has a process of its own.")
+      builder.remarks.append("The records name no client, so each operation is treated as a separate process.")
     }
     if !unused.isEmpty {
       builder.remarks.append(
-        "Fields that are not used: \(unused.sorted().prefix(10).joined(separator: ", ")). See --field.")
+        "Unused fields: \(unused.sorted().prefix(10).joined(separator: ", ")). See --field.")
     }
     return events
   }

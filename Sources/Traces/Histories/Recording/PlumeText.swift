@@ -20,7 +20,9 @@ struct PlumeText {
     guard "rw".utf8.contains(letter), parts.count == 4, text[text.startIndex + 1] == UInt8(ascii: "("),
       text.last == UInt8(ascii: ")"), let session = Int(String(decoding: parts[2], as: UTF8.self)),
       let transaction = Int(String(decoding: parts[3], as: UTF8.self))
-    else { throw builder.error("this is neither r(KEY,VALUE,SESSION,TRANSACTION) nor the same with w", number) }
+    else {
+      throw builder.error("expected r(KEY,VALUE,SESSION,TRANSACTION) or w(KEY,VALUE,SESSION,TRANSACTION)", number)
+    }
 
     let isRead = letter == UInt8(ascii: "r")
     // Some files write the initial values explicitly.
@@ -40,7 +42,8 @@ struct PlumeText {
     }
     guard transactions[index].session == session else {
       throw builder.error(
-        "transaction \(transaction) is in session \(transactions[index].session) in line \(transactions[index].line)",
+        "transaction \(transaction) was already assigned to session \(transactions[index].session) "
+          + "in line \(transactions[index].line)",
         number)
     }
     transactions[index].accesses.append(access)
@@ -55,7 +58,8 @@ struct PlumeText {
     }
     if initialWrites > 0 {
       builder.remarks.append(
-        "Left out: \(counted(initialWrites, "write")) of 0, which is the initial value. With --initial nil they count.")
+        "Ignored \(counted(initialWrites, "write")) of 0, which is the initial value. "
+          + "Pass --initial nil to include such writes.")
     }
   }
 

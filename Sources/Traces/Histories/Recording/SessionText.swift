@@ -22,7 +22,7 @@ struct SessionText {
     }
     let isRead = first[0] == UInt8(ascii: "r")
     guard let key, let value, Self.word(&rest) == nil, first.count == 1, isRead || first[0] == UInt8(ascii: "w") else {
-      throw builder.error("this is neither r KEY VALUE, w KEY VALUE, a line of - nor one of =", number)
+      throw builder.error("expected r KEY VALUE, w KEY VALUE, or a separator line of - or =", number)
     }
     if accesses.isEmpty { firstLine = number }
     accesses.append(

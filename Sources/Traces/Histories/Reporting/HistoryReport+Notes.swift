@@ -8,8 +8,8 @@ extension HistoryReport {
     }
     if history.type == .bank, !isStrongest, !findings.holding.isEmpty {
       return [
-        "A transfer does not say what it read. So below strict serializability only the balances are checked, which is "
-          + "necessary for a level and not sufficient."
+        "Transfers do not record what they read, so for levels below strict serializability only the balances are "
+          + "checked. Correct balances are necessary for a level, but not sufficient."
       ]
     }
     guard !isSelective, !isStrongest, history.type == .register, history.workload == nil else { return [] }
@@ -23,7 +23,7 @@ extension HistoryReport {
 
     if let (first, second) = history.repeatedWrites() {
       notes.append(
-        "\(history.label(first)) and \(history.label(second)) write the same value, so a read may be from either. "
+        "\(history.label(first)) and \(history.label(second)) write the same value, so a read may have seen either. "
           + "Checks that rely on unique values were replaced by a search.")
     }
     if history.hasBeginnings, case .atMost(let versions) = checks.versionsStale(of: history, isStopped: isStopped),

@@ -30,7 +30,7 @@ extension HistoryReport {
     }
 
     if isEarly {
-      return lines + ["", "  " + style(.faint, "The other models are still open. Ctrl-C stops their checks."), ""]
+      return lines + ["", "  " + style(.faint, "The other models are still being checked. Press Ctrl-C to stop."), ""]
     }
     return lines + list(style, explained: printed + boundaries.map(\.violation))
   }
@@ -49,7 +49,8 @@ extension HistoryReport {
       let special = example.anomaly.flatMap { $0.replacing(" ", with: "-") == anomaly.name ? nil : "\($0): " } ?? ""
       let places = Set(example.core.map { history.span($0).line }).sorted().prefix(8).map(String.init)
       let sentence =
-        "\(special)\(example.summaryBesideEdges) (line\(places.count == 1 ? "" : "s") \(places.joined(separator: ", ")))"
+        "\(special)\(example.summaryBesideEdges) (line\(places.count == 1 ? "" : "s") "
+          + "\(places.joined(separator: ", ")))"
       var edges = example.edges.prefix(8).map { "\(label($0.from)) → \(label($0.to)): \($0.reason)" }
       if example.edges.count > 8 {
         edges.append(omission(ofEdges: example.edges.count - 8))
@@ -189,10 +190,12 @@ extension HistoryReport {
       let padding = String(repeating: " ", count: max(0, width - text.count))
       lines.append("    \(text)\(padding)  " + style(.faint, "line \(history.span(operation).line)"))
     }
-    if omitted > 0 { lines.append("    … and \(omitted) more; --json has all") }
+    if omitted > 0 { lines.append("    … and \(omitted) more; use --json to see all") }
     lines += edges.map { "    " + $0 }
     return lines
   }
 }
 
-private func omission(ofEdges count: Int) -> String { "… \(counted(count, "more edge")) left out; --json has all" }
+private func omission(ofEdges count: Int) -> String {
+  "… \(counted(count, "more edge")) not shown; use --json to see all"
+}

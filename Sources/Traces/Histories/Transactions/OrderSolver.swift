@@ -164,7 +164,8 @@ struct OrderSolver {
       let literal = trail[head]
       head += 1
       let pair = pairs[Int(literal) / 2]
-      let (source, target) = literal & 1 == 0 ? (pair.first, pair.second) : (pair.second, pair.first)
+      let source = literal & 1 == 0 ? pair.first : pair.second
+      let target = literal & 1 == 0 ? pair.second : pair.first
       if let path = insert(source, target, literal: literal) { return path }
 
       let wrong = literal ^ 1

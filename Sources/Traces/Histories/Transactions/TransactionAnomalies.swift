@@ -95,6 +95,7 @@ struct TransactionAnomalies {
         let other = next >= 0 ? Int(committed.versionOwners[Int(next)]) : firstWriters[slot, default: reader]
         firstWriters[slot] = other
         guard other != reader, lost.insert(slot).inserted else { continue }
+
         let missed = Dependency(
           source: reader, target: other, kind: .readWrite, key: key, writer: committed.writer(ofRead: read))
         var back = missed

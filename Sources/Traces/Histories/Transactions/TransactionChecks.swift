@@ -6,9 +6,11 @@ public struct TransactionChecks {
     of history: RecordedHistory, for model: ConsistencyModel, isStopped: () -> Bool = { false }
   ) -> Verdict {
     guard let level = IsolationLevel(named: model.name) else {
-      return .unknown("\(model.name) is no model of transactions")
+      return .unknown("\(model.name) does not apply to transactions")
     }
-    guard let relations = HistoryRelations(history, isStopped: isStopped) else { return .unknown("stopped") }
+    guard let relations = HistoryRelations(history, isStopped: isStopped) else {
+      return .unknown("the check was stopped")
+    }
     return verdict(relations, level, isStopped)
   }
 
@@ -51,7 +53,7 @@ public struct TransactionChecks {
     for weaker in level.quickTests + [level] {
       switch LevelDecision(committed: relations.committed, level: weaker).answer(isStopped: isStopped) {
       case .holds: continue
-      case .stopped: return .unknown("stopped before the search was over")
+      case .stopped: return .unknown("the search was stopped before it finished")
       case .broken(let core):
         // A weaker level gives a simpler explanation, unless it needs a long chain that the level itself does not.
         let explained = core.count > 40 ? level : weaker

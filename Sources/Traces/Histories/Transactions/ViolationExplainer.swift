@@ -14,7 +14,7 @@ struct ViolationExplainer {
       return Violation(
         core: historyIndices,
         summary: "no order of \(historyIndices.count) transactions explains what they read"
-          + (few.count > 40 ? "; fewer may be enough" : ""))
+          + (few.count > 40 ? "; a smaller example may exist" : ""))
     }
 
     var violation = violation(cycle: found.cycle, in: few)
@@ -109,7 +109,7 @@ struct ViolationExplainer {
     let target = history.label(index(one.target))
     switch one.kind {
     case .session: return "\(target) came after \(source) in \(history.process(index(one.source)))"
-    case .realTime: return "\(source) was over before \(target) began"
+    case .realTime: return "\(source) completed before \(target) began"
     default: break
     }
 
@@ -140,14 +140,16 @@ struct ViolationExplainer {
     let rest =
       switch problem.kind {
       case .ownWriteMissing: ", which is not what it had written itself"
-      case .ownFuture: ", which it wrote itself, but later"
+      case .ownFuture: ", which it did not write until later"
       case .unwritten: ", which nobody wrote"
       case .duplicate: " twice, though it was appended once"
       case .reversed: ", which is not the order in which \(other) appended"
-      case .aborted: " of \(other), which failed"
+      case .aborted: ", written by \(other), which failed"
       case .intermediate:
-        other.isEmpty ? ", which is part of what one transaction wrote" : ", which \(other) overwrote itself"
-      case .incompatibleOrder: ", and \(other) read a list that does not begin so"
+        other.isEmpty
+          ? ", which is only part of what one transaction wrote"
+          : ", an intermediate value that \(other) later overwrote"
+      case .incompatibleOrder: ", but \(other) read a list with a different prefix"
       case .ambiguous: ""
       }
     var violation = Violation(core: [problem.reader], summary: text(problem) + rest)
@@ -170,7 +172,7 @@ struct ViolationExplainer {
 
   func ambiguity(_ problem: ReadProblem) -> String {
     "\(text(problem)), which was written more than once: "
-      + "values must be written once to a key to tell which transaction was read"
+      + "each write to a key needs a unique value, so that a read identifies its writer"
   }
 
   /// Explains a contradiction in the order of appends.
@@ -180,7 +182,8 @@ struct ViolationExplainer {
     var violation = Violation(
       core: Array(Set(historyIndices)).sorted(),
       summary:
-        "lists that were read show appends of \(enumerated(historyIndices.map(history.label))) in contradictory orders")
+        "the lists that were read show the appends of \(enumerated(historyIndices.map(history.label))) "
+          + "in contradictory orders")
     violation.edges = cycle.map { edge in
       let source = Int(relations.appends.sources[edge])
       let target = Int(relations.appends.targets[edge])

@@ -21,7 +21,7 @@ extension RecordedHistory {
           Violation(
             core: [read],
             summary: "\(label(read)) found \(names[negative.value]) in account \(keys[negative.key]); "
-              + "if the bank allows that, say --negative-balances")
+              + "if the bank allows overdrafts, pass --negative-balances")
         }
       }
       guard let missing = accounts.subtracting(balances.map(\.key)).min() else {
@@ -34,7 +34,7 @@ extension RecordedHistory {
     }
 
     addWrongTotals(totals, to: &list)
-    if totals.isEmpty { list.gap = "no read has all accounts" }
+    if totals.isEmpty { list.gap = "no read includes all accounts" }
     return list
   }
 
@@ -45,10 +45,12 @@ extension RecordedHistory {
     let given = initialBalances?.reduce(Int128(0)) { $0 + Int128($1) }
     for (read, total) in totals where total != given ?? usual.total {
       list.add("wrong-total", witness: label(read), forbiddenBy: Self.levelsThatKeepBalances) {
-        given.map { Violation(core: [read], summary: "all accounts together have \(total), and began with \($0)") }
+        given.map {
+          Violation(core: [read], summary: "the balances add up to \(total), but the initial total was \($0)")
+        }
           ?? Violation(
             core: [usual.read, read],
-            summary: "all accounts together have \(usual.total) in \(label(usual.read)), and \(total) in \(label(read))"
+            summary: "the balances add up to \(usual.total) in \(label(usual.read)), but to \(total) in \(label(read))"
           )
       }
     }

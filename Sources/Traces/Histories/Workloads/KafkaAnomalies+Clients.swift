@@ -17,7 +17,8 @@ extension KafkaAnomalies {
     }
     for index in clients.indices { noteSweeps(of: &clients[index]) }
     if history.kafkaSteps.joined().contains(where: { if case .subscribe = $0 { true } else { false } }) {
-      list.notes.append("A group may move a subscriber, so its offsets are compared only within one operation.")
+      list.notes.append(
+        "A consumer group may rebalance, so a subscriber's offsets are compared only within one operation.")
     }
   }
 
@@ -95,7 +96,7 @@ extension KafkaAnomalies {
     } else if let last, isPoll, case let log = logs[Int(record.key)] {
       for entry in log[log.partitionIndex { $0.offset > last.offset }...].prefix(while: { $0.offset < offset }) {
         let start =
-          last.offset < 0 ? "sought the beginning and then polled offset" : "polled offset \(last.offset) and then"
+          last.offset < 0 ? "rewound to the beginning and then polled offset" : "polled offset \(last.offset) and then"
         add("skipped", KeyedValue(record.key, entry.value), core: [last.operation, index, entry.operation]) {
           "\(process) \(start) \(offset), but not \($0) at offset \(entry.offset)"
         }

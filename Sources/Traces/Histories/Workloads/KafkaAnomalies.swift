@@ -128,13 +128,15 @@ struct KafkaAnomalies {
       let rest = isTorn ? "; another send of \(history.label(index)) was polled" : ""
       if let offset = offset(of: record), let last = furthest[record.key], last.offset > offset {
         add(isTorn ? "torn" : "lost", record.name, core: [index, last.operation]) {
-          "no committed poll returned \($0) at offset \(offset), though \(history.label(last.operation)) got to offset \(last.offset)\(rest)"
+          "no committed poll returned \($0) at offset \(offset), "
+            + "though \(history.label(last.operation)) reached offset \(last.offset)\(rest)"
         }
       } else if let (seek, poll, _) = sweeps[record.key],
         history.span(seek).begin > (isTorn ? history.span(index).begin : history.span(index).end)
       {
         add(isTorn ? "torn" : "unseen", record.name, core: [index, seek, poll]) {
-          "no committed poll returned \($0), though \(history.process(poll)) then read that key until nothing was left\(rest)"
+          "no committed poll returned \($0), "
+            + "though \(history.process(poll)) then read that key until nothing was left\(rest)"
         }
       } else {
         unseen += 1
@@ -142,9 +144,9 @@ struct KafkaAnomalies {
     }
 
     guard unseen > 0 else { return }
-    let text = "last polls did not get as far as \(counted(unseen, "record"))"
+    let text = "last polls did not reach \(counted(unseen, "record"))"
     guard !history.ignoresUnseen else { return list.notes.append("The \(text).") }
-    list.gap = "the \(text); at the end, seek to the beginning and poll until nothing is left, or say --ignore unseen"
+    list.gap = "the \(text); at the end, seek to the beginning and poll until nothing is left, or pass --ignore unseen"
   }
 
   /// Checks that each polled record comes from an earlier send that did not fail.
@@ -156,7 +158,7 @@ struct KafkaAnomalies {
         if onlySender(of: record) == index {
           finding = ("precommitted-read", nil, ", which it had sent itself and not yet committed")
         } else if history.hasBeginnings, history.span(index).end < history.span(first).begin {
-          finding = ("premature", first, " before anybody began to send it")
+          finding = ("premature", first, " before it was sent")
         }
       } else {
         finding =
@@ -190,7 +192,7 @@ struct KafkaAnomalies {
         guard history.hasBeginnings, history.span(index).end < history.span(latest[sender]).begin else { continue }
         let labels = [index, latest[sender]].map(history.label)
         add("premature", name, core: [index, sender, latest[sender]]) {
-          "\(labels[0]) returned \($0) before \(labels[1]) began, on which its sender depends"
+          "\(labels[0]) returned \($0) before \(labels[1]) began, although the record's sender depends on \(labels[1])"
         }
       }
       for reader in readers[index] {
@@ -206,7 +208,7 @@ struct KafkaAnomalies {
     while visited.insert(start).inserted { start = source(of: start).sender }
     let cycle = sequence(first: start) { source(of: $0).sender == start ? nil : source(of: $0).sender }
     add("G1c", source(of: start).name, core: Array(cycle)) { _ in
-      "each of these transactions has polled what another of them has sent"
+      "these transactions form a cycle in which each polled a record that another one sent"
     }
   }
 }

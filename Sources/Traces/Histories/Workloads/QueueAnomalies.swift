@@ -59,7 +59,7 @@ struct QueueAnomalies {
     if queues.allSatisfy({ $0.lastTake < 0 }), list.all.isEmpty, !order.isEmpty, list.gap == nil,
       queues.allSatisfy(\.unknownTakes.isEmpty)
     {
-      list.showsNothing(because: "no dequeue returned an element, and none had to")
+      list.showsNothing(because: "no dequeue returned an element or was required to, so there was nothing to check")
     }
     list.notes += latencies.note("no dequeue missed an element")
   }
@@ -74,7 +74,7 @@ struct QueueAnomalies {
       list.add("premature", witness: name, forbiddenBy: ["total-queue"]) {
         Violation(
           core: [early, state.puts[0]],
-          summary: "\(history.label(early)) returned \(name) before anybody began to enqueue it")
+          summary: "\(history.label(early)) returned \(name) before it was enqueued")
       }
     }
     if state.puts.isEmpty {
@@ -88,7 +88,7 @@ struct QueueAnomalies {
       return list.add("duplicated", witness: name, forbiddenBy: ["sequential"]) {
         Violation(
           core: state.puts + state.takes.prefix(state.puts.count + 1),
-          summary: "\(name) was dequeued \(state.takes.count) times, and enqueued \(counted(state.puts.count, "time"))")
+          summary: "\(name) was dequeued \(state.takes.count) times, but enqueued \(counted(state.puts.count, "time"))")
       }
     }
 
@@ -123,7 +123,9 @@ struct QueueAnomalies {
 
     let missed = queue.left.filter { operations[$0.put].span.end < operations[last].span.begin }
     if missed.count < queue.left.count {
-      list.notes.append("No drain began after the enqueue of \(counted(queue.left.count - missed.count, "element")).")
+      list.notes.append(
+        "No drain began after the enqueue of \(counted(queue.left.count - missed.count, "element")), "
+          + "which may still be in the queue.")
     }
     let unknownTakes = queue.unknownTakes.count(where: {
       $0 < operations[last].span.end || !operations[last].span.isFinal
@@ -131,7 +133,8 @@ struct QueueAnomalies {
     let unknown = "\(counted(unknownTakes, "dequeue")) with unknown outcome"
     guard missed.count > unknownTakes else {
       if !missed.isEmpty {
-        list.notes.append("\(unknown) may have taken \(counted(missed.count, "element")) that nobody returned.")
+        list.notes.append(
+          "\(unknown) may have taken \(counted(missed.count, "element")) that no other dequeue returned.")
       }
       return
     }
@@ -139,11 +142,12 @@ struct QueueAnomalies {
     for (position, (element, put)) in missed.enumerated() {
       let name = history.name(of: element)
       list.add("lost", witness: name, count: position < unknownTakes ? 0 : 1, forbiddenBy: ["total-queue"]) {
-        let others = "; nobody returned \(counted(missed.count, "element")), and \(unknown) cannot have taken them all"
+        let others = "; \(counted(missed.count, "element")) went missing, and \(unknown) cannot have taken them all"
         return Violation(
           core: [put, last],
           summary:
-            "\(history.label(last)) found the queue empty, though nobody dequeued the \(name) of \(history.label(put))"
+            "\(history.label(last)) found the queue empty, "
+              + "though \(history.label(put)) enqueued \(name) and nobody dequeued it"
             + (unknownTakes > 0 ? others : ""))
       }
     }

@@ -128,7 +128,7 @@ struct SetAnomalies {
       return nil
     }
 
-    let deed =
+    let verb =
       if isGone {
         "removed"
       } else if operations[cause].call == .add(element.value) {
@@ -139,7 +139,8 @@ struct SetAnomalies {
     var violation = Violation(
       core: [state.add ?? cause, cause, read],
       summary:
-        "the final read \(history.label(read)) \(isGone ? "has" : "lacks") \(history.name(of: element)), though \(history.label(cause)) had \(deed) it before"
+        "the final read \(history.label(read)) \(isGone ? "contains" : "is missing") \(history.name(of: element)), "
+          + "though \(history.label(cause)) had \(verb) it before"
     )
     violation.anomaly = isGone ? "revived" : "lost"
     return violation
@@ -171,7 +172,7 @@ struct SetAnomalies {
       if let add = state.add, span(known).end < span(add).begin {
         list.add("premature", witness: name, forbiddenBy: ["set-full"]) {
           Violation(
-            core: [known, add], summary: "\(history.label(known)) returned \(name) before anybody began to add it")
+            core: [known, add], summary: "\(history.label(known)) returned \(name) before it was added")
         }
       }
       if let violation = finalViolation(of: element, state, finals[element.key] ?? []) {
@@ -195,16 +196,19 @@ struct SetAnomalies {
       list.add(isLost ? "lost" : "stale", witness: name, forbiddenBy: [isLost ? "set-full" : "linearizable"]) {
         Violation(
           core: [state.add ?? known, known, absent],
-          summary: "\(history.label(absent)) lacks \(name), though \(shown) it before"
-            + (isLost ? ", and no later read has it" : "; later reads have it"))
+          summary: "\(history.label(absent)) is missing \(name), though \(shown) it before"
+            + (isLost ? ", and no later read contains it" : "; later reads contain it"))
       }
     }
 
     if list.all.isEmpty, !elements.contains(where: { $0.state.lastPresent != nil }) {
-      list.showsNothing(because: "no read shows an element, and none had to")
+      list.showsNothing(because: "no read returned an element or was required to, so there was nothing to check")
     }
     list.notes += latencies.note("an element was in every read")
-    if unread > 0, !reads.isEmpty { list.notes.append("No read began after the add of \(counted(unread, "element")).") }
+    if unread > 0, !reads.isEmpty {
+      list.notes.append(
+        "No read began after the addition of \(counted(unread, "element")), so a loss would go unnoticed.")
+    }
   }
 }
 

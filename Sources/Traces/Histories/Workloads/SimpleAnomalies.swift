@@ -46,7 +46,7 @@ struct SimpleAnomalies {
         list.add("out-of-bounds", witness: history.label(index), forbiddenBy: ["counter-bounds"]) {
           let bounds = least == most ? "only \(least)" : "\(least) to \(most)"
           return Violation(
-            core: [index], summary: "\(history.label(index)) returned \(found), and the adds allow \(bounds)")
+            core: [index], summary: "\(history.label(index)) returned \(found), but the adds allow \(bounds)")
         }
       }
     }
@@ -86,15 +86,16 @@ struct SimpleAnomalies {
       switch isPossible {
       case true?: break
       case nil where isStopped(): return list.gap = Verdict.noTime
-      case nil: list.undecided["eventual"] = "the adds with unknown outcome have too many sums"
+      case nil: list.undecided["eventual"] = "the adds with unknown outcome have too many possible sums to check"
       case false?:
         list.add("diverged", witness: history.label(index), forbiddenBy: ["eventual"]) {
           let rest =
             doubtful.isEmpty
-            ? "" : "; no choice among \(counted(doubtful.count, "doubtful add")) makes up the difference"
+            ? ""
+            : "; no subset of the \(counted(doubtful.count, "concurrent or unconfirmed add")) makes up the difference"
           return Violation(
             core: [index],
-            summary: "the final read \(history.label(index)) returned \(found), and the adds sum to \(sum)\(rest)")
+            summary: "the final read \(history.label(index)) returned \(found), but the adds sum to \(sum)\(rest)")
         }
       }
     }

@@ -24,10 +24,12 @@ struct ITFTrace {
 
     document = LogRecord()
     do throws(LogError) { try document.read(bytes, file: name, line: 1) } catch {
-      throw LogError("it is no ITF trace: \(error.reason)", file: name)
+      throw LogError("the file is not an ITF trace: \(error.reason)", file: name)
     }
     let states = document.root["states"]
-    guard states.kind == .array else { throw LogError("it is no ITF trace: it has no array \"states\"", file: name) }
+    guard states.kind == .array else {
+      throw LogError("the file is not an ITF trace: it has no \"states\" array", file: name)
+    }
     self.states = try states.elements
     isOurs = (try? document.root["#meta"]["description"].string)?.hasPrefix("distcheck: ") ?? false
   }
@@ -79,7 +81,8 @@ struct ITFTrace {
           Int(digits).map { "\($0)" } ?? String(digits.prefix { $0 == "-" } + digits.drop { $0 == "-" || $0 == "0" }))
       case "#tup", "#set": return try writeArray(try fields[0].value.elements, to: &writer)
       case "#map": return try writeMap(fields[0].value, to: &writer)
-      case "#unserializable": throw fields[0].value.error("the trace does not hold this value")
+      case "#unserializable":
+        throw fields[0].value.error("the trace marks this value as unserializable, so it cannot be read")
       default: break
       }
     }

@@ -9,7 +9,7 @@ struct LinePattern {
   /// - Parameter needsNames: Whether an expression without a named group is a mistake.
   init(_ text: String, needsNames: Bool) throws(LogError) {
     do { regex = try Regex(text) } catch {
-      throw LogError("the pattern \"\(text)\" is no regular expression: \(error)")
+      throw LogError("the pattern \"\(text)\" is not a valid regular expression: \(error)")
     }
     guard !needsNames || text.contains(/\(\?P?[<']\w+[>']/) else {
       throw LogError("the pattern \"\(text)\" has no named group, such as (?<event>\\w+)")

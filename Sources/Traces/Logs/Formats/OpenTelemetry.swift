@@ -64,7 +64,9 @@ struct OpenTelemetry {
   private static func elements(of owner: LogValue, in names: [String]) throws(LogError) -> [LogValue] {
     var elements: [LogValue] = []
     for (name, value) in try owner.fields where value.kind == .array || names.contains(name) {
-      guard names.contains(name) else { throw value.error("OpenTelemetry has no such list here; it has \(names[0])") }
+      guard names.contains(name) else {
+        throw value.error("OpenTelemetry has no list with this name here; expected \(names[0])")
+      }
       elements += try value.elementsOrNone
     }
     return elements
@@ -111,7 +113,7 @@ struct OpenTelemetry {
     let resource =
       try [("service.name", JSON.string(process["serviceName"].string).description)] + Self.attributes(process["tags"])
     let (nanoseconds, overflows) = try span["startTime"].integer.multipliedReportingOverflow(by: 1_000)
-    guard !overflows else { throw span["startTime"].error("it is no time in microseconds") }
+    guard !overflows else { throw span["startTime"].error("the value is too large to be a time in microseconds") }
 
     var members = try Self.attributes(span["tags"])
     let count = members.count
@@ -149,11 +151,12 @@ struct OpenTelemetry {
     if !isSorted {
       if let untimed = entries.first(where: { $0.nanoseconds == 0 }), entries.contains(where: { $0.nanoseconds > 0 }) {
         throw LogError(
-          "the record has no time, and others have, so it cannot be sorted", file: file, line: untimed.line)
+          "this record has no timestamp although others do, so the records cannot be sorted",
+          file: file, line: untimed.line)
       }
       var spans: Set<String> = []
-      if let twin = entries.first(where: { $0.origin.span.map { !spans.insert($0).inserted } == true }) {
-        throw LogError("an earlier span has the same id; remove one of them", file: file, line: twin.line)
+      if let duplicate = entries.first(where: { $0.origin.span.map { !spans.insert($0).inserted } == true }) {
+        throw LogError("an earlier span has the same id; remove one of them", file: file, line: duplicate.line)
       }
       sort()
     }

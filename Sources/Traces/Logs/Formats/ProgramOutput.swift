@@ -147,7 +147,8 @@ final class ProgramOutput {
     } else {
       guard let record = Self.object(bytes, file: input.name, line: number) else { return false }
       if wrapping == .journal, record.root["MESSAGE"].kind == .null {
-        throw record.error("journalctl has left out this long message; run it with --all", path: "MESSAGE")
+        throw record.error(
+          "journalctl omitted this message because it is too long; run journalctl with --all", path: "MESSAGE")
       }
       guard let message = try? Self.bytes(of: record.root[wrapping == .docker ? "log" : "MESSAGE"]) else {
         return false

@@ -140,7 +140,8 @@ final class SpooledSource: ByteSource {
     while done < bytes.count {
       let count = write(copy.number, bytes.baseAddress! + done, bytes.count - done)
       if count < 0 && errno != EINTR {
-        throw LogError("it has to be read twice, and cannot be copied to a temporary file: \(LogError(code: errno))")
+        throw LogError(
+          "the input must be read twice, but cannot be copied to a temporary file: \(LogError(code: errno))")
       }
       done += max(0, count)
     }

@@ -38,7 +38,7 @@ final class Decompression: ByteSource {
       inputEnd = inputs.read
       output = outputs.read
       process = started
-    } catch { throw LogError("\(program), which is to unpack it, cannot be run: \(error)") }
+    } catch { throw LogError("cannot run \(program) to decompress the file: \(error)") }
   }
 
   deinit {
@@ -70,6 +70,6 @@ final class Decompression: ByteSource {
 
   private func finish() throws(LogError) {
     guard let status = try? process.take()?.reap(), status != .exited(0) else { return }
-    throw LogError("is damaged: \(program) cannot unpack it to its end")
+    throw LogError("the file is damaged: \(program) cannot decompress all of it")
   }
 }

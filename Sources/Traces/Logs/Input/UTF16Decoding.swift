@@ -4,7 +4,7 @@ final class UTF16Decoding: ByteSource {
   /// the zero bytes of ASCII characters decide.
   static func isBigEndian(_ beginning: [UInt8]) throws(LogError) -> Bool? {
     if beginning.starts(with: [0xFF, 0xFE, 0, 0]) || beginning.starts(with: [0, 0, 0xFE, 0xFF]) {
-      throw LogError("it is in UTF-32; convert it to UTF-8")
+      throw LogError("the file is encoded in UTF-32; convert it to UTF-8")
     }
     let zeros = beginning.prefix(4).map { $0 == 0 }
     if beginning.starts(with: [0xFF, 0xFE]) || zeros == [false, true, false, true] { return false }
