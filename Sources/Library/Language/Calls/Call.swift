@@ -105,6 +105,8 @@ public func Call<State, Identity, Locals, Target, let capacity: Int, Request, Re
 
 @inlinable @inline(__always)
 func noRequest<Request: BitwiseCopyable>() -> Request {
-  if MemoryLayout<Request>.size > 0 { specificationFailure("the call lacks its request; add { s, me in … }") }
+  if MemoryLayout<Request>.size > 0 {
+    specificationFailure("the call has no request; add a closure that returns one: { s, me in … }")
+  }
   return Elements<1, Request>.zero
 }

@@ -154,10 +154,10 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
   call.sortsReplies = answers.exists && size > 1 && MemoryLayout<Reply>.size > 0
 
   if !deduplicates && answers.exists {
-    call.remark = "into: keeps one reply of each target; only until: and reply: count a second one"
+    call.remark = "into: keeps only one reply per target; duplicate replies count only for until: and reply:"
   }
   if !call.awaitsReplies && (reply != nil || answers.exists || policy.timesOut) {
-    call.remark = "with .count(0) it takes no reply, and has no time-out"
+    call.remark = "with .count(0) the call does not wait for replies, so it receives none and never times out"
   }
 
   return Statement(.step(call))
@@ -178,7 +178,7 @@ extension Endpoint {
   @inlinable
   func note(_ target: Envelope<Address, Bool>, in state: UnsafeMutableRawPointer) {
     if calls(state).pointee.asked.isFull {
-      specificationFailure("the running calls of a Method of capacity % have more targets than that", capacity)
+      specificationFailure("the running calls have more targets than a Method of capacity % can track", capacity)
     }
     calls(state).pointee.asked.insert(target)
   }

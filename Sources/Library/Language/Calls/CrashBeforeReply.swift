@@ -81,7 +81,7 @@ extension RoleTable {
       // An old counter is a rank, so it can be in the way only if there are that many counters.
       let isInTheWay = counters.count >= Self.firstShiftedCounter && value < least && value >= least &+ distance
       if isInTheWay || value >= least && value &+ distance > 255 {
-        specificationFailure("the handler and OnCrash together make more counters than the state has room for")
+        specificationFailure("the handler and OnCrash together create too many new Counter values in one step")
       }
       if value >= least {
         state.storeBytes(of: UInt8(truncatingIfNeeded: value &+ distance), toByteOffset: site.offset, as: UInt8.self)

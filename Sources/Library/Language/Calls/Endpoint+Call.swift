@@ -53,10 +53,10 @@ struct CallPolicy {
   var givesUp: Bool { timesOut && !isEndless }
 
   /// Remarks about the call's arguments that have no effect.
-  var idleArguments: [String] {
+  var argumentRemarks: [String] {
     [
-      (hasTimeout && isEndless, "timeout: never runs, since the call never gives up"),
-      (reconnects && !timesOut, "reconnects: has no effect without attempts:"),
+      (hasTimeout && isEndless, "the timeout: closure never runs, because attempts: .max retries forever"),
+      (reconnects && !timesOut, "reconnects: has no effect, because the call never times out; add attempts:"),
       (replies == .toAnyAttempt && !retries, ".toAnyAttempt has no effect without a second attempt"),
     ].filter(\.0).map(\.1)
   }

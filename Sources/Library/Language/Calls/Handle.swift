@@ -68,7 +68,7 @@ public func Handle<State, Identity, Locals, let capacity: Int, Request, Reply>(
       var owed = Envelope(table.pointee.thread, caller: request.caller, port: request.port)
       owed.isLate = request.isLate
       if method.calls(state).pointee.handled.isFull {
-        specificationFailure("the handlers of a Method of capacity % have more requests than that", capacity)
+        specificationFailure("the handlers have more open requests than a Method of capacity % can hold", capacity)
       }
       method.calls(state).pointee.handled.insert(owed)
       argument.write(request.body, in: &me)
@@ -104,7 +104,7 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
       source, buffer, first, limit, count: Identity.count, isEnabled: { s, k in Process.isAt(table, k, in: s) },
       effect: { s, old, k in
         guard let owed = method.takeOwed(by: k, table, in: s) else {
-          specificationFailure("the handler has replied already; end it with Return() after the first Reply")
+          specificationFailure("the handler has already replied; add Return() after the first Reply")
         }
         var me = Process(k, in: old, table)
         let reply = effect(&s.pointee, &me)

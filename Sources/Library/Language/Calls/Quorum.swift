@@ -52,7 +52,8 @@ public struct Quorum<Identity: Finite, Locals: Variables> {
 
   @usableFromInline
   func flaw(targets: Int) -> String? {
-    (0...targets).contains(number) ? nil : "it waits for \(number) replies, but there can be 0 to \(targets)"
+    if (0...targets).contains(number) { return nil }
+    return "the call waits for \(number) replies, but the count must be between 0 and \(targets), the number of targets"
   }
 }
 

@@ -31,8 +31,11 @@ struct Receipts {
   init<let capacity: Int, Message>(
     of network: Network<capacity, Message>.Type, at offset: Int, takenBy takers: (any Finite.Type)?
   ) {
-    (messages, transport) = (offset, offset + MemoryLayout<Network<capacity, Message>>.offset(of: \.transport)!)
-    (message, size, self.takers) = (Message.self, TypeSize(of: Message.self), takers)
+    messages = offset
+    transport = offset + MemoryLayout<Network<capacity, Message>>.offset(of: \.transport)!
+    message = Message.self
+    size = TypeSize(of: Message.self)
+    self.takers = takers
   }
 
   @usableFromInline
@@ -85,9 +88,8 @@ struct Receipts {
   }
 
   private func receipt(_ ordinal: Int, in state: UnsafeRawPointer) -> (message: UnsafeRawPointer, isDuplication: Bool) {
-    let (number, duplicates) = (
-      ordinal / takerCount, state.load(fromByteOffset: transport, as: Transport.self).duplicates
-    )
+    let number = ordinal / takerCount
+    let duplicates = state.load(fromByteOffset: transport, as: Transport.self).duplicates
     return (state + messages + (duplicates ? number >> 1 : number) * size.stride, duplicates && number & 1 == 1)
   }
 
@@ -108,7 +110,10 @@ struct Receipts {
         + (isLate ? [.lateRequest] : []) + (isDuplication ? [.name("and it stays")] : [])
     }
 
-    if action.fault == nil { (action.fault, action.isFaulty) = (.duplication, { receipt($1, in: $0).isDuplication }) }
+    if action.fault == nil {
+      action.fault = .duplication
+      action.isFaulty = { receipt($1, in: $0).isDuplication }
+    }
     action.takesMessage = { state, k in
       !receipt(k, in: state).isDuplication && !state.load(fromByteOffset: transport, as: Transport.self).isGrowing
     }

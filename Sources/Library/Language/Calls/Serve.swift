@@ -168,6 +168,7 @@ struct ServiceDeclaration {
     condition = StateTest(accepts)
     invariant = StateRoom<State>.invariant
     store = nil
+
     loss = ActionTable(
       name: "loss", location: SourceLocation(file: file, line: line), isOptional: true,
       expand: { source, buffer, first, limit in

@@ -15,7 +15,10 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
   @usableFromInline var replies: Network<capacity, Envelope<Caller, Reply>>
 
   @inlinable @inline(__always)
-  public init(_ transport: Transport = .unordered) { (requests, replies) = (Network(transport), Network(transport)) }
+  public init(_ transport: Transport = .unordered) {
+    requests = Network(transport)
+    replies = Network(transport)
+  }
 
   /// The number of requests and replies in flight.
   @inlinable @inline(__always)
@@ -62,7 +65,8 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
     for index in 0..<requests.count {
       var request = requests.elements[index]
       guard !request.isLate && isOver(request.caller, request.port) else { continue }
-      (request.isLate, hasMarked) = (true, true)
+      request.isLate = true
+      hasMarked = true
       requests.elements[index] = request
     }
     if hasMarked && !requests.transport.isFIFO { requests.elements.sort(droppingCopies: requests.transport.isGrowing) }
@@ -126,7 +130,11 @@ struct Envelope<Caller: Finite, Body: BitwiseCopyable>: NetworkMessage {
   }
 
   @inlinable @inline(__always)
-  init(_ body: Body, caller: Caller, port: UInt8) { (self.body, self.caller, self.port) = (body, caller, port) }
+  init(_ body: Body, caller: Caller, port: UInt8) {
+    self.body = body
+    self.caller = caller
+    self.port = port
+  }
 
   @inlinable @inline(__always)
   var link: Int { caller.ordinal &* 256 &+ Int(port) }

@@ -21,10 +21,14 @@ extension Action {
   public func rate<First: BitwiseCopyable>(
     for first: First.Type, _ rate: @escaping (borrowing State, First) -> Fraction
   ) -> Action {
-    let (flaw, own, arguments) = (table.flaw, table.parameterTypes.first, InstanceArguments(table.identity))
+    let flaw = table.flaw
+    let own = table.parameterTypes.first
+    let arguments = InstanceArguments(table.identity)
     var action = rated { rate($0.assumingMemoryBound(to: State.self).pointee, arguments[0, of: $1, in: $0]) }
     guard own != First.self else { return action }
-    action.table.flaw = { flaw() ?? "rate says that its first parameter is of type \(First.self), which it is not" }
+    action.table.flaw = {
+      flaw() ?? "rate(for:) expects a first parameter of type \(First.self), but the action has no such parameter"
+    }
     return action
   }
 
@@ -32,7 +36,7 @@ extension Action {
   func rated(_ rate: @escaping (UnsafeRawPointer, Int) -> Fraction) -> Action {
     var action = self
     if case .role? = declaration { action.table.flaw = { "a Role cannot have a rate; only an action can" } }
-    if table.rate != nil { action.table.flaw = { "it has two rates" } }
+    if table.rate != nil { action.table.flaw = { ".rate is applied twice, but an action can have only one rate" } }
     action.table.rate = rate
     return action
   }

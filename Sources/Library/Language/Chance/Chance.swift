@@ -16,9 +16,11 @@ public struct Chance: BitwiseCopyable, Equatable {
   /// Returns true with the given probability.
   @inlinable @inline(__always)
   public mutating func flip(_ probability: Fraction = Fraction(1, 2)) -> Bool {
-    let (draws, top, bottom) = (Draws(), probability.numerator, probability.denominator)
+    let draws = Draws()
+    let top = probability.numerator
+    let bottom = probability.denominator
     draws.begin()
-    if top < 0 || top > bottom { specificationFailure("the probability %/% is not from 0 to 1", top, bottom) }
+    if top < 0 || top > bottom { specificationFailure("the probability %/% is not between 0 and 1", top, bottom) }
     if draws.isSampled { return draws.sample() < probability.approximate }
     let isTrue = top == 0 || top == bottom ? top != 0 : draws.option(among: 2) == 1
     return Self.drawn(isTrue, isTrue ? top : bottom &- top, bottom)
@@ -39,7 +41,7 @@ public struct Chance: BitwiseCopyable, Equatable {
       if rest == 0 { return Self.drawn(value, 1, count) }
       rest &-= 1
     }
-    specificationFailure("what is drawn from can be gone through only once")
+    specificationFailure("cannot draw from a sequence that can be iterated only once; use a collection")
   }
 
   /// Picks an element of a range or an array uniformly at random.
@@ -70,7 +72,7 @@ public struct Chance: BitwiseCopyable, Equatable {
   static func uniform(_ count: Int) -> Int {
     let draws = Draws()
     draws.begin()
-    if count == 0 { specificationFailure("there is nothing to draw from") }
+    if count == 0 { specificationFailure("cannot draw from an empty collection") }
     return draws.isSampled ? min(count &- 1, Int(draws.sample() * Double(count))) : draws.option(among: count)
   }
 
@@ -81,17 +83,30 @@ public struct Chance: BitwiseCopyable, Equatable {
     let draws = Draws()
     draws.begin()
 
-    var (sum, count) = (Fraction(0), 0)
+    var sum = Fraction(0)
+    var count = 0
     for value in values {
       let weight = weightOf(value)
       if weight.numerator < 0 {
         specificationFailure("the weight %/% is negative", weight.numerator, weight.denominator)
       }
-      if weight.numerator > 0 { (sum, count) = (sum + weight, count &+ 1) }
+      if weight.numerator > 0 {
+        sum = sum + weight
+        count &+= 1
+      }
     }
     if sum != 1 { specificationFailure("the weights sum to %/%, not to 1", sum.numerator, sum.denominator) }
 
-    var (index, rest) = draws.isSampled ? (count &- 1, draws.sample()) : (draws.option(among: count), 2)
+    var index: Int
+    var rest: Double
+    if draws.isSampled {
+      index = count &- 1
+      rest = draws.sample()
+    } else {
+      index = draws.option(among: count)
+      rest = 2
+    }
+
     for value in values {
       let weight = weightOf(value)
       guard weight.numerator > 0 else { continue }
@@ -99,7 +114,7 @@ public struct Chance: BitwiseCopyable, Equatable {
       if index == 0 || rest < 0 { return (value, weight) }
       index &-= 1
     }
-    specificationFailure("what is drawn from can be gone through only once")
+    specificationFailure("cannot draw from a sequence that can be iterated only once; use a collection")
   }
 
   @inlinable @inline(__always)

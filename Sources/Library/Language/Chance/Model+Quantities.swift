@@ -42,7 +42,7 @@ extension Model {
         throw .noSuchProperty(name)
       }
       if let text = claim.lower, !Self.isNumber(text) {
-        throw .formula(name, location, reason: "\"\(text)\" is no number; write 48/7, 0.25 or ∞")
+        throw .formula(name, location, reason: "\"\(text)\" is not a number; write a value such as 48/7, 0.25 or ∞")
       }
       system.quantities[index].question.claims.append(claim)
     }
@@ -54,7 +54,7 @@ extension Model {
     {
       throw .formula(
         quantity.question.name, quantity.location,
-        reason: "a distribution has many values; bound a Probability within a time")
+        reason: "a Distribution cannot have a bound, because it has many values; use a Probability with within:")
     }
   }
 }
@@ -70,24 +70,25 @@ extension QuantityTable {
     }
     if system.renumber != nil, (reward?.step ?? per?.step) != nil {
       throw refusal(
-        "a reward cannot compare two states where counters are renumbered after each step; count steps by name")
+        "a reward cannot compare two states that contain a Counter, because counters are renumbered after each step; "
+          + "use .steps with the name of an action instead")
     }
 
     let bound = question.bound.flatMap { Fraction(text: $0) }
     if [.probability, .quantile, .distribution].contains(question.kind), reward != nil {
-      if system.isInContinuousTime { throw refusal("steps cannot be counted as time where actions have rates") }
-      if bound == nil { throw refusal("counting: needs within:") }
+      if system.isInContinuousTime { throw refusal("counting: cannot be used when actions have rates") }
+      if bound == nil { throw refusal("counting: needs a time limit; add within:") }
     }
 
     guard let bound else { return }
     if question.kind == .quantile {
-      if bound <= 0 || bound > 1 { throw refusal("the probability \(bound) is not above 0 and at most 1") }
+      if bound <= 0 || bound > 1 { throw refusal("the probability must be above 0 and at most 1, not \(bound)") }
     } else if bound < 0 {
       throw refusal("the time \(bound) is negative")
     } else if !system.isInContinuousTime, bound.denominator != 1 {
-      throw refusal("without rates a time is a number of steps, which \(bound) is not")
+      throw refusal("without rates, time is counted in steps, so it must be a whole number, not \(bound)")
     } else if !system.isInContinuousTime, question.kind == .distribution, bound > 10_000 {
-      throw refusal("a distribution can go up to 10,000 steps")
+      throw refusal("a Distribution can cover at most 10,000 steps")
     }
   }
 }

@@ -196,13 +196,17 @@ extension Property {
 
     var table = QuantityTable(
       Question(name, line: line, asked, bound: bound), at: SourceLocation(file: file, line: line))
-    (table.goal, table.condition, table.value) = (goal, condition, value)
-    (table.reward, table.per) = ((action.map { Reward<State>.steps($0) } ?? reward)?.table, per?.table)
+    table.goal = goal
+    table.condition = condition
+    table.value = value
+    table.reward = (action.map { Reward<State>.steps($0) } ?? reward)?.table
+    table.per = per?.table
     table.question.isShare = isShare
     table.question.mayBeNegative = value != nil || reward?.table.mayBeNegative == true
 
     if asked == .almostSurely {
-      (table.question.schedulers, table.question.claims) = ([.least], [.init(lower: "1", upper: "1")])
+      table.question.schedulers = [.least]
+      table.question.claims = [.init(lower: "1", upper: "1")]
     }
     self.init(table)
   }

@@ -58,6 +58,8 @@ public struct Reward<State: BitwiseCopyable> {
     state: ((UnsafeRawPointer) -> Fraction)?, step: ((UnsafeRawPointer, UnsafeRawPointer) -> Fraction)? = nil,
     mayBeNegative: Bool = false
   ) {
-    (table.state, table.step, table.mayBeNegative) = (state, step, mayBeNegative)
+    table.state = state
+    table.step = step
+    table.mayBeNegative = mayBeNegative
   }
 }

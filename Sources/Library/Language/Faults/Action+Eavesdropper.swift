@@ -11,7 +11,8 @@ extension Action {
     _ name: String, hearing network: WritableKeyPath<State, Network<capacity, Message>>,
     into heard: WritableKeyPath<State, ValueSet<room, Message>>, file: String = #fileID, line: Int = #line
   ) {
-    let (messages, memory) = (Part(network), Part(heard))
+    let messages = Part(network)
+    let memory = Part(heard)
     table = ActionTable(name, file, line, nil, eachMessageOf: messages) { source, buffer, first, limit in
       InstanceLoop<State>.explore(
         source, buffer, first, limit, count: messages.of(source).pointee.count,
@@ -30,7 +31,8 @@ extension Action {
     _ name: String, replaying heard: WritableKeyPath<State, ValueSet<room, Message>>,
     into network: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID, line: Int = #line
   ) {
-    let (messages, memory) = (Part(network), Part(heard))
+    let messages = Part(network)
+    let memory = Part(heard)
     table = ActionTable(
       name: name, location: SourceLocation(file: file, line: line), isOptional: true,
       expand: { source, buffer, first, limit in

@@ -23,7 +23,7 @@ public struct CrashPoint<let points: Int>: Finite, Equatable {
 
   @inlinable @inline(__always)
   public static var count: Int {
-    if points < 1 || points > 254 { specificationFailure("there can be 1 to 254 points to crash at, not %", points) }
+    if points < 1 || points > 254 { specificationFailure("a CrashPoint must have 1 to 254 points, not %", points) }
     return points &+ 1
   }
 
@@ -50,19 +50,20 @@ extension CrashPoint: LayoutDescribing {
 }
 
 /// Lets lowering recognise a `CrashPoint`, whatever its number of points.
-private protocol PointToCrashAt {}
+private protocol AnyCrashPoint {}
 
-extension CrashPoint: PointToCrashAt {}
+extension CrashPoint: AnyCrashPoint {}
 
 extension ActionTable {
   /// If the action has a `CrashPoint` parameter, returns a copy in which the instances that crash are marked as faults.
   func markingCrashes(_ parameters: Parameters) -> ActionTable {
-    guard fault == nil, let position = parameters.types.firstIndex(where: { $0 is any PointToCrashAt.Type }) else {
+    guard fault == nil, let position = parameters.types.firstIndex(where: { $0 is any AnyCrashPoint.Type }) else {
       return self
     }
     var table = self
     let counts = parameters.counts()
-    let (before, count) = (counts[..<position].reduce(1, *), counts[position])
+    let before = counts[..<position].reduce(1, *)
+    let count = counts[position]
     table.fault = .crash
     table.isFaulty = { _, ordinal in ordinal / before % count != 0 }
     table.isFaultyByOrdinal = true

@@ -73,7 +73,8 @@ extension Action {
       InstanceLoop<State>.explore(
         source, buffer, first, limit, count: size * size,
         isEnabled: { s, k in
-          let (from, to) = (Node(uncheckedOrdinal: k % size), Node(uncheckedOrdinal: k / size))
+          let from = Node(uncheckedOrdinal: k % size)
+          let to = Node(uncheckedOrdinal: k / size)
           return from != to && part.of(s).pointee.connects(from, to)
         },
         effect: { s, _, k in

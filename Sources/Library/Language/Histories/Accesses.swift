@@ -27,8 +27,13 @@ struct Accesses {
 
     @usableFromInline
     init(client: Int, key: Int, value: Int, isWrite: Bool, hasEnded: Bool, isFinal: Bool, span: Span) {
-      (self.client, self.key, self.value) = (client, key, value)
-      (self.isWrite, self.hasEnded, self.isFinal, self.span) = (isWrite, hasEnded, isFinal, span)
+      self.client = client
+      self.key = key
+      self.value = value
+      self.isWrite = isWrite
+      self.hasEnded = hasEnded
+      self.isFinal = isFinal
+      self.span = span
     }
   }
 
@@ -64,7 +69,7 @@ struct Accesses {
   /// Adds an operation. The operations of each client must be added in program order.
   @usableFromInline
   mutating func append(_ new: Entry, initial: Int) {
-    if all == .all { specificationFailure("consistency models are checked for at most 16 operations") }
+    if all == .all { specificationFailure("a consistency model can check at most 16 operations; issue fewer of them") }
 
     let operation = Operation(all.count)
     entries[operation] = new

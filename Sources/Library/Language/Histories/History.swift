@@ -58,7 +58,9 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
   @inlinable
   public mutating func invoke(_ operation: Object.Operation, by client: Client) {
     if !isLinearizable { return }
-    if isWaiting(client) { specificationFailure("client % has an operation that has not returned", client.ordinal) }
+    if isWaiting(client) {
+      specificationFailure("client % invokes an operation before its previous one has returned", client.ordinal)
+    }
     pending[client] = operation
   }
 
@@ -66,7 +68,9 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
   @inlinable
   public mutating func respond(_ response: Object.Response, to client: Client) {
     if !isLinearizable { return }
-    if !isWaiting(client) { specificationFailure("client % has no operation that could return", client.ordinal) }
+    if !isWaiting(client) {
+      specificationFailure("client % gets a response, but has no operation pending", client.ordinal)
+    }
 
     let before = outcomes
     outcomes = ValueSet()
@@ -101,7 +105,8 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
       proceed(client, with: response, after: usual, of: next, untried: rest, others)
       for (object, result) in outcome.object.otherOutcomes(of: operation) {
         var other = usual
-        (other.object, other.responses[next]) = (object, result)
+        other.object = object
+        other.responses[next] = result
         proceed(client, with: response, after: other, of: next, untried: rest, others)
       }
     }
@@ -129,7 +134,9 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     let history = self
     if outcomes.contains(where: { history.leads($0, to: outcome, untried: others) }) { return }
     outcomes.elements.removeAll { history.leads(outcome, to: $0, untried: others) }
-    if outcomes.isFull { specificationFailure("a history with room for % outcomes is full", capacity) }
+    if outcomes.isFull {
+      specificationFailure("the History needs more than % outcomes; increase its capacity", capacity)
+    }
     outcomes.insert(outcome)
   }
 
@@ -163,7 +170,7 @@ extension History: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     let pending = try Layout.Field("pending", \Self.pending)
     var layout = Layout(Self.self, .hidden(pending, behind: try Layout.Field("outcomes", \Self.outcomes)))
-    layout.emptyMeans = "no order of the operations explains the answers"
+    layout.emptyMeans = "no order of the operations explains the responses"
     return layout
   }
 }

@@ -38,7 +38,10 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
     @usableFromInline var keepsTime: Bool
 
     @inlinable
-    init(_ initial: Value, _ keepsTime: Bool) { (self.initial, self.keepsTime) = (initial, keepsTime) }
+    init(_ initial: Value, _ keepsTime: Bool) {
+      self.initial = initial
+      self.keepsTime = keepsTime
+    }
   }
 
   /// Sessions in which nothing has happened yet.
@@ -53,7 +56,9 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
   /// returned.
   @inlinable
   public mutating func invoke(_ operation: Register<Value>.Operation, on key: Key, by client: Client) {
-    if isWaiting(client) { specificationFailure("client % has an operation that has not returned", client.ordinal) }
+    if isWaiting(client) {
+      specificationFailure("client % invokes an operation before its previous one has returned", client.ordinal)
+    }
     switch operation {
     case .read: accesses[client].append(.reading(key))
     case .write(let value): accesses[client].append(.writing(key, value))
@@ -76,7 +81,7 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
       } else {
         accesses[client][last] = isFinal ? .finalRead(key, value) : .read(key, value)
       }
-    default: specificationFailure("client % has no operation that could return this", client.ordinal)
+    default: specificationFailure("client % gets a response, but has no matching operation pending", client.ordinal)
     }
     if context.keepsTime { context.spans[client][last].end = latestBegin }
   }
@@ -142,7 +147,7 @@ extension Sessions {
   @inlinable
   func checkTime() {
     if !context.keepsTime {
-      specificationFailure("this consistency model needs sessions that keep the time: keepsTime: true")
+      specificationFailure("this consistency model depends on real time; create the Sessions with keepsTime: true")
     }
   }
 
@@ -151,14 +156,31 @@ extension Sessions {
     var operations = Accesses()
     for client in Client.allValues {
       for (position, access) in accesses[client].enumerated() {
-        let (key, value, isWrite, hasEnded, isFinal): (Key, Value, Bool, Bool, Bool)
+        let key: Key
+        let value: Value
+        var isWrite = false
+        var hasEnded = true
+        var isFinal = false
         switch access {
         case .reading: continue
-        case .writing(let k, let v): (key, value, isWrite, hasEnded, isFinal) = (k, v, true, false, false)
-        case .write(let k, let v): (key, value, isWrite, hasEnded, isFinal) = (k, v, true, true, false)
-        case .read(let k, let v): (key, value, isWrite, hasEnded, isFinal) = (k, v, false, true, false)
-        case .finalRead(let k, let v): (key, value, isWrite, hasEnded, isFinal) = (k, v, false, true, true)
+        case .writing(let k, let v):
+          key = k
+          value = v
+          isWrite = true
+          hasEnded = false
+        case .write(let k, let v):
+          key = k
+          value = v
+          isWrite = true
+        case .read(let k, let v):
+          key = k
+          value = v
+        case .finalRead(let k, let v):
+          key = k
+          value = v
+          isFinal = true
         }
+
         operations.append(
           Accesses.Entry(
             client: client.ordinal, key: key.ordinal, value: value.ordinal, isWrite: isWrite, hasEnded: hasEnded,

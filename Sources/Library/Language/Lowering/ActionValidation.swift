@@ -15,15 +15,16 @@ extension TransitionSystem {
         if action.chosenTypes?.contains(where: { (try? Layout.of($0))?.has(\.isCounter) ?? false }) ?? false {
           throw .action(
             action.name, action.location,
-            reason: "its fairness tells instances apart by a Counter, whose number changes from state to state"
-              + (action.connection == nil ? "" : "; write .eachCaller"))
+            reason: "fairness cannot distinguish instances by a Counter, because counters are renumbered at each step"
+              + (action.connection == nil ? "" : "; use .eachCaller instead"))
         }
       }
 
       guard let group = action.fairness.group else { continue }
       if action.fairness.scope == Fairness.weak.eachCaller.scope {
         throw .action(
-          action.name, action.location, reason: "fairness for each caller is of one server, and not of a group")
+          action.name, action.location,
+          reason: ".eachCaller applies to a single server action, so it cannot be combined with .together")
       }
       if let first = groups[group], let reason = action.reasonNotTogether(with: first) {
         let actions = [first, action].map { "\($0.name) (line \($0.location.line), \($0.fairness))" }
@@ -55,12 +56,13 @@ extension ActionTable {
   /// The reason why two actions cannot share a fairness group, or nil if they can. They must have the same strength,
   /// and must either both be fair as a whole, or be fair for each value of parameters of the same types.
   fileprivate func reasonNotTogether(with other: ActionTable) -> String? {
-    if fairness.strength != other.fairness.strength { return "weak and strong fairness are different assumptions" }
+    if fairness.strength != other.fairness.strength { return "weak and strong fairness cannot be mixed" }
     switch (chosenTypes, other.chosenTypes) {
     case (nil, nil): return nil
     case (let own?, let others?):
-      return own.elementsEqual(others, by: ==) ? nil : "\(Self.list(others)) and \(Self.list(own)) are not the same"
-    default: return "fairness of each instance and of the action as a whole are different assumptions"
+      if own.elementsEqual(others, by: ==) { return nil }
+      return "their parameter types differ (\(Self.list(others)) versus \(Self.list(own)))"
+    default: return "one is fair for each instance, and the other only as a whole"
     }
   }
 
@@ -72,6 +74,6 @@ extension ActionTable {
   }
 
   private static func list(_ types: [Any.Type]) -> String {
-    types.isEmpty ? "no parameter" : types.map { "\($0)" }.joined(separator: ", ")
+    types.isEmpty ? "no parameters" : types.map { "\($0)" }.joined(separator: ", ")
   }
 }

@@ -119,7 +119,8 @@ extension Model {
       chosen.append((constant, text))
     }
 
-    let (lower, names) = (lower, Set(values.map(\.name)))
+    let lower = self.lower
+    let names = Set(values.map(\.name))
     return Model(name: name, at: location, type: type, given: given, defaults: defaults) {
       change throws(SpecificationError) in
       try lower(
@@ -127,6 +128,6 @@ extension Model {
           for (constant, text) in chosen { try? constant.set(text, in: constants) }
           try change.apply(constants)  // what is set later wins
         })
-    }.saying(as: self)
+    }.withSettings(of: self)
   }
 }

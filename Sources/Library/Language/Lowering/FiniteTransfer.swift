@@ -16,7 +16,7 @@ struct FiniteTransfer {
     case (.ordinal(let values), .ordinal(let others)):
       let value = values[layout.integer(at: source, isSigned: false)]
       guard let ordinal = others.firstIndex(of: value) else {
-        throw .init(reason: "there is no \(value) in \(other.typeName)")
+        throw .init(reason: "\(value) is not a value of \(other.typeName)")
       }
       target.storeInteger(ordinal, size: other.size)
     case (.subset(let elements), .subset(let others)):
@@ -24,14 +24,14 @@ struct FiniteTransfer {
       var result: UInt64 = 0
       for index in elements.indices where bits >> UInt64(index) & 1 == 1 {
         guard let ordinal = others.firstIndex(of: elements[index]) else {
-          throw .init(reason: "its element \(elements[index]) is not in \(other.typeName)")
+          throw .init(reason: "its element \(elements[index]) does not exist in \(other.typeName)")
         }
         result |= 1 << UInt64(ordinal)
       }
       target.storeBytes(of: result, as: UInt64.self)
     case (.map(let keys, let value), .map(let others, let otherValue)):
       guard keys == others else {
-        throw .init(reason: "it has values for \(keys.count) keys, and there are \(others.count)")
+        throw .init(reason: "its number of keys changes from \(keys.count) to \(others.count)")
       }
       for index in keys.indices {
         try part(value, at: index * value.stride).write(to: target + index * otherValue.stride, as: otherValue)
@@ -45,7 +45,7 @@ struct FiniteTransfer {
     case (.enumeration(let old), .enumeration(let new)):
       let own = old.cases[old.tag(source)]
       guard let tag = new.cases.firstIndex(where: { $0.name == own.name }) else {
-        throw .init(reason: "there is no case \(own.name)")
+        throw .init(reason: "the new type has no case \(own.name)")
       }
       if let payload = own.payload, let newPayload = new.cases[tag].payload {
         let result: Result<Void, ValueTransfer.Failure> = old.withPayload(at: source, size: layout.size) { copy in
@@ -55,7 +55,7 @@ struct FiniteTransfer {
         try result.get()
       }
       new.inject(target, tag)
-    default: throw .init(reason: "a value of type \(layout.typeName) cannot become one of type \(other.typeName)")
+    default: throw .init(reason: "a value of type \(layout.typeName) cannot be converted to \(other.typeName)")
     }
   }
 
@@ -64,7 +64,7 @@ struct FiniteTransfer {
   ) throws(ValueTransfer.Failure) {
     let count = list.count(at: source)
     guard count <= other.capacity else {
-      throw .init(reason: "it has \(count) elements, and there is room for \(other.capacity)")
+      throw .init(reason: "it has \(count) elements, but the new capacity is \(other.capacity)")
     }
     (target + other.countOffset).storeInteger(count, size: 2)
     for index in 0..<count {
@@ -74,7 +74,7 @@ struct FiniteTransfer {
       if list.isOrdered { continue }
       // Unordered elements are sorted by their bytes, so the conversion must not change those bytes.
       guard list.element.size == other.element.size, haveSameBytes(old.source, new, count: list.element.size) else {
-        throw .init(reason: "its elements are in another order in \(other.element.typeName)")
+        throw .init(reason: "its elements would be sorted differently as \(other.element.typeName)")
       }
     }
   }

@@ -19,11 +19,12 @@ extension Formula {
 
         for (number, argument) in arguments.enumerated() {
           guard number < action.parameterTypes.count else {
-            throw refused("action \(name) has \(action.parameterTypes.count) parameters, not \(arguments.count)")
+            let count = action.parameterTypes.count
+            throw refused("action \(name) has \(count) parameter\(count == 1 ? "" : "s"), not \(arguments.count)")
           }
           guard action.parameterTypes[number] == argument.type else {
             throw refused(
-              "parameter \(number) of action \(name) is \(action.parameterTypes[number]), not \(argument.type)")
+              "parameter \(number) of action \(name) has type \(action.parameterTypes[number]), not \(argument.type)")
           }
         }
 

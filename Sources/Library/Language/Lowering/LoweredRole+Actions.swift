@@ -145,7 +145,9 @@ extension LoweredRole {
       (declaration.crashes != .never, declaration.crash, table.pointee.crashes),
     ] where isThere {
       let own = action.name
-      (action.name, action.isOptional, action.messageOffset) = ("", true, { _, _ in nil })
+      action.name = ""
+      action.isOptional = true
+      action.messageOffset = { _, _ in nil }
       var flow = flow(to: jumps)
       if own == "start" { flow.sources = [0] } else { action.isCrash = true }
       action.isImplicit = own == "start"

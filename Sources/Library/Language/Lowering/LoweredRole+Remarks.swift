@@ -15,7 +15,9 @@ extension LoweredRole {
     }
 
     if let local = lostLocals(of: states).first {
-      throw .program(of: name, location, "\(local) differs among the initial states, so only durable: can keep it")
+      throw .program(
+        of: name, location,
+        "KeepsInitialLocals() cannot restore \(local), because it differs between initial states; list it in durable:")
     }
 
     // A stored rank would mean another counter after the next renumbering.
@@ -24,7 +26,9 @@ extension LoweredRole {
         for process in 0..<declaration.count {
           let local = table.pointee.restarted + process * declaration.localBytes + field.offset
           guard local[site.offset] != 0, site.tests?.allSatisfy({ $0.passes(local) }) ?? true else { continue }
-          throw .program(of: name, location, "\(field.name) holds a Counter, so only durable: can keep it")
+          throw .program(
+            of: name, location,
+            "KeepsInitialLocals() cannot restore \(field.name), because it holds a Counter; list it in durable:")
         }
       }
     }
@@ -54,13 +58,15 @@ extension LoweredRole {
         (declaration.durable.isEmpty ? [] : ["durable:"])
         + (threads.allSatisfy(\.graph.cleanups.isEmpty) ? [] : ["OnCrash"])
         + threads.flatMap(\.graph.options.keys).map(\.rawValue).sorted()
-      for word in unused { remark("\(word) has no effect, since \(name) never crashes; see crashes:") }
+      for word in unused { remark("\(word) has no effect, because \(name) never crashes; add crashes: to its Role") }
     } else if threads.contains(where: \.graph.hasConditionalCleanup) {
-      remark("an OnCrash stands in a branch, but runs in every crash of \(name)")
+      remark("OnCrash is inside a branch, but it runs whenever \(name) crashes, even if that branch was not taken")
     }
 
     for local in declaration.crashes == .restarting ? lostLocals(of: initialStates) : [] {
-      remark("after a crash \(name).\(local) has its default, not its initial value; KeepsInitialLocals() keeps that")
+      remark(
+        "a crash resets \(name).\(local) to its default, not to its initial value; "
+          + "add KeepsInitialLocals() to restore the initial value")
     }
 
     for local in declaration.fields.map(\.name) where ["id", "locals"].contains(local) {
@@ -69,12 +75,13 @@ extension LoweredRole {
 
     for line in races?.sampledConditions ?? [] {
       remark(
-        "a race with the condition in line \(line) may go unnoticed, as it uses a computed property; give it a name")
+        "a race with the condition on line \(line) may go unnoticed, because the condition uses a computed property; "
+          + "give the condition a name")
     }
 
     let fairness = declaration.fairness
     if fairness.strength != nil && fairness != fairness.whole {
-      remark("the fairness of \(name) is for each thread of each process; .each and .together have no effect on a Role")
+      remark(".each and .together have no effect on the Role of \(name), whose fairness always applies to each thread")
     }
 
     for thread in threads where thread.end != nil {
@@ -82,15 +89,16 @@ extension LoweredRole {
       let shared = declaration.fields.filter { $0.layout.feature != .perRequest }.map(\.name).joined(separator: ", ")
       if thread.number == 1 && !shared.isEmpty {
         remark(
-          "the requests in \(first.name) share the locals that are not @PerRequest: \(shared)", at: first.step.location)
+          "concurrent requests to \(first.name) share the locals that are not @PerRequest: \(shared)",
+          at: first.step.location)
       }
       if thread.number == 0 && thread.graph.steps.allSatisfy({ $0.step.repliedMethod == nil }) {
-        remark("\(first.name) has no Reply, so its callers get none", at: first.step.location)
+        remark("the handler \(first.name) has no Reply, so its callers never get one", at: first.step.location)
       }
     }
 
     for placed in threads.filter({ $0.number == 0 }).flatMap(\.graph.steps) {
-      for text in (placed.step.call?.policy.idleArguments ?? []) + [placed.step.remark].compactMap(\.self) {
+      for text in (placed.step.call?.policy.argumentRemarks ?? []) + [placed.step.remark].compactMap(\.self) {
         remark("\(placed.name): \(text)", at: placed.step.location)
       }
     }

@@ -56,9 +56,12 @@ extension LoweredRole {
       ]
     }
 
-    let (offset, size) = (table.pointee.header - declaration.offset, MemoryLayout<ProcessHeader>.size)
+    let offset = table.pointee.header - declaration.offset
+    let size = MemoryLayout<ProcessHeader>.size
     var entries = if case .hidden(_, let shown) = layout.kind { shown.layout } else { layout }
-    (entries.size, entries.stride, entries.feature) = (offset, offset, nil)
+    entries.size = offset
+    entries.stride = offset
+    entries.feature = nil
     let header = Layout(typeName: "header", size: size, stride: size, kind: .record(fields))
     layout.kind = .hidden(
       Layout.Field(name: "header", offset: offset, layout: header),

@@ -62,10 +62,12 @@ struct LoweredRole {
   var table: UnsafeMutablePointer<RoleTable> { declaration.table }
 
   init(_ declaration: RoleDeclaration, named name: String, number: Int) throws(SpecificationError) {
-    (self.declaration, self.name) = (declaration, name)
+    self.declaration = declaration
+    self.name = name
     table.pointee.number = number
     if declaration.fairness.scope == Fairness.weak.eachCaller.scope {
-      throw refusal("its fairness is for each thread; a model asks for .eachCaller with .fairness(…, of: \"handler\")")
+      throw refusal(
+        ".eachCaller cannot be used on a Role; set it in a model, with .fairness(.weak.eachCaller, of: \"handler\")")
     }
 
     try findThreads()
@@ -133,10 +135,10 @@ struct LoweredRole {
     }
     if !handlers.isEmpty { try addHandler("handlers", .choice(handlers, declaration.location), end: nil) }
 
-    if steps.isEmpty && threads.first?.name == nil { throw refusal("it has no line") }
+    if steps.isEmpty && threads.first?.name == nil { throw refusal("it has no steps; add a Line") }
     guard threads.count <= RoleTable.mostThreads else {
-      let noun = threads.contains(where: \.isHandler) ? "threads, with those of its handlers" : "routines"
-      throw refusal("it has \(threads.count) \(noun); there can be \(RoleTable.mostThreads)")
+      let noun = threads.contains(where: \.isHandler) ? "threads including its handlers" : "routines"
+      throw refusal("it has \(threads.count) \(noun), but the limit is \(RoleTable.mostThreads)")
     }
   }
 
@@ -147,7 +149,7 @@ struct LoweredRole {
   private func validateRequestLocals() throws(SpecificationError) {
     for field in declaration.fields where field.layout.has({ $0 == .perRequest }) {
       guard field.layout.feature == .perRequest else {
-        throw refusal("@PerRequest stands before a whole local, not within \(field.name)")
+        throw refusal("@PerRequest must be applied to a whole local, not to a field inside \(field.name)")
       }
     }
 
@@ -158,7 +160,7 @@ struct LoweredRole {
         else { continue }
         if thread.end == nil && isPerRequest(offset) {
           throw .program(
-            of: name, step.location, "\(local) is @PerRequest, so only a Handle of several steps can use it")
+            of: name, step.location, "\(local) is @PerRequest, so only a multi-step Handle can use it")
         }
         if thread.number > 0 && !isPerRequest(offset) {
           throw .program(
@@ -177,12 +179,13 @@ struct LoweredRole {
         else { continue }
         throw .program(
           of: name, step.location,
-          "another thread would overwrite the local of \"\(step.iteration?.name ?? step.name)\"; give each its own")
+          "another thread would overwrite the local of \"\(step.iteration?.name ?? step.name)\"; "
+            + "give each thread its own local")
       }
 
       let method = thread.end == nil ? nil : thread.graph.steps[0].step.answered?.offset
       for step in thread.graph.steps.map(\.step) where step.repliedMethod != nil && step.repliedMethod != method {
-        throw .program(of: name, step.location, "a Reply has to stand in a Handle of the same method")
+        throw .program(of: name, step.location, "a Reply must be inside a Handle of the same method")
       }
     }
   }
@@ -204,15 +207,17 @@ struct LoweredRole {
   }
 
   private func tooLong(_ thread: Thread) -> SpecificationError {
-    refusal("a thread has \(thread.graph.lines.count) places to be at; there can be \(RoleTable.mostLines)")
+    refusal("a thread has \(thread.graph.lines.count) program locations, but the limit is \(RoleTable.mostLines)")
   }
 
   private func fillTables(of thread: Thread, _ index: Int) throws(SpecificationError) {
     let graph = thread.graph
     for placed in graph.steps {
       let step = placed.step.table
-      (step.pointee.role, step.pointee.line) = (table, UInt8(thread.counter(placed.line)))
-      (step.pointee.entries, step.pointee.header) = (table.pointee.entries, table.pointee.header)
+      step.pointee.role = table
+      step.pointee.line = UInt8(thread.counter(placed.line))
+      step.pointee.entries = table.pointee.entries
+      step.pointee.header = table.pointee.header
       step.pointee.firstPlace = table.pointee.firstPlace(of: index)
       step.pointee.counter = declaration.offset + declaration.localBytes + index
       step.pointee.next = try graph.jump(from: placed.next, thread.counter)
@@ -255,7 +260,7 @@ struct LoweredRole {
     for (offset, size) in declaration.locals where offset < 64 { table.pointee.sizes[offset] = size }
     for local in declaration.durable {
       guard let local, local.size == 0 || declaration.locals.contains(where: { $0 == local }) else {
-        throw refusal("durable: names whole stored properties of the locals")
+        throw refusal("durable: must list whole stored properties of the locals")
       }
       guard local.size > 0 else { continue }
       (table.pointee.isDurable + local.offset).update(repeating: 1, count: local.size)
@@ -269,7 +274,8 @@ struct LoweredRole {
 
   private mutating func registerNames() throws(SpecificationError) {
     var names: [String: LineSet] = [:]
-    var (unfinished, crashed) = (LineSet(), LineSet())
+    var unfinished = LineSet()
+    var crashed = LineSet()
     for (index, thread) in threads.enumerated() {
       // A handler's name means that it is working on a request. A handler of one step is idle in every state.
       let alwaysIdle = thread.graph.steps.filter { $0.step.crashBeforeReply != nil }.map(\.name)
@@ -290,7 +296,7 @@ struct LoweredRole {
       let known = LineTable.register(
         names, unfinished: unfinished, crashed: crashed, locals: declaration.fields.map(\.name), for: declaration.type)
     else {
-      throw refusal("its type of processes has had more than 256 programs")
+      throw refusal("its Processes type has been used with more than 256 different programs")
     }
     (program, lineTable) = known
   }

@@ -46,7 +46,8 @@ struct LoweredService {
       guard let call = calls.first else { return nil }
       let statement = site.layout.storedFields.count > 2 ? "a Handle" : "an Answer"
       throw .action(
-        call.name, call.location, reason: "nothing answers \(site.field); add a Serve, or \(statement) in a Role")
+        call.name, call.location,
+        reason: "nothing answers calls to \(site.field); add a Serve, or \(statement) in a Role")
     }
 
     self.declaration = declaration
@@ -61,7 +62,7 @@ struct LoweredService {
     if declaration.isMethod && answering.count > 1, let last = answers.last {
       throw .action(
         last.name, last.location,
-        reason: "\(answering[0].name) handles \(site.field) already; give each role a Method of its own")
+        reason: "\(answering[0].name) already handles \(site.field); give each role its own Method")
     }
 
     try assignPorts(roles)
@@ -108,7 +109,8 @@ struct LoweredService {
       else {
         throw .action(
           serves[0].table.name, serves[0].table.location,
-          reason: ".whenHolderIsDown takes up to 256 keys that are identities or have none, and no Handle of the store")
+          reason: ".whenHolderIsDown needs a store that has no Handle and at most 256 keys; "
+            + "each key must be an identity, or contain no identities")
       }
       addresses.leasedKey =
         key.identity != nil
@@ -127,11 +129,12 @@ struct LoweredService {
         for (call, takesAny) in zip(calls, takeAny) {
           call.table.pointee.port = UInt8(truncatingIfNeeded: callers.count)
           if takesAny && declaration.isMethod {
-            throw .action(call.name, call.location, reason: "only a call of a Service can accept .toAnyCall")
+            throw .action(call.name, call.location, reason: ".toAnyCall works only with a Service, not with a Method")
           }
           if takesAny != takeAny[0] {
             throw .action(
-              call.name, call.location, reason: "of a thread's calls of \(site.field), all or none accept .toAnyCall")
+              call.name, call.location,
+              reason: "either all of a thread's calls to \(site.field) must accept .toAnyCall, or none of them")
           }
         }
         if !calls.isEmpty { callers.append(role) }

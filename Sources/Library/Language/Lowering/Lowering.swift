@@ -57,22 +57,22 @@ extension SpecificationError: CustomStringConvertible {
     case .noSuchProperty(let name): "the model names \"\(name)\", but there is no such property"
     case .noSuchFault(let name, let others):
       "there is no action with the fault \"\(name)\"; "
-        + (others.isEmpty ? "no action is marked as a fault" : "there are \(others.joined(separator: ", "))")
+        + (others.isEmpty ? "no action is marked as a fault" : "declared faults: \(others.joined(separator: ", "))")
     case .noSuchParameter(let name, Fairness.caller):
-      "the fairness of action \(name) is for each caller, but it answers no calls"
+      "action \(name) is fair for each caller, but it does not answer any calls"
     case .noSuchParameter(let name, let parameter):
-      "the fairness of action \(name) is for each value of parameter \(parameter), which it does not have; "
-        + "the first is 0"
+      "the fairness of action \(name) refers to parameter \(parameter), which does not exist; "
+        + "parameters are numbered from 0"
     case .temporal(let name, let reason), .formula(let name, _, let reason): "property \"\(name)\": \(reason)"
     case .assumption(let name, _): "the assumption \"\(name)\" is false"
     case .typeFault(let type, let fault): "\(type) fails: \(fault.message)"
     case .constant(let name, let reason):
-      "the constant \"\(name)\" cannot keep its value: \(reason); write a model of that size, or give "
-        + "the constant a value with -D"
+      "the constant \"\(name)\" cannot be resized: \(reason); "
+        + "declare a model with the new sizes, or set the constant with -D"
     case .group(let name, let actions, let reason, _):
-      "the fairness of \(actions) cannot be one assumption, \"\(name)\": \(reason)"
+      "actions \(actions) cannot share the fairness group \"\(name)\": \(reason)"
     case .tooManyInstances(let name, _):
-      "action \(name) has more than \(groupedDigits(Fairness.mostInstances)) instances, too many for fairness of each"
+      "action \(name) has more than \(groupedDigits(Fairness.mostInstances)) instances, too many to make each one fair"
     }
   }
 }
@@ -156,7 +156,8 @@ extension TransitionSystem {
     let programs = try ProgramLowering(
       entries.map { ($0.table, $0.declaration) }, declaredLayout, prefixes, states, mayStop: mayStop)
     let normalization = try Normalization(programs)
-    let (layout, actionTables) = (normalization.layout, normalization.actions(wrappedBy: wrap))
+    let layout = normalization.layout
+    let actionTables = normalization.actions(wrappedBy: wrap)
     states = normalization.initialStates
 
     var propertyTables: [PropertyTable] = []
@@ -198,13 +199,15 @@ extension TransitionSystem {
     describeParameter = { type in
       (try? Layout.of(type)).map { ($0, try? (type as? any Finite.Type)?.domain()) }
     }
-    (growth, renumber) = (normalization.growingStates, normalization.renumber)
+    growth = normalization.growingStates
+    renumber = normalization.renumber
     self.quantities = quantities
     for quantity in quantities { try quantity.validate(in: self) }
     erasure = StateErasure(of: self, programs, normalization.normalizer)
     try setView(declared.compactMap(\.abstractView))
 
-    let (constants, interchangeable) = (known, kinds)
+    let constants = known
+    let interchangeable = kinds
     flawOfSymmetry = { Self.flawOfSymmetry(interchangeable, layout, constants) }
 
     try validateFairness()
@@ -219,7 +222,7 @@ extension TransitionSystem {
     guard !views.isEmpty else { return }
     for property in properties {
       guard case .temporal(let temporal) = property.predicate, temporal.hasSteps else { continue }
-      throw .formula(property.name, property.location, reason: "a formula about steps cannot be checked under a view")
+      throw .formula(property.name, property.location, reason: "a formula about steps cannot be checked with a View")
     }
     abstractView = AbstractView(name: views.map(\.name).joined(separator: "\" and \"")) { state in
       for view in views { view.represent(state) }
@@ -233,7 +236,7 @@ extension TransitionSystem {
     for constant in constants {
       guard let kind = constant.layout.kindThatMatters(in: constant.words, among: kinds) else { continue }
       return
-        "the constant \(constant.name) is \(constant.value), which treats some \(kind.name) differently from others; "
+        "the constant \(constant.name) = \(constant.value) breaks symmetry by singling out some \(kind.name); "
         + "remove \(kind.name) from `interchangeable`, or check without symmetry"
     }
 
@@ -243,11 +246,11 @@ extension TransitionSystem {
         search.found = layout.typeThatCannotBePermuted(among: kinds) { search.asked = $0 }
       }
     } catch {
-      search.found = (search.asked, "its ordinal fails when identities in one of its values are exchanged")
+      search.found = (search.asked, "computing the ordinal fails for a value whose identities are swapped")
     }
 
     return search.found.map { type, reason in
-      "\(type) cannot be permuted: \(reason); make it of identities in any order, or check without symmetry"
+      "\(type) cannot be permuted: \(reason); allow its identities in any order, or check without symmetry"
     }
   }
 

@@ -61,11 +61,11 @@ struct Normalization {
   private static func ghosts(in layout: Layout) throws(SpecificationError) -> [Normalizer.GhostSite] {
     let sites = layout.sites { $0 == .ghost }
     for site in sites {
-      if !site.isFixed { throw refusal("a ghost field cannot lie in a container, an optional or an enum", at: site) }
+      if !site.isFixed { throw refusal("a ghost field cannot be inside a container, an optional or an enum", at: site) }
       if site.layout.sites(where: { $0 == .ghost || $0 == .processes || $0 == .service }).count > 1 {
         throw refusal("a ghost field cannot hold other ghost fields, processes or a service", at: site)
       }
-      if Set(sites.map(\.field)).count > 255 { throw refusal("there can be 255 ghost fields", at: site) }
+      if Set(sites.map(\.field)).count > 255 { throw refusal("a state can have at most 255 ghost fields", at: site) }
     }
     return sites.map { Normalizer.GhostSite(offset: $0.offset, mark: $0.offset + $0.layout.size - 1) }
   }
@@ -75,14 +75,17 @@ struct Normalization {
     var counters: [[Normalizer.CounterSite]] = []
     for site in layout.sites(where: \.isCounter) {
       guard let tests = site.tests else {
-        throw refusal("a Counter cannot lie in so deeply nested optionals", at: site)
+        throw refusal("the Counter is nested in too many optionals", at: site)
       }
-      if !types.contains(site.layout.feature) { (types, counters) = (types + [site.layout.feature], counters + [[]]) }
+      if !types.contains(site.layout.feature) {
+        types.append(site.layout.feature)
+        counters.append([])
+      }
       let index = types.firstIndex(of: site.layout.feature) ?? 0
       counters[index].append(Normalizer.CounterSite(offset: site.offset, tests: UnsafeBufferPointer(lasting: tests)))
       // Count distinct offsets, because counters in different cases of an enum share their bytes.
       if Set(counters[index].map(\.offset)).count >= firstFreshCounter {
-        throw refusal("a state has room for more than \(firstFreshCounter - 1) counters of one type", at: site)
+        throw refusal("a state can hold at most \(firstFreshCounter - 1) counters of one type", at: site)
       }
     }
     return counters
@@ -112,7 +115,9 @@ struct Normalization {
     }
     guard let renumber else { return property }
     if case .temporal(let temporal) = property.predicate, temporal.hasSteps {
-      throw refusal("a formula about steps cannot be checked where counters are renumbered after each step")
+      throw refusal(
+        "a formula about steps cannot be checked if the state contains a Counter, "
+          + "because counters are renumbered after each step")
     }
     return property.judgingSteps(of: actions.compactMap(\.unnumbered), Packing(layout), normalizedBy: renumber)
   }
@@ -120,7 +125,9 @@ struct Normalization {
   /// Replays a path without renumbering its counters. Each fresh counter gets the next unused number.
   var growingStates: ((_ initial: [UInt64], [Path.Choice]) -> [[UInt64]]?)? {
     guard hasCounters, let normalizer else { return nil }
-    let (counters, actions, packing) = (normalizer.pointee.counters, rawActions.map(\.expand), Packing(layout))
+    let counters = normalizer.pointee.counters
+    let actions = rawActions.map(\.expand)
+    let packing = Packing(layout)
     let limit = separatesCrashes ? RoleTable.firstShiftedCounter : firstFreshCounter
     return { initial, choices in
       var states = [initial]

@@ -25,7 +25,8 @@ struct Normalizer {
     /// The counter's value, or 0 if this position holds no counter in the state.
     @_alwaysEmitIntoClient @inline(__always)
     func value(in state: UnsafeRawPointer) -> Int {
-      var (isThere, index) = (true, 0)
+      var isThere = true
+      var index = 0
       while index < tests.count {
         isThere = tests.baseAddress.unsafelyUnwrapped[index].passes(state) ? isThere : false
         index &+= 1
@@ -45,7 +46,8 @@ struct Normalizer {
     -> ActionTable.Expand
   {
     { state, buffer, first, limit in
-      let (start, room) = (buffer.pointee.next, buffer.pointee.room)
+      let start = buffer.pointee.next
+      let room = buffer.pointee.room
       let next = expand(state, buffer, first, limit)
       var index = 0
       while index < room && index < room &- buffer.pointee.room {
@@ -61,7 +63,8 @@ struct Normalizer {
   /// Copies the constant bytes to the successor, and erases the ghosts that were erased in the source state.
   @_alwaysEmitIntoClient @inline(__always)
   func inherit(_ successor: UnsafeMutableRawPointer, from state: UnsafeRawPointer) {
-    let (target, source) = (successor.assumingMemoryBound(to: UInt8.self), state.assumingMemoryBound(to: UInt8.self))
+    let target = successor.assumingMemoryBound(to: UInt8.self)
+    let source = state.assumingMemoryBound(to: UInt8.self)
     for offset in constants { target[offset] = source[offset] }
     for ghost in ghosts where source[ghost.mark] != 0 {
       (target + ghost.offset).update(repeating: 0, count: ghost.mark &- ghost.offset)
@@ -97,7 +100,8 @@ struct CounterValues {
 
   @inlinable @inline(__always)
   mutating func insert(_ value: Int) {
-    let (bit, word) = (UInt64(1) &<< UInt64(truncatingIfNeeded: value), value &>> 6)
+    let bit = UInt64(1) &<< UInt64(truncatingIfNeeded: value)
+    let word = value &>> 6
     words.0 |= word == 0 ? bit & ~1 : 0
     words.1 |= word == 1 ? bit : 0
     words.2 |= word == 2 ? bit : 0
@@ -107,7 +111,8 @@ struct CounterValues {
   /// The number of elements that are at most `value`.
   @inlinable @inline(__always)
   func rank(of value: Int) -> Int {
-    let (upTo, word) = (UInt64.max &>> UInt64(truncatingIfNeeded: 63 &- value), value &>> 6)
+    let upTo = UInt64.max &>> UInt64(truncatingIfNeeded: 63 &- value)
+    let word = value &>> 6
     @inline(__always) func count(_ bits: UInt64, _ index: Int) -> Int {
       (bits & (index < word ? .max : index == word ? upTo : 0)).nonzeroBitCount
     }

@@ -59,14 +59,14 @@ struct Omissions {
 
   private mutating func addMessages() {
     func keepsAll(_ service: LoweredService) -> Bool { !service.transports.contains(where: \.loses) }
-    add(services(where: keepsAll), [.loss], remedy: ".unordered.losing") { "lost messages of \($0)" }
-    add(services { !$0.hasCopies }, [.duplication], remedy: ".unordered.duplicating") { "doubled messages of \($0)" }
+    add(services(where: keepsAll), [.loss], remedy: ".unordered.losing") { "lost messages on \($0)" }
+    add(services { !$0.hasCopies }, [.duplication], remedy: ".unordered.duplicating") { "duplicated messages on \($0)" }
 
     let ordered = services { $0.hasLateRequests && $0.transports.allSatisfy(\.isFIFO) }
-    add(ordered, [], remedy: ".unordered") { "reordered messages of \($0)" }
+    add(ordered, [], remedy: ".unordered") { "reordered messages on \($0)" }
     let exposed = services { ($0.callers + $0.answering).contains(where: \.canCrash) }
-    add(exposed, [.crash], unless: .loss, remedy: ".unordered.losing, and a loss in the budget") {
-      "messages of \($0) that a crash loses"
+    add(exposed, [.crash], unless: .loss, remedy: ".unordered.losing, and allow a loss in the fault budget") {
+      "messages on \($0) that are lost in a crash"
     }
 
     guard !programs.actions.contains(where: { $0.fault == .loss }) else { return }
@@ -77,48 +77,48 @@ struct Omissions {
       return transport.loses && !transport.isGrowing
     }
     add(losing.map { ($0.name, programs.actions[0].location) }, [.loss], remedy: "an Action with losing:") {
-      "lost messages of \($0)"
+      "lost messages on \($0)"
     }
   }
 
   private mutating func addCalls() {
     let waiting = steps { $0.step.awaitsReplies && $0.step.call?.policy.timesOut == false }
-    add(waiting, [.delay, .crash, .loss], remedy: "attempts:") { "time-outs of \($0)" }
+    add(waiting, [.delay, .crash, .loss], remedy: "attempts:") { "timeouts of \($0)" }
 
     let retried = calls { call, _ in call.policy.retries && call.policy.replies == .toLastAttempt }
-    add(retried, [.delay], remedy: "accepting: .toAnyAttempt") { "a late reply to \($0) that the next attempt takes" }
+    add(retried, [.delay], remedy: "accepting: .toAnyAttempt") { "a late reply to \($0) reaching the next attempt" }
     for (isMethod, remedy) in [
-      (false, "accepting: .toAnyCall in all calls"), (true, "a Service or a Network in place of the Method"),
+      (false, "accepting: .toAnyCall in all calls"), (true, "a Service or a Network instead of the Method"),
     ] {
       let numbered = calls {
         $0.policy.timesOut && $0.policy.replies != .toAnyCall && $1.store == nil && $1.declaration.isMethod == isMethod
       }
-      add(numbered, [.delay], remedy: remedy) { "a late reply to \($0) that the next call takes" }
+      add(numbered, [.delay], remedy: remedy) { "a late reply to \($0) reaching the next call" }
     }
 
     let uncancelled = steps { $0.isAlternative && $0.step.call != nil && $0.step.awaitsReplies }
-    add(uncancelled, [], remedy: "timeout:") { "another branch of Either that cancels \($0)" }
+    add(uncancelled, [], remedy: "timeout:") { "cancellation of \($0) by another branch of Either" }
 
     let deduplicating = calls {
       $0.isToAll && !$0.policy.takesCopies && ($0.policy.retries && $0.policy.replies == .toAnyAttempt || $1.hasCopies)
     }
-    add(deduplicating, [], remedy: "deduplicates: false") { "a target that counts twice in \($0)" }
+    add(deduplicating, [], remedy: "deduplicates: false") { "a reply to \($0) being counted twice" }
     let single = calls { $0.isToAll && $0.policy.retries && $0.policy.replies == .toLastAttempt && !$1.hasCopies }
-    add(single, [], remedy: "deduplicates: false, accepting: .toAnyAttempt") { "a target that counts twice in \($0)" }
-    add(steps(where: \.step.sortsReplies), [], remedy: "reply:, since Answers is in the order of targets") {
-      "which answer to \($0) comes first"
+    add(single, [], remedy: "deduplicates: false, accepting: .toAnyAttempt") { "a reply to \($0) being counted twice" }
+    add(steps(where: \.step.sortsReplies), [], remedy: "a reply: closure, because Answers is ordered by target") {
+      "the order in which replies to \($0) arrive"
     }
   }
 
   private mutating func addCrashes() {
     add(roles { !$0.canCrash }, [.crash], remedy: "crashes:") { "crashes of \($0)" }
-    add(services { $0.answering.isEmpty && $0.store == nil }, [.crash], remedy: "a Role in place of Serve") {
+    add(services { $0.answering.isEmpty && $0.store == nil }, [.crash], remedy: "a Role instead of Serve") {
       "crashes of the server of \($0)"
     }
 
     add(roles { $0.declaration.crashes == .anywhere }, [.crash], remedy: "crashes: .restarting") { "restarts of \($0)" }
     add(roles { $0.declaration.crashes == .restarting }, [.crash], remedy: "crashes: .anywhere") {
-      "\($0) staying down"
+      "\($0) staying down after a crash"
     }
 
     let ending = roles {
@@ -129,9 +129,9 @@ struct Omissions {
     let hasDisks = programs.actions.contains { $0.fault == .lostWrite }
     add(
       roles { $0.canCrash && !$0.declaration.durable.isEmpty && !hasDisks }, [.crash],
-      remedy: "a Disk in the state, an Action with losingWrites:, and a lost write in the budget"
+      remedy: "a Disk in the state, an Action with losingWrites:, and a lost write in the fault budget"
     ) {
-      "writes to the durable locals of \($0) that a crash loses"
+      "writes to the durable locals of \($0) that are lost in a crash"
     }
 
     let answers = steps(of: programs.roles.filter(\.canCrash)) {
@@ -146,16 +146,16 @@ struct Omissions {
         "events of \($0) that are more than \(Self.changes(history)) behind"
       }
     }
-    add(steps { $0.step.history != nil }, [.compaction], remedy: "a further write, or a restart") {
-      "a new list after \($0) has caught up"
+    add(steps { $0.step.history != nil }, [.compaction], remedy: "another write, or a restart") {
+      "listing the store again after \($0) has caught up"
     }
   }
 
   private mutating func addHandlers() {
-    add(steps { $0.step.crashBeforeReply != nil }, [], remedy: "a Handle of several steps") {
+    add(steps { $0.step.crashBeforeReply != nil }, [], remedy: "a multi-step Handle") {
       "requests that overlap in \($0)"
     }
-    add(services { $0.answering.isEmpty && $0.store == nil }, [], remedy: "a Method with a Handle of several steps") {
+    add(services { $0.answering.isEmpty && $0.store == nil }, [], remedy: "a Method with a multi-step Handle") {
       "requests that overlap in \($0)"
     }
 
@@ -165,7 +165,7 @@ struct Omissions {
       return own.first.map { (own.count, ($0.name, $0.location)) }
     }
     for count in limits.map(\.count).withoutRepetitions {
-      add(limits.filter { $0.count == count }.map(\.subject), [], remedy: "concurrency:, up to four threads in a role")
+      add(limits.filter { $0.count == count }.map(\.subject), [], remedy: "concurrency:, up to four threads per role")
       {
         "more than \(count == 1 ? "one request" : "\(count) requests") at a time in \($0)"
       }

@@ -92,7 +92,7 @@ struct ProgramGraph {
   }
 
   private static let misplacedHandler =
-    "a Handle or a Watch serves for ever, and has to stand directly in its Role; Answer takes one request"
+    "a Handle or a Watch runs forever, so it must be at the top level of its Role; to serve one request, use Answer"
 
   private func refusal(_ reason: String, at location: SourceLocation) -> SpecificationError {
     .program(of: role, location, reason)
@@ -106,7 +106,7 @@ struct ProgramGraph {
     func refuseAsBranch() throws(SpecificationError) {
       guard let choice = context.choice else { return }
       throw refusal(
-        "each branch of Either has to begin with a step that is no head of a loop; to do nothing, write "
+        "each branch of Either must begin with a step that does not start a loop; for an empty branch, write "
           + "Line(\"skip\") { s, me in }", at: choice)
     }
 
@@ -147,14 +147,15 @@ struct ProgramGraph {
       }
       from.kind = .same(end, nil)
     case .alternative(_, let location):
-      throw refusal("a Branch has to stand directly in an Either without or:", at: location)
+      throw refusal("a Branch must be directly inside an Either that has no or:", at: location)
     case .handler(_, let location): throw refusal(Self.misplacedHandler, at: location)
     case .longHandler(let step, _, _, _): throw refusal(Self.misplacedHandler, at: step.location)
     case .flaw(let reason, let location): throw refusal(reason, at: location)
     case .step(let step): try place(step, at: start, next: end, other: nil, context)
     case .branch(let test, let first, let second):
       if case .local = test { try refuseAsBranch() }
-      let (ifTrue, ifFalse) = (Point(), Point())
+      let ifTrue = Point()
+      let ifFalse = Point()
       try place(test, at: start, ifTrue, ifFalse, context)
       inner.isConditional = true
       try add(first, from: ifTrue, to: end, inner)
@@ -163,11 +164,12 @@ struct ProgramGraph {
       try refuseAsBranch()
       let first = Point()
       if let test { try place(test, at: start, first, end, context) } else { start.kind = .same(first, location) }
-      (inner.exits[.loop], inner.exits[.round]) = (end, start)
+      inner.exits[.loop] = end
+      inner.exits[.round] = start
       inner.isInFor = false
       if case .step(let next)? = body.statements.first, let (name, cursor) = next.iteration {
         if context.iterations.contains(where: { $0.iteration?.cursor == cursor }) {
-          throw refusal("\"\(name)\" has the Cursor of a ForEach around it; give it one of its own", at: location)
+          throw refusal("\"\(name)\" uses the Cursor of an enclosing ForEach; give it its own Cursor", at: location)
         }
         inner.iterations.append(next)
       }
@@ -185,14 +187,15 @@ struct ProgramGraph {
       try add(body, from: start, to: end, scoped)
     case .routine(let name, _, _, let location):
       throw refusal(
-        "the Routine \"\(name)\" has to stand directly in its Role, beside other routines only", at: location)
+        "the Routine \"\(name)\" must be at the top level of its Role, and all lines must then be inside routines",
+        at: location)
     case .goto(let name, let location):
       try refuseAsBranch()
       gotos.append((start, name, context, location))
     case .leave(let exit, let location):
       try refuseAsBranch()
       guard let target = context.exits[exit] else {
-        throw refusal("\(exit.rawValue)() stands in no loop", at: location)
+        throw refusal("\(exit.rawValue)() is not inside a loop", at: location)
       }
       leavesFor = leavesFor || context.isInFor && exit != .procedure
       start.kind = .same(target, location)
@@ -214,14 +217,18 @@ struct ProgramGraph {
   ) throws(SpecificationError) {
     guard !step.isPlaced else {
       throw refusal(
-        "\"\(step.name)\" is used twice; get it from a function, and call that for each use", at: step.location)
+        "\"\(step.name)\" is used twice; return it from a function, and call that for each use", at: step.location)
     }
     if let flaw = step.flaw { throw refusal("\"\(step.name)\": \(flaw)", at: step.location) }
     step.isPlaced = true
 
     let qualified = (context.procedures + [step.name]).joined(separator: ".")
-    var (name, number) = (qualified, 1)
-    while steps.contains(where: { $0.name == name }) { (name, number) = ("\(qualified) \(number + 1)", number + 1) }
+    var name = qualified
+    var number = 1
+    while steps.contains(where: { $0.name == name }) {
+      number += 1
+      name = "\(qualified) \(number)"
+    }
     let names = context.procedures + context.iterations.compactMap(\.iteration?.name) + [step.name, qualified, name]
 
     if context.choice == nil { point.kind = .line(addLine("", names: [])) }
@@ -232,7 +239,7 @@ struct ProgramGraph {
     var other = other
     if let waits = step.call?.policy.waits {
       guard (1...RoleTable.mostLines).contains(waits) else {
-        throw refusal("\"\(step.name)\" has \(waits) attempts; there can be 1 to 60, or .max", at: step.location)
+        throw refusal("\"\(step.name)\" has \(waits) attempts; use 1 to 60, or .max", at: step.location)
       }
       other = Point()
       other?.kind = .line(lines.count)
@@ -256,14 +263,16 @@ struct ProgramGraph {
         throw refusal("Goto: several lines are called \"\(goto.name)\"", at: goto.location)
       }
       guard !target.isAlternative else {
-        throw refusal("Goto: \"\(goto.name)\" begins a branch of Either; put the Either into a Loop", at: goto.location)
+        throw refusal(
+          "Goto cannot jump to \"\(goto.name)\", which begins a branch of Either; put the Either in a Loop instead",
+          at: goto.location)
       }
       guard goto.context.iterations.starts(with: target.iterations, by: ===) else {
-        throw refusal("Goto: \"\(goto.name)\" stands in a ForEach, which has to begin first", at: goto.location)
+        throw refusal("Goto cannot jump to \"\(goto.name)\" from outside its ForEach", at: goto.location)
       }
       return goto.from.kind = .line(target.line)
     }
-    throw refusal("Goto: there is no line \"\(goto.name)\" here", at: goto.location)
+    throw refusal("Goto: there is no line \"\(goto.name)\" in scope", at: goto.location)
   }
 
   /// The jump from a point to the next line.
@@ -279,7 +288,8 @@ struct ProgramGraph {
       if let first = trail.firstIndex(where: { $0.point === point }),
         let location = trail[first...].compactMap(\.location).first
       {
-        throw refusal("this loop can go round without a step; give it a line that every round takes", at: location)
+        throw refusal(
+          "this loop can repeat without taking a step; add a Line that runs in every iteration", at: location)
       }
       switch point.kind {
       case .open: preconditionFailure("every point of a program leads somewhere")
@@ -291,7 +301,8 @@ struct ProgramGraph {
       case .decision(let condition, let ifTrue, let ifFalse, let location):
         trail.append((point, location))
         defer { trail.removeLast() }
-        let (first, second) = (try target(of: ifTrue), try target(of: ifFalse))
+        let first = try target(of: ifTrue)
+        let second = try target(of: ifFalse)
         let number = RoleTable.mostLines + decisions.count
         decisions.append(
           Decision(

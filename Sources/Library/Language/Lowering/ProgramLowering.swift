@@ -27,7 +27,8 @@ struct ProgramLowering {
     mayStop: @escaping (UnsafeRawPointer) -> Bool
   ) throws(SpecificationError) {
     let layout = prefixes.applied(to: declared)
-    (self.layout, self.initialStates) = (layout, initialStates)
+    self.layout = layout
+    self.initialStates = initialStates
     self.mayStop = mayStop
 
     try lowerRoles(entries.compactMap { if case .role(let role)? = $0.declaration { role } else { nil } })
@@ -117,7 +118,8 @@ struct ProgramLowering {
       let name = sites.first { $0.offset == declaration.offset }?.field ?? ""
       guard !roles.contains(where: { $0.name == name }) else {
         throw .program(
-          of: name, declaration.location, "these processes have a Role already; threads are Routines in one Role")
+          of: name, declaration.location,
+          "these processes already have a Role; to give them several threads, put Routines in one Role")
       }
 
       let role = try LoweredRole(declaration, named: name, number: roles.count)
@@ -134,7 +136,7 @@ struct ProgramLowering {
     // This avoids `??`, which would wrap the function in a thunk that proofs cannot translate.
     if let stopping { mayStop = stopping }
     for site in sites where !declarations.contains(where: { $0.offset == site.offset }) {
-      throw .layout(type: "State", LayoutError("no Role says what these processes do", path: site.field))
+      throw .layout(type: "State", LayoutError("these processes have no program; give them a Role", path: site.field))
     }
 
     do {
@@ -151,7 +153,8 @@ extension ActionDeclaration {
 
 /// The successor under one instance of an action, or nil if that instance is not enabled.
 func successor(of state: [UInt64], by expand: ActionTable.Expand, _ ordinal: Int) -> [UInt64]? {
-  var (successor, number): ([UInt64], UInt32) = (state, 0)
+  var successor = state
+  var number: UInt32 = 0
   let isEnabled = successor.withUnsafeMutableBytes { bytes in
     withUnsafeMutablePointer(to: &number) { ordinals in
       var buffer = SuccessorBuffer(next: bytes.baseAddress!, room: 1, stride: bytes.count, ordinals: ordinals)

@@ -25,7 +25,9 @@ extension Model {
 
   @usableFromInline @inline(never)
   func adopting(constantsOf other: Model) -> Model {
-    let (lower, type, origin) = (lower, type, other.origin.first ?? other)
+    let lower = self.lower
+    let type = self.type
+    let origin = other.origin.first ?? other
     var model = Model(name: name, at: location, type: type, given: given, defaults: defaults) {
       change throws(SpecificationError) in
       try lower(
@@ -33,7 +35,7 @@ extension Model {
           try origin.carryConstants(to: constants, of: type, except: change.names)
           try change.apply(constants)
         })
-    }.saying(as: other)
+    }.withSettings(of: other)
     model.origin = [origin]
     return model
   }
@@ -74,7 +76,7 @@ extension StoredProperty {
     }
     if isDefault { return }
     guard let property = properties.first(where: { $0.name == name }) else {
-      throw ConstantError(name, "the specification of the other size has no such constant")
+      throw ConstantError(name, "the resized specification has no such constant")
     }
     do {
       try ValueTransfer.replace(target + property.offset, as: property.type, by: given + offset, as: type)

@@ -75,7 +75,9 @@ final class StateErasure: Erasure {
 
   /// Returns nil if there is nothing to erase.
   init?(of system: TransitionSystem, _ programs: ProgramLowering, _ normalizer: UnsafePointer<Normalizer>?) {
-    (roles, flows, self.normalizer) = (programs.roles, programs.flows, normalizer)
+    roles = programs.roles
+    flows = programs.flows
+    self.normalizer = normalizer
     allowsMarks = !system.failsToRefineAtOnce
     watched = roles.map { _ in 0 }
     live = roles.map { Array(repeating: 0, count: $0.threads.count * RoleTable.mostLines) }
@@ -154,9 +156,11 @@ final class StateErasure: Erasure {
   }
 
   private func resetLocals(of role: Int, in state: UnsafeMutableRawPointer) {
-    let (table, declaration) = (roles[role].table, roles[role].declaration)
+    let table = roles[role].table
+    let declaration = roles[role].declaration
     let header = UnsafeMutablePointer(mutating: table.pointee.header(in: state))
-    (header.pointee.isErased, header.pointee.watched) = (true, watched[role])
+    header.pointee.isErased = true
+    header.pointee.watched = watched[role]
     for process in 0..<declaration.count {
       let entry = state + declaration.offset + process * declaration.entryStride
       let lines = (entry + declaration.localBytes).assumingMemoryBound(to: UInt8.self)
@@ -193,7 +197,7 @@ final class StateErasure: Erasure {
       let name = ghosts[number - 1].name
       guard !isOfAction else {
         return .misuse(
-          "it reads the ghost field \(name), which only properties can read; an effect that needs the old value uses "
+          "it reads the ghost field \(name), which only properties can read; to use the old value in an effect, call "
             + "$\(name.split(separator: ".").last ?? "").update { … }")
       }
       ghosts[number - 1].isStored = true

@@ -14,7 +14,8 @@ enum ValueComparison {
       return all(StoredProperty.all(of: type)) { areEqual(left + $0.offset, right + $0.offset, $0.type) }
     case .enumeration, .optional:
       guard let metadata = try? EnumMetadata(type) else { return nil }
-      let (tag, other) = (metadata.tag(left), metadata.tag(right))
+      let tag = metadata.tag(left)
+      let other = metadata.tag(right)
       guard tag == other else { return false }
       guard let payload = metadata.cases[tag].payload else { return true }
       return metadata.withPayload(of: left, type) { left in
@@ -64,9 +65,8 @@ private protocol ComparableList {
 
 extension Array: ComparableList {
   fileprivate static func areEqualLists(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Bool? {
-    let (left, right) = (
-      left.assumingMemoryBound(to: Self.self).pointee, right.assumingMemoryBound(to: Self.self).pointee
-    )
+    let left = left.assumingMemoryBound(to: Self.self).pointee
+    let right = right.assumingMemoryBound(to: Self.self).pointee
     guard left.count == right.count else { return false }
     return ValueComparison.all(zip(left, right)) { left, right in
       withMemory(of: left) { left in

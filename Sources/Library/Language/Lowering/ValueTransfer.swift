@@ -55,7 +55,8 @@ enum ValueTransfer {
 
     switch (MetadataKind(of: type), MetadataKind(of: oldType)) {
     case (.structure, .structure), (.tuple, .tuple):
-      let (fields, oldFields) = (StoredProperty.all(of: type), StoredProperty.all(of: oldType))
+      let fields = StoredProperty.all(of: type)
+      let oldFields = StoredProperty.all(of: oldType)
       guard fields.map(\.name) == oldFields.map(\.name), !String(reflecting: type).hasPrefix("Swift.") else {
         throw noCounterpart(oldType, type)
       }
@@ -82,7 +83,7 @@ enum ValueTransfer {
   }
 
   fileprivate static func noCounterpart(_ oldType: Any.Type, _ type: Any.Type) -> Failure {
-    Failure(reason: "a value of type \(oldType) cannot become one of type \(type)")
+    Failure(reason: "a value of type \(oldType) cannot be converted to \(type)")
   }
 }
 

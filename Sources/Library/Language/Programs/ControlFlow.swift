@@ -200,16 +200,16 @@ extension Statement {
 // These unavailable overloads give a helpful error inside a line's closure, where the compiler would otherwise only say
 // that it cannot infer a type.
 
-@available(*, unavailable, message: "it is a statement between lines; within a line write me.break()")
+@available(*, unavailable, message: "inside a step's closure, write me.break() instead")
 public func Break() {}
 
-@available(*, unavailable, message: "it is a statement between lines; within a line write me.continue()")
+@available(*, unavailable, message: "inside a step's closure, write me.continue() instead")
 public func Continue() {}
 
-@available(*, unavailable, message: "it is a statement between lines; within a line write me.exit()")
+@available(*, unavailable, message: "inside a step's closure, write me.exit() instead")
 public func Return() {}
 
 @available(
-  *, unavailable, message: "it is a statement between lines; set a local here, and follow with If({ me in … }) { … }"
+  *, unavailable, message: "inside a step's closure, set a local instead; then test it with If({ me in … }) { … }"
 )
 public func Goto(_ name: String) {}

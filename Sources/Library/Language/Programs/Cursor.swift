@@ -15,7 +15,7 @@ public struct Cursor<Elements: Traversable>: BitwiseCopyable {
   /// The current element. Reading it before the first iteration is an evaluation error.
   @inlinable @inline(__always)
   public var value: Elements.Choice {
-    guard let current else { specificationFailure("the Cursor has no value, since its ForEach has not chosen one") }
+    guard let current else { specificationFailure("the Cursor has no value yet; read it only inside its ForEach") }
     return current
   }
 

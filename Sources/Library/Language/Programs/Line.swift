@@ -112,7 +112,8 @@ public func Receive<State, Identity, Locals, let capacity: Int, Message>(
   then effect: @escaping (inout State, inout Me<Identity, Locals>, Message) -> Void
 ) -> Statement<State, Identity, Locals> {
   typealias Process = Me<Identity, Locals>
-  let (step, network) = (StepTable.allocate(), Part(path))
+  let step = StepTable.allocate()
+  let network = Part(path)
   let receipts = Receipts(of: Network<capacity, Message>.self, at: network.offset, takenBy: Identity.self)
   let receiver = receipts.offsetOfReceiver
 

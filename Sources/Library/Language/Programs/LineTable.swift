@@ -54,7 +54,7 @@ struct LineTable {
   @inlinable @inline(__always)
   static func of(_ type: Any.Type, _ header: ProcessHeader) -> UnsafePointer<LineTable> {
     guard let table = ce_find_type(key(type, header.program))?.pointee.blanks else {
-      specificationFailure("where a process is cannot be asked before its Role is declared")
+      specificationFailure("the current line of a process cannot be read before its Role is declared")
     }
     return table.assumingMemoryBound(to: LineTable.self)
   }
@@ -68,7 +68,8 @@ struct LineTable {
   /// Hashes a name. If the name is a literal, the compiler computes the hash.
   @inlinable @inline(__always)
   static func hash(_ name: UnsafePointer<UInt8>, count: Int) -> UInt64 {
-    var (hash, index): (UInt64, Int) = (0xCBF2_9CE4_8422_2325, 0)
+    var hash: UInt64 = 0xCBF2_9CE4_8422_2325
+    var index = 0
     while index < count {
       hash = (hash ^ UInt64(name[index])) &* 0x100_0000_01B3
       index &+= 1
@@ -82,7 +83,7 @@ struct LineTable {
     var slot = hash & mask
     while entries[Int(truncatingIfNeeded: slot)].hash != hash {
       if entries[Int(truncatingIfNeeded: slot)].hash == 0 {
-        specificationFailure("it asks whether a process is at a line that its program does not have")
+        specificationFailure("it refers to a line that the program does not have; check the name given to isAt or at")
       }
       slot = (slot &+ 1) & mask
     }
@@ -92,7 +93,10 @@ struct LineTable {
   private init(_ names: [String: LineSet], unfinished: LineSet, crashed: LineSet, locals: [String]) {
     hidesIsDone = locals.contains("isDone")
     hidesHasCrashed = locals.contains("hasCrashed")
-    (self.names, self.unfinished, self.crashed, era) = (names, unfinished, crashed, ProgramNumbers.era)
+    self.names = names
+    self.unfinished = unfinished
+    self.crashed = crashed
+    era = ProgramNumbers.era
 
     let count = 2 << (Int.bitWidth - names.count.leadingZeroBitCount)
     mask = UInt64(count - 1)

@@ -53,7 +53,7 @@ struct Local<Value: BitwiseCopyable> {
   }
 
   @usableFromInline
-  var flaw: String? { fits ? nil : "its local has to be a whole stored property, of type \(Value.self)" }
+  var flaw: String? { fits ? nil : "its local must be a whole stored property of type \(Value.self)" }
 
   @inlinable @inline(__always)
   var exists: Bool { offset >= 0 }

@@ -59,11 +59,14 @@ extension Me {
 
       if step.pointee.endOfHandler != nil {
         specificationFailure(
-          "it writes a local that another thread tests in line %; declare the local as @PerRequest, or if the threads are to share it, give that condition a name",
+          """
+          it writes a local that another thread tests on line %; declare the local as @PerRequest, \
+          or give that condition a name if the threads should share the local
+          """,
           tested.sourceLine)
       }
       specificationFailure(
-        "it writes a local that another thread tests in line %; give that condition a name, so that it is a step",
+        "it writes a local that another thread tests on line %; give that condition a name, so that it becomes a step",
         tested.sourceLine)
     }
   }

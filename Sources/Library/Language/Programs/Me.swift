@@ -164,7 +164,8 @@ extension Me {
       unset = role.pointee.dead(at: (entry + MemoryLayout<Locals>.size).assumingMemoryBound(to: UInt8.self))
       self.place = place()
     } else {
-      (unset, self.place) = (0, Self.nowhere)
+      unset = 0
+      self.place = Self.nowhere
     }
   }
 
@@ -194,7 +195,8 @@ extension Me {
 
   @inlinable @inline(never)
   func decide(_ jump: Jump) -> Int {
-    var (target, index) = (jump.target, 0)
+    var target = jump.target
+    var index = 0
     while index < jump.decisions.count {
       let decision = jump.decisions.baseAddress.unsafelyUnwrapped + index
       if target == decision.pointee.number {
@@ -231,9 +233,9 @@ extension Me {
 
   @inlinable @inline(never)
   func line(leavingBy jump: Jump) -> UInt8 {
-    if jump.target == Jump.noLoop { specificationFailure("me.break() or me.continue() stands in no loop") }
+    if jump.target == Jump.noLoop { specificationFailure("me.break() or me.continue() is not inside a loop") }
     if jump.target == Jump.noEnd {
-      specificationFailure("the thread has no end to go to; write While({ me in true }) instead of Loop")
+      specificationFailure("the thread cannot exit an endless Loop; write While({ me in true }) instead of Loop")
     }
     return line(after: jump)
   }
@@ -310,7 +312,7 @@ extension Me {
       withUnsafeMutablePointer(to: &me) { me in cleanup._withUnsafeGuaranteedRef { $0.run(successor, me) } }
       index &+= 1
     }
-    if me.chosenExit != 0 { specificationFailure("OnCrash cannot leave a loop or a thread") }
+    if me.chosenExit != 0 { specificationFailure("OnCrash cannot call me.exit(), me.break() or me.continue()") }
     me.forget(role)
     me.go(all: role.pointee.crashes, in: successor, from: source, role)
   }

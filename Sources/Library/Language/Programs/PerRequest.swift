@@ -22,7 +22,7 @@ public struct PerRequest<Value: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   var slot: Bounded<0, 3> {
     if selection == 0 {
-      specificationFailure("only the body of a Handle of several steps can use a local that is @PerRequest")
+      specificationFailure("only the body of a multi-step Handle can use a @PerRequest local")
     }
     return Bounded(uncheckedOrdinal: Int(selection) &- 1)
   }

@@ -94,7 +94,9 @@ public struct ProcessState<Locals: Variables> {
 
   @inlinable @inline(__always)
   init(_ entry: ProcessEntry<Locals>, _ header: ProcessHeader, type: Any.Type) {
-    (self.entry, self.header, self.type) = (entry, header, type)
+    self.entry = entry
+    self.header = header
+    self.type = type
   }
 
   /// Reads a local. A local that is read this way is never reset as dead.
@@ -118,7 +120,9 @@ public struct ProcessState<Locals: Variables> {
   @inlinable @inline(__always)
   public var isDone: Bool {
     let table = LineTable.of(type, header)
-    if table.pointee.hidesIsDone { specificationFailure("isDone is both a local and built in; rename the local") }
+    if table.pointee.hidesIsDone {
+      specificationFailure("isDone is both a local and a built-in property; rename the local")
+    }
     return !table.pointee.unfinished.contains(any: entry.lines)
   }
 
@@ -127,7 +131,7 @@ public struct ProcessState<Locals: Variables> {
   public var hasCrashed: Bool {
     let table = LineTable.of(type, header)
     if table.pointee.hidesHasCrashed {
-      specificationFailure("hasCrashed is both a local and built in; rename the local")
+      specificationFailure("hasCrashed is both a local and a built-in property; rename the local")
     }
     return table.pointee.crashed.contains(any: entry.lines)
   }
@@ -173,7 +177,7 @@ extension Processes: LayoutDescribing {
   /// The layout without the program counters, which lowering the role adds later.
   public static func layout() throws(LayoutError) -> Layout {
     guard case .record(let fields) = try Layout.of(Locals.self).kind else {
-      throw LayoutError("the locals of a process are a struct, and \(Locals.self) is none")
+      throw LayoutError("the locals of a process must be a struct, but \(Locals.self) is not one")
     }
     let entry = Layout(
       typeName: "\(Locals.self)", size: MemoryLayout<ProcessEntry<Locals>>.size,

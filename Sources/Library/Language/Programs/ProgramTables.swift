@@ -66,7 +66,8 @@ struct RoleTable {
   /// The locals that a search resets while the threads of a process are at these lines.
   @inlinable @inline(__always)
   func dead(at lines: UnsafePointer<UInt8>) -> UInt64 {
-    let (first, count) = (deadLocals[Int(lines[0])], Self.mostLines)
+    let first = deadLocals[Int(lines[0])]
+    let count = Self.mostLines
     guard threads > 1 else { return first }
     let others: UInt64 = deadLocals[count &+ Int(lines[1])] & deadLocals[2 &* count &+ Int(lines[2])]
     return first & others & deadLocals[3 &* count &+ Int(lines[3])]

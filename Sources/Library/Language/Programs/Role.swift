@@ -106,14 +106,24 @@ final class RoleDeclaration {
     _ program: ProgramNode, crashes: Crashes, durable: [PartialKeyPath<Locals>], fairness: Fairness, isDaemon: Bool,
     start: ActionTable, crash: ActionTable, mayStop: @escaping Stopping
   ) {
-    (self.type, self.offset, self.table, self.program, self.crashes) = (type, offset, table, program, crashes)
-    (self.fairness, self.isDaemon, self.start, self.crash, self.mayStop) = (fairness, isDaemon, start, crash, mayStop)
+    self.type = type
+    self.offset = offset
+    self.table = table
+    self.program = program
+    self.crashes = crashes
+    self.fairness = fairness
+    self.isDaemon = isDaemon
+    self.start = start
+    self.crash = crash
+    self.mayStop = mayStop
     self.durable = durable.map { path in
       MemoryLayout<Locals>.offset(of: path).map { ($0, TypeSize(of: Swift.type(of: path).valueType).size) }
     }
-    (count, isSingle) = (size, Kind.self == Singles.self)
+    count = size
+    isSingle = Kind.self == Singles.self
     locals = StoredProperty.all(of: Locals.self).map { ($0.offset, TypeSize(of: $0.type).size) }.filter { $0.1 > 0 }
-    (localBytes, entryStride) = (MemoryLayout<Locals>.size, MemoryLayout<ProcessEntry<Locals>>.stride)
+    localBytes = MemoryLayout<Locals>.size
+    entryStride = MemoryLayout<ProcessEntry<Locals>>.stride
     identity = ID<Kind, size>.self
     fields = (try? Layout.of(Locals.self))?.storedFields ?? []
 

@@ -48,7 +48,7 @@ public enum ProgramBuilder<State: BitwiseCopyable, Identity: Finite, Locals: Var
   @_disfavoredOverload
   public static func buildExpression(_ part: some ProgramPart) -> Part {
     let steps = part.steps
-    return steps.statement as? Part ?? Part(.flaw("these Steps are of other processes", steps.location))
+    return steps.statement as? Part ?? Part(.flaw("these Steps were declared for other processes", steps.location))
   }
   public static func buildBlock(_ parts: Part...) -> Part { Part(.sequence(parts.map(\.node))) }
   public static func buildOptional(_ part: Part?) -> Part { part ?? buildBlock() }
@@ -98,7 +98,7 @@ indirect enum ProgramNode {
   @usableFromInline
   static func handler(threads: [ProgramNode], _ file: String, _ line: Int) -> ProgramNode {
     threads.isEmpty
-      ? .flaw("concurrency: can be 1 to \(RoleTable.mostThreads)", SourceLocation(file: file, line: line))
+      ? .flaw("concurrency: must be 1 to \(RoleTable.mostThreads)", SourceLocation(file: file, line: line))
       : .sequence(threads)
   }
 
@@ -114,7 +114,7 @@ indirect enum ProgramNode {
     case .sequence(let parts): return parts.flatMap(\.statements)
     case .rounds(let rounds):
       let all = rounds.flatMap(\.statements)
-      return all.allSatisfy(\.isDeclaration) || all.contains(where: \.standsAlone) ? all : [self]
+      return all.allSatisfy(\.isDeclaration) || all.contains(where: \.runsIndependently) ? all : [self]
     default: return [self]
     }
   }
@@ -128,7 +128,7 @@ indirect enum ProgramNode {
   }
 
   /// Whether the node runs independently, instead of after the previous statement.
-  var standsAlone: Bool {
+  var runsIndependently: Bool {
     switch self {
     case .routine, .handler, .longHandler, .alternative: true
     default: false

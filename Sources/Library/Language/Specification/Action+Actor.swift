@@ -22,7 +22,7 @@ extension Action {
       table.actorType = Actor.self
       table.actor = { state, k, _ in "\(Value(describing: actor(arguments[0, of: k, in: state])))" }
       if table.parameterTypes.first == First.self { return }
-      table.refuse("by says that its first parameter is of type \(First.self), which it is not")
+      table.refuse(".by expects a first parameter of type \(First.self), but the action has no such parameter")
     }
   }
 

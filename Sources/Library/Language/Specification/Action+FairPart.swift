@@ -69,9 +69,9 @@ extension ActionTable {
   /// - Parameter types: The types that the condition expects of the first parameters.
   fileprivate mutating func restrictFairness(to holds: @escaping (UnsafeRawPointer, Int) -> Bool, types: [Any.Type]) {
     if let difference = zip(types, parameterTypes).first(where: { $0 != $1 }) {
-      refuse("fair(for:) says that a parameter is of type \(difference.0), which is of type \(difference.1)")
+      refuse("fair(for:) expects a parameter of type \(difference.0), but the parameter has type \(difference.1)")
     }
-    if types.count > parameterTypes.count { refuse("fair(for:) names more parameters than it has") }
+    if types.count > parameterTypes.count { refuse("fair(for:) lists more parameters than the action has") }
     isFair = { [isFair] state, k in (isFair?(state, k) ?? true) && holds(state, k) }
   }
 }

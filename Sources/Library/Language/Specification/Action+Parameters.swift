@@ -121,7 +121,7 @@ func combinations<each P: Finite>(_ types: repeat (each P).Type) -> Int {
 func instances(_ owners: Int, _ slots: Int) -> Int {
   let (product, isTooLarge) = owners.multipliedReportingOverflow(by: slots)
   if isTooLarge || product > mostInstances {
-    specificationFailure("% times % instances of one action are more than 4,294,967,296", owners, slots)
+    specificationFailure("the action has % times % instances, but the limit is 4,294,967,296", owners, slots)
   }
   return product
 }
@@ -157,7 +157,7 @@ struct Part<State, Value> {
   @inlinable @inline(__always)
   init(_ path: KeyPath<State, Value>) {
     guard let offset = MemoryLayout<State>.offset(of: path) else {
-      specificationFailure("each:, receiving: and losing: name a stored property of the state")
+      specificationFailure("a key path, such as that of each: or receiving:, must name a stored property of the state")
     }
     self.offset = offset
   }
@@ -185,7 +185,8 @@ extension Action {
     when isEnabled: @escaping (borrowing State, Elements.Choice) -> Bool = { _, _ in true },
     then effect: @escaping (inout State, Elements.Choice) -> Void
   ) where Elements.Choice: BitwiseCopyable {
-    let (part, choices) = (Part(path), ValueIdentity<Elements.Choice>())
+    let part = Part(path)
+    let choices = ValueIdentity<Elements.Choice>()
     table = ActionTable(
       name: name, location: SourceLocation(file: file, line: line),
       expand: { source, buffer, first, limit in
@@ -214,6 +215,7 @@ extension Action {
     then effect: @escaping (inout State, A, Elements.Choice) -> Void
   ) where Elements.Choice: BitwiseCopyable {
     let choices = ValueIdentity<Elements.Choice>()
+
     // The owner changes fastest in the ordinal. Every owner gets as many slots as the fullest container has.
     table = ActionTable(
       name: name, location: SourceLocation(file: file, line: line),

@@ -30,7 +30,8 @@ public struct Action<State: BitwiseCopyable> {
 
   @inlinable @inline(__always)
   init(table: ActionTable, declaration: ActionDeclaration? = nil) {
-    (self.table, self.declaration) = (table, declaration)
+    self.table = table
+    self.declaration = declaration
   }
 
   func with(_ change: (inout ActionTable) -> Void) -> Action {
@@ -99,8 +100,8 @@ struct Parameters {
       do { try type.checkOrdinals() } catch { return error.description }
       let (next, isTooLarge) = product.multipliedReportingOverflow(by: type.count)
       if isTooLarge || next > mostInstances {
-        let sizes = types.map { "\($0.count) of \($0)" }.joined(separator: ", ")
-        return "it has more instances than 4,294,967,296: its parameters have \(sizes)"
+        let sizes = types.map { "\($0.count) (\($0))" }.joined(separator: ", ")
+        return "it has more than 4,294,967,296 instances, because its parameter types have these sizes: \(sizes)"
       }
       product = next
     }

@@ -149,7 +149,7 @@ public struct Model {
   package func withStrengthenings() -> Model { with { $0.hasStrengthenings = true } }
 
   /// A copy of the model with the expectation and the settings of another model.
-  func saying(as other: Model) -> Model {
+  func withSettings(of other: Model) -> Model {
     var model = self
     model.expectation = other.expectation.withoutCounts
     model.isSymmetric = other.isSymmetric

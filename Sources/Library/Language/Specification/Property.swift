@@ -108,9 +108,11 @@ public struct Property<State: BitwiseCopyable> {
     case .formula(let formula): predicate = .temporal(try formula.lowered(of: name, at: location, actions, layout))
     case .refinement(let claim):
       let lowered = try claim.lowered(of: name, at: location)
-      (predicate, refinement) = (lowered.predicate(from: initialStates, layout), lowered)
+      predicate = lowered.predicate(from: initialStates, layout)
+      refinement = lowered
     case .noQuantity:
-      throw .formula(name, location, reason: "it is no number, so it has no bound and no least or greatest value")
+      throw .formula(
+        name, location, reason: "it is not a numeric quantity, so atMost, atLeast, least and greatest do not apply")
     case .view, .result, .representative, .quantity: preconditionFailure("\(name) claims nothing")
     }
     return PropertyTable(

@@ -29,7 +29,8 @@ public struct ScenarioItem<State: BitwiseCopyable> {
   fileprivate let location: SourceLocation
 
   fileprivate init(_ item: Script.Item, _ file: String, _ line: Int) {
-    (self.item, location) = (item, SourceLocation(file: file, line: line))
+    self.item = item
+    location = SourceLocation(file: file, line: line)
   }
 
   @usableFromInline

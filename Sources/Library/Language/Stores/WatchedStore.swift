@@ -114,7 +114,7 @@ extension WatchedStore: KeyValueStore {
 
 extension WatchedStore: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
-    guard history > 0 else { throw LayoutError("its history has to be at least 1, not \(history)") }
+    guard history > 0 else { throw LayoutError("its history must be at least 1, not \(history)") }
     let fields = try [
       Layout.Field("api", \Self.api).clearingSlots, Layout.Field("entries", \Self.entries),
       Layout.Field("changes", \Self.changes).clearingSlots, Layout.Field("compacted", \Self.compacted),

@@ -32,7 +32,7 @@ extension Map: Finite where Value: Finite {
     for _ in 0..<Key.count {
       product *= Value.count
       if product > 1 << 20 {
-        specificationFailure("the maps from % keys to % values are too many to choose from", Key.count, Value.count)
+        specificationFailure("there are too many maps from % keys to % values to enumerate", Key.count, Value.count)
       }
     }
     return product

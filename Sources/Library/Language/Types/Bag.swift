@@ -48,7 +48,7 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
   @inlinable @inline(__always)
   public mutating func remove(_ element: Element) {
     let position = elements.position(of: UnusedBytes.cleared(element))
-    if !position.isPresent { specificationFailure("the bag does not contain the element that is removed") }
+    if !position.isPresent { specificationFailure("cannot remove an element that is not in the bag") }
     elements.remove(at: position.index)
   }
 }

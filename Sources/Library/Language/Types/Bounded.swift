@@ -38,7 +38,7 @@ public struct Bounded<let lower: Int, let upper: Int>: Finite, Hashable, Compara
   public static var count: Int {
     let (distance, isTooLarge) = upper.subtractingReportingOverflow(lower)
     if lower > upper || isTooLarge || distance > 65_535 {
-      specificationFailure("%...% are not 1 to 65,536 values", lower, upper)
+      specificationFailure("a Bounded must have 1 to 65,536 values, but its range is %...%", lower, upper)
     }
     return distance + 1
   }

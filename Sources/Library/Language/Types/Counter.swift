@@ -30,24 +30,36 @@ public struct CounterOf<Kind>: BitwiseCopyable, Comparable {
   /// If one step calls this once on each of several counters, those counters become equal.
   @inlinable @inline(__always)
   public mutating func makeLargest() {
-    if raw == .max { specificationFailure("one step makes more than 64 counters, each larger than the one before") }
+    if raw == .max { specificationFailure("one step can create at most 64 new Counter values with makeLargest()") }
     self = Self(raw: Int(raw) < firstFreshCounter ? UInt8(truncatingIfNeeded: firstFreshCounter) : raw &+ 1)
   }
 
   // There is deliberately no increment, not even as an alias of `makeLargest`: it would hide every race for the same
   // number.
   @available(
-    *, unavailable, message: "a Counter has no plus 1; use makeLargest(), or a Bounded if two can get one number"
+    *, unavailable,
+    message: """
+      Counter does not support arithmetic; call makeLargest() to get a new, higher value, \
+      or use a Bounded if two processes can end up with the same number
+      """
   )
   public var next: Self { fatalError() }
 
   @available(
-    *, unavailable, message: "a Counter has no plus 1; use makeLargest(), or a Bounded if two can get one number"
+    *, unavailable,
+    message: """
+      Counter does not support arithmetic; call makeLargest() to get a new, higher value, \
+      or use a Bounded if two processes can end up with the same number
+      """
   )
   public static func + (counter: Self, number: Int) -> Self { fatalError() }
 
   @available(
-    *, unavailable, message: "a Counter has no plus 1; use makeLargest(), or a Bounded if two can get one number"
+    *, unavailable,
+    message: """
+      Counter does not support arithmetic; call makeLargest() to get a new, higher value, \
+      or use a Bounded if two processes can end up with the same number
+      """
   )
   public static func += (counter: inout Self, number: Int) { fatalError() }
 

@@ -36,7 +36,8 @@ extension Elements {
   mutating func sort(droppingCopies: Bool) {
     for round in 1..<Swift.max(1, count) {
       for index in 0..<capacity &- round where index &+ 1 < count {
-        let (left, right) = (storage[index], storage[index &+ 1])
+        let left = storage[index]
+        let right = storage[index &+ 1]
         guard (UnusedBytes.includePadding ? UnusedBytes.compare(left, right) : compareBytes(left, right)) > 0 else {
           continue
         }

@@ -153,7 +153,8 @@ extension Elements {
       elementsOffset: MemoryLayout<Self>.offset(of: \.storage)!, element: try Layout.of(Element.self),
       isOrdered: isOrdered, links: links)
     if !isOrdered { list.areEqual = (Element.self as? any Equatable.Type)?.equalityAtAddresses }
-    (list.isSet, list.firstIndex) = (isSet, firstIndex)
+    list.isSet = isSet
+    list.firstIndex = firstIndex
     return Layout(Self.self, .list(list))
   }
 }

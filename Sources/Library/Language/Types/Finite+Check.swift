@@ -29,17 +29,17 @@ extension Enumeration {
   fileprivate static func checkCases(_ layout: Layout) throws(LayoutError) {
     guard case .ordinal(let values) = layout.kind, layout.size <= 1, layout.identity == nil else {
       throw LayoutError(
-        "\(Self.self) is an Enumeration, which must be an enum without payload and with at most 256 cases")
+        "\(Self.self) is an Enumeration, so it must be an enum with at most 256 cases and no associated values")
     }
     let cases = Array(allCases)
     guard cases.count == values.count else {
       throw LayoutError(
-        "allCases of \(Self.self) has \(cases.count) of its \(values.count) cases; an Enumeration must have all")
+        "allCases of \(Self.self) lists \(cases.count) of its \(values.count) cases; an Enumeration must list all")
     }
     for (number, one) in cases.enumerated() where one.ordinal != number {
       throw LayoutError(
-        "allCases of \(Self.self) has \(layout.value(of: one)) in place \(number); "
-          + "an Enumeration must have its cases in the order of their declaration")
+        "allCases of \(Self.self) has \(layout.value(of: one)) at index \(number); "
+          + "an Enumeration must list its cases in declaration order")
     }
   }
 }

@@ -40,7 +40,7 @@ extension Finite {
 @inlinable @inline(__always)
 func checkOrdinal(_ ordinal: Int, of count: Int) {
   if ordinal < 0 || ordinal >= count {
-    specificationFailure("there is no value number %: they are numbered 0 to %", ordinal, count - 1)
+    specificationFailure("the ordinal % is out of range; valid ordinals are 0 to %", ordinal, count - 1)
   }
 }
 
@@ -78,7 +78,7 @@ extension Enumeration {
   @inlinable @inline(__always)
   static func checkSize() {
     if MemoryLayout<Self>.size > 1 {
-      specificationFailure("an Enumeration must be an enum without payload and with at most 256 cases")
+      specificationFailure("an Enumeration must be an enum with at most 256 cases and no associated values")
     }
   }
 }

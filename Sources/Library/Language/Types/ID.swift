@@ -21,14 +21,14 @@ public struct ID<Kind, let size: Int>: Finite, Hashable {
   @inlinable @inline(__always)
   public init(_ index: Int) {
     if index < 0 || index >= Self.count {
-      specificationFailure("there is no identity %: they are 0 to %", index, size - 1)
+      specificationFailure("there is no identity %; valid indices are 0 to %", index, size - 1)
     }
     raw = UInt8(truncatingIfNeeded: index)  // less than 64
   }
 
   @inlinable @inline(__always)
   public static var count: Int {
-    if size < 1 || size > 64 { specificationFailure("there can be 1 to 64 identities of a kind, not %", size) }
+    if size < 1 || size > 64 { specificationFailure("an ID type must have 1 to 64 identities, not %", size) }
     return size
   }
 
@@ -104,7 +104,7 @@ extension ID: ExpressibleByIntegerLiteral {
 extension ID: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     guard (1...64).contains(size) else {
-      throw LayoutError("there can be 1 to 64 identities of a kind, not \(size)")
+      throw LayoutError("an ID type must have 1 to 64 identities, not \(size)")
     }
     var layout = Layout(
       typeName: "\(Self.self)", size: 1, stride: 1, kind: .ordinal((0..<size).map { .identity(name, $0) }),

@@ -48,7 +48,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   func check(_ index: Int) {
     if index < 1 || index > elements.count {
-      specificationFailure("a log with % entries has none at index %", elements.count, index)
+      specificationFailure("a log of length % has no entry at index %", elements.count, index)
     }
   }
 

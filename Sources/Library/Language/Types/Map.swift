@@ -11,14 +11,14 @@ public struct Map<Key: Finite, let size: Int, Value: BitwiseCopyable>: BitwiseCo
   /// The same value for every key.
   @inlinable @inline(__always)
   public init(_ value: Value) {
-    if size != Key.count { specificationFailure("a Map with % places has % keys", size, Key.count) }
+    if size != Key.count { specificationFailure("the Map has size %, but its number of keys is %", size, Key.count) }
     storage = InlineArray(repeating: value)
   }
 
   /// A value computed for each key.
   @inlinable @inline(__always)
   public init(_ value: (Key) -> Value) {
-    if size != Key.count { specificationFailure("a Map with % places has % keys", size, Key.count) }
+    if size != Key.count { specificationFailure("the Map has size %, but its number of keys is %", size, Key.count) }
     storage = InlineArray { value(Key(uncheckedOrdinal: $0)) }
   }
 
@@ -100,7 +100,9 @@ extension Map: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     try Key.checkOrdinals()
     let keys = try Key.values()
-    guard size == keys.count else { throw LayoutError("a Map of \(size) values has \(keys.count) keys") }
+    guard size == keys.count else {
+      throw LayoutError("the Map has size \(size), but its number of keys is \(keys.count)")
+    }
     return Layout(Self.self, .map(keys: keys, value: try Layout.of(Value.self)), domain: try Key.domain())
   }
 }

@@ -93,7 +93,7 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   public mutating func remove(_ message: Message) {
     transport.allowLooking()
     guard let index = elements.firstIndex(of: UnusedBytes.cleared(message)) else {
-      specificationFailure("the network does not contain the message that is removed")
+      specificationFailure("cannot remove a message that is not in the network")
     }
     elements.remove(at: index)
   }

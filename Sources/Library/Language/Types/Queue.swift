@@ -36,7 +36,7 @@ public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyabl
   @inlinable @inline(__always)
   public subscript(position: Int) -> Element {
     if position < 0 || position >= count {
-      specificationFailure("a queue of % elements has none at position %", count, position)
+      specificationFailure("a queue of length % has no element at position %", count, position)
     }
     return elements[position]
   }
@@ -48,7 +48,7 @@ public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyabl
 
   @inlinable @inline(__always) @discardableResult
   public mutating func dequeue() -> Element {
-    if isEmpty { specificationFailure("an empty queue has nothing to dequeue") }
+    if isEmpty { specificationFailure("cannot dequeue from an empty queue") }
     let element = elements[0]
     elements.remove(at: 0)
     return element

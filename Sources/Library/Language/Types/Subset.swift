@@ -156,7 +156,7 @@ extension Subset: Finite {
   @inlinable @inline(__always)
   public static var count: Int {
     if Element.count > 20 {
-      specificationFailure("the subsets of % elements are too many to choose from", Element.count)
+      specificationFailure("there are too many subsets of % elements to enumerate", Element.count)
     }
     return 1 << Element.count
   }

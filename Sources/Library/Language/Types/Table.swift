@@ -19,7 +19,8 @@ public struct Table<Key: Finite, let room: Int, Value: BitwiseCopyable>: Bitwise
   @inlinable @inline(__always)
   public init(_ value: (Key) -> Value) {
     if Key.count > room &+ 1 {
-      specificationFailure("% keys need a Map<Key, %, Value> that says its size", Key.count, Key.count)
+      specificationFailure(
+        "the key type has % values, too many for Key.Map; write Map<Key, %, Value>", Key.count, Key.count)
     }
     first = InlineArray { $0 < Key.count ? value(Key(uncheckedOrdinal: $0)) : Elements<1, Value>.zero }
     last = room < Key.count ? value(Key(uncheckedOrdinal: room)) : Elements<1, Value>.zero
@@ -86,7 +87,9 @@ extension Table: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
     try Key.checkOrdinals()
     guard Key.count <= room + 1 else {
-      throw LayoutError("\(Key.self) has \(Key.count) values; write Map<\(Key.self), \(Key.count), \(Value.self)>")
+      throw LayoutError(
+        "\(Key.self) has \(Key.count) values, too many for \(Key.self).Map; "
+          + "write Map<\(Key.self), \(Key.count), \(Value.self)>")
     }
     return Layout(Self.self, .map(keys: try Key.values(), value: try Layout.of(Value.self)), domain: try Key.domain())
   }

@@ -86,7 +86,7 @@ enum UnusedBytes {
     do { layout = try Layout.of(type) } catch {
       // In a state, this type would have been rejected before the search. Here only an effect uses it, so no field can
       // be named.
-      specificationFailure("a container of elements that are of no finite type")
+      specificationFailure("the elements of a container must have a finite type")
     }
     let unusedBytes = Blanks(layout)
     let flags: UInt32 = unusedBytes.isEmpty ? 0 : unusedBytes.isPadded ? 3 : 1

@@ -30,7 +30,8 @@ func firstWord<T: BitwiseCopyable>(_ value: T) -> UInt64 {
 @inlinable @inline(__always)
 func compareBytes<T: BitwiseCopyable>(_ left: T, _ right: T) -> Int {
   if MemoryLayout<T>.size <= 8 {
-    let (left, right) = (firstWord(left), firstWord(right))
+    let left = firstWord(left)
+    let right = firstWord(right)
     return left == right ? 0 : left < right ? -1 : 1
   }
   return withUnsafeBytes(of: left) { left in
