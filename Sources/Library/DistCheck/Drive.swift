@@ -87,7 +87,10 @@ private final class LocalDriver: DriverConnection {
   private let record: LogRecord = LogRecord()
   private var line: UnsafeMutableRawBufferPointer = .allocate(byteCount: 0, alignment: 1)
 
-  init(_ driver: any Driver) { (pristine, self.driver) = (driver, driver) }
+  init(_ driver: any Driver) {
+    pristine = driver
+    self.driver = driver
+  }
 
   deinit { line.deallocate() }
 
@@ -95,7 +98,8 @@ private final class LocalDriver: DriverConnection {
     let reply: Driver.Reply
     do {
       try record.read(request.dropLast(), file: "request", line: 1)
-      let (root, reset) = (record.root, record.root["reset"])
+      let root = record.root
+      let reset = root["reset"]
       reply =
         try reset.isPresent
         ? driver.reset(seed: reset["seed"].integer, initial: reset["initial"])
@@ -132,7 +136,8 @@ private final class LocalDriver: DriverConnection {
       return .object(
         pairs.map { JSON.Member(key: $0[0].string ?? $0[0].description, value: $0[1]) }.sorted { $0.key < $1.key })
     case .enum where !children.isEmpty:
-      let (name, payload) = (JSON(mirror.children.first?.label), json(children[0]))
+      let name = JSON(mirror.children.first?.label)
+      let payload = json(children[0])
       return (payload.members.isEmpty ? .object(["value": payload]) : payload).with("case", name)
     case .struct, .class, .tuple:
       return .object(

@@ -19,5 +19,8 @@ public struct DriveOptions: ReflectedCodable, Sendable {
   /// The text of a saved failure. If it is set, only that failure is replayed.
   public var replay: String?
 
-  public init(seed: Int = 0, walks: Int? = nil) { (self.seed, self.walks) = (seed, walks) }
+  public init(seed: Int = 0, walks: Int? = nil) {
+    self.seed = seed
+    self.walks = walks
+  }
 }

@@ -14,7 +14,9 @@ public struct DriveReport: ReflectedCodable, Sendable {
     package var code: String
 
     package init(path: String, specification: String, code: String) {
-      (self.path, self.specification, self.code) = (path, specification, code)
+      self.path = path
+      self.specification = specification
+      self.code = code
     }
   }
 
@@ -38,7 +40,10 @@ public struct DriveReport: ReflectedCodable, Sendable {
     package var origin: String = ""
     package var standardError: [String] = []
 
-    package init(_ kind: Kind, _ message: String) { (self.kind, self.message) = (kind, message) }
+    package init(_ kind: Kind, _ message: String) {
+      self.kind = kind
+      self.message = message
+    }
   }
 
   package struct Action: ReflectedCodable, Sendable {
@@ -164,10 +169,10 @@ extension DriveReport: CustomStringConvertible {
 
     let share =
       transitions.map { "\(grouped(transitionsTaken)) of \(grouped($0))" }
-      ?? "at least \(grouped(transitionsTaken)) different ones"
+      ?? "at least \(grouped(transitionsTaken)) distinct"
     lines += ["transitions: \(share)", "actions: \(actions.count { $0.taken > 0 }) of \(actions.count)"]
     let refusals = actions.map(\.refused).reduce(0, +)
-    if refusals > 0 { lines[lines.count - 1] += "; \(counted(refusals, "step")) rightly refused" }
+    if refusals > 0 { lines[lines.count - 1] += "; \(counted(refusals, "step")) correctly refused" }
 
     let verb = isThin ? "read" : "compared"
     let counts = leaves > 0 ? " \(grouped(leavesCompared)) of \(counted(leaves, "leaf", "leaves"))" : ""

@@ -256,7 +256,7 @@ extension JSONCodable {
   public init(from decoder: any Decoder) throws {
     guard let report = Self(try JSON(from: decoder)) else {
       throw DecodingError.dataCorrupted(
-        .init(codingPath: decoder.codingPath, debugDescription: "is no report of this version"))
+        .init(codingPath: decoder.codingPath, debugDescription: "is not a report from this version of distcheck"))
     }
     self = report
   }

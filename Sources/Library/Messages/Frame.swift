@@ -107,7 +107,8 @@ public struct FrameReader {
 
   private mutating func nextFrame() throws(ForeignBytes) -> (json: JSON, isPiece: Bool)? {
     guard bytes.count - first >= Frame.headerBytes else { return nil }
-    let (magic, length) = (load(UInt32.self, at: 0), Int(load(UInt32.self, at: 4)))
+    let magic = load(UInt32.self, at: 0)
+    let length = Int(load(UInt32.self, at: 4))
     guard magic == Frame.magic || magic == Frame.pieceMagic, length <= Frame.lengthLimit else { throw ForeignBytes() }
     let begin = first + Frame.headerBytes
     guard bytes.count - begin >= length else { return nil }

@@ -66,7 +66,9 @@ public struct Request: ReflectedCodable, Sendable {
     package var searches: [Search]
 
     package init(library: String, traits: [Introduction.Trait], searches: [Search]) {
-      (self.library, self.traits, self.searches) = (library, traits, searches)
+      self.library = library
+      self.traits = traits
+      self.searches = searches
     }
   }
 
@@ -74,7 +76,10 @@ public struct Request: ReflectedCodable, Sendable {
     package var subject: Subject
     package var check: Check
 
-    package init(subject: Subject, check: Check) { (self.subject, self.check) = (subject, check) }
+    package init(subject: Subject, check: Check) {
+      self.subject = subject
+      self.check = check
+    }
   }
 
   public struct Proving: ReflectedCodable, Sendable {
@@ -170,7 +175,10 @@ public struct Request: ReflectedCodable, Sendable {
     package var drivers: Int = 1
     package var replyMilliseconds: Int?
 
-    package init(command: [String], options: DriveOptions) { (self.command, self.options) = (command, options) }
+    package init(command: [String], options: DriveOptions) {
+      self.command = command
+      self.options = options
+    }
   }
 
   public struct LogWriting: ReflectedCodable, Sendable {
@@ -251,7 +259,9 @@ public struct Request: ReflectedCodable, Sendable {
       package var names: [VerificationReport.Names]
 
       package init(code: String, instances: [VerificationReport.Instance], names: [VerificationReport.Names]) {
-        (self.code, self.instances, self.names) = (code, instances, names)
+        self.code = code
+        self.instances = instances
+        self.names = names
       }
     }
 
@@ -369,7 +379,10 @@ public struct Request: ReflectedCodable, Sendable {
       package var states: Int
       package var schedules: [Schedule]
 
-      package init(states: Int, schedules: [Schedule]) { (self.states, self.schedules) = (states, schedules) }
+      package init(states: Int, schedules: [Schedule]) {
+        self.states = states
+        self.schedules = schedules
+      }
     }
 
     public init() {}

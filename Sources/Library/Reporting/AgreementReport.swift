@@ -43,7 +43,10 @@ public struct AgreementReport: Sendable {
       differences.isEmpty
       ? style.green("formulas and compiled code agree") : style.red("formulas and compiled code differ")
     let states = "\(grouped(reachedStates)) reached and \(grouped(randomStates)) random states"
-    var remarks = chosenStates > 0 ? ["and in \(grouped(chosenStates)) more that Z3 chose to take other branches"] : []
+    var remarks: [String] = []
+    if chosenStates > 0 {
+      remarks.append("also compared in \(counted(chosenStates, "state")) that Z3 chose to cover other branches")
+    }
     if let stopReason { remarks.append(style.yellow("inconclusive: \(stopReason)")) }
     if !incompleteParts.isEmpty {
       remarks.append("Z3 gave no answer for some branches of \(incompleteParts.joined(separator: ", "))")
@@ -51,7 +54,7 @@ public struct AgreementReport: Sendable {
     return [
       style.heading(specification), "  \(style.bold(model)): \(verdict)",
       "    \(states), \(grouped(comparisons)) comparisons, \(formatted(seconds: seconds))",
-    ] + (remarks + differences).map { "    \($0)" } + gaps.map { "    " + style.yellow("no translation: \($0)") }
+    ] + (remarks + differences).map { "    \($0)" } + gaps.map { "    " + style.yellow("not translated: \($0)") }
   }
 }
 

@@ -28,7 +28,7 @@ package struct AnySizeReport: Sendable {
   /// A phrase that says for which sizes the proof holds.
   var extent: String {
     if !limits.isEmpty { return "only for \(limits.joined(separator: ", "))" }
-    return excludesSizes ? "for the sizes that it assumes" : "for all sizes"
+    return excludesSizes ? "for the sizes that its assumptions allow" : "for all sizes"
   }
 
   var lines: [String] {
@@ -37,12 +37,12 @@ package struct AnySizeReport: Sendable {
         + (searched.isEmpty ? [] : ["a complete search finds no violation at \(searched.joined(separator: "; "))"])
     }
     let lists: [(String, [String])] = [
-      ("open", conditions), ("fixed", fixed), ("computed from the sizes", derived),
+      ("symbolic", conditions), ("fixed", fixed), ("computed from the sizes", derived),
     ]
     return lists.filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", "))" }
       + (axioms.isEmpty ? ["axioms: none"] : axioms.map { "axiom: \($0)" }) + [
         "compared with the compiled code at \(compared.joined(separator: "; "))"
-      ] + (evaluated.isEmpty ? [] : ["the queries to Z3 were evaluated at \(evaluated.joined(separator: "; "))"])
+      ] + (evaluated.isEmpty ? [] : ["the SMT queries were evaluated at \(evaluated.joined(separator: "; "))"])
   }
 }
 

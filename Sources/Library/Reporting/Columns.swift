@@ -2,7 +2,8 @@
 extension StringProtocol {
   /// The number of terminal columns that the text occupies. Colour codes occupy none.
   package var width: Int {
-    var (width, isInColor) = (0, false)
+    var width = 0
+    var isInColor = false
     for character in self {
       if character == "\u{1B}" { isInColor = true }
       if !isInColor { width += character.width }
@@ -45,7 +46,8 @@ extension String {
   package func wrapped(to columns: Int) -> [String] {
     guard width > columns else { return [self] }
     let indent = String(prefix { $0 == " " })
-    var (lines, used) = ([String](), 0)
+    var lines: [String] = []
+    var used = 0
     for word in dropFirst(indent.count).split(separator: " ", omittingEmptySubsequences: false) {
       if !lines.isEmpty && used + 1 + word.width <= columns {
         lines[lines.count - 1] += " \(word)"

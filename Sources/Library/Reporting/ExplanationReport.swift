@@ -82,10 +82,10 @@ public struct ExplanationReport: Sendable {
     if isProperty { return reasons.isEmpty ? "\"\(name)\" is true there" : "\"\(name)\" is false there" }
     if states == 0 {
       return enabled > 0
-        ? "\(name) is enabled there, \(grouped(enabled)) of \(grouped(instances)) instances"
+        ? "\(name) is enabled there, for \(grouped(enabled)) of \(grouped(instances)) instances"
         : "\(name) is not enabled there"
     }
-    let location = "in the first \(grouped(states)) states"
+    let location = states == 1 ? "in the first state" : "in the first \(grouped(states)) states"
     if enabled > 0 { return "\(name) is enabled in \(grouped(enabled)) of \(grouped(instances)) cases, \(location)" }
     return "\(name) is never enabled \(location)"
       + (isPossible == false
@@ -102,11 +102,12 @@ public struct ExplanationReport: Sendable {
   private func counted(_ reason: Reason, _ style: Style) -> [String] {
     let note = reason.isIdle == true ? [style.yellow("      every property still holds without it")] : []
     let line = "    \(style.dim("line \(reason.line)")) \(reason.condition)"
-    if reason.failed == 0 { return [line, "      never the reason, in \(grouped(reason.evaluated)) cases"] + note }
+    let cases = DistCheckReporting.counted(reason.evaluated, "case")
+    if reason.failed == 0 { return [line, "      never the deciding condition in \(cases)"] + note }
     let values = reason.values.isEmpty ? "" : ", where \(reason.values.joined(separator: ", "))"
     return [
       line,
-      "      false in \(grouped(reason.failed)) of \(grouped(reason.evaluated)) cases: \(reason.instance)\(values)",
+      "      false in \(grouped(reason.failed)) of \(cases): \(reason.instance)\(values)",
     ] + note
   }
 }

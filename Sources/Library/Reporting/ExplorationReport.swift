@@ -66,7 +66,10 @@ public struct ExplorationReport: Sendable {
     package var name: String
     package var value: Value
 
-    package init(name: String, value: Value) { (self.name, self.value) = (name, value) }
+    package init(name: String, value: Value) {
+      self.name = name
+      self.value = value
+    }
   }
 
   public enum Search: String, Sendable { case found, impossible, undecided }

@@ -58,13 +58,14 @@ public struct FallaciesReport {
     case .breaks(let property, let faults, let states, let command):
       let least = faults.first.map { $0.counts.isEmpty ? "without any fault" : "with \($0)" } ?? ""
       let others = faults.dropFirst().map { ", or \($0)" }.joined()
-      return [style.red("breaks \(least)\(others)") + ": \"\(property)\", in \(states) states", style.dim(command)]
+      let length = counted(states, "state")
+      return [style.red("breaks \(least)\(others)") + ": \"\(property)\", in \(length)", style.dim(command)]
     case .holds(let faults, let isLimited):
       let kinds = faults.map { $0.noun(plural: true) }.joined(separator: ", ")
       let many = isLimited ? "up to \(FaultCount.number(limit))" : "any number of"
       return [style.green("holds") + " with \(many) \(kinds)"]
-    case .isInModel: return [style.green("holds") + ": here messages take any time, and overtake each other"]
-    case .notModelled: return [style.dim("not modelled; it would be with") + " \(row.fallacy.declaration)"]
+    case .isInModel: return [style.green("holds") + ": the model already lets messages be delayed and reordered"]
+    case .notModelled: return [style.dim("not modelled; to model it, add") + " \(row.fallacy.declaration)"]
     case .costs(let costs): return costs.map { "\"\($0.goal)\" takes \($0.cost.text) messages" }
     case .unknown(let reason): return [style.yellow("inconclusive") + ": \(reason)"]
     }

@@ -12,9 +12,18 @@ package func counted(_ count: Int, _ one: String, _ many: String? = nil) -> Stri
 public func significant(_ number: Double) -> String {
   guard number.isFinite, number > 0 else { return number == 0 ? "0" : "\(number)" }
   if number >= 1e15 { return "more than 1,000,000,000,000,000" }
-  var (scaled, exponent) = (number, 0)
-  while scaled < 9.95 { (scaled, exponent) = (scaled * 10, exponent - 1) }
-  while scaled >= 99.5 { (scaled, exponent) = (scaled / 10, exponent + 1) }
+
+  var scaled = number
+  var exponent = 0
+  while scaled < 9.95 {
+    scaled *= 10
+    exponent -= 1
+  }
+  while scaled >= 99.5 {
+    scaled /= 10
+    exponent += 1
+  }
+
   let rounded = Double("\(Int(scaled.rounded()))e\(exponent)") ?? number
   return rounded == rounded.rounded() ? grouped(Int(rounded)) : "\(rounded)"
 }

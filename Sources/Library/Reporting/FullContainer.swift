@@ -57,18 +57,18 @@ extension CheckResult.Fault {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }
     func succeeds(from state: [UInt64]) -> Bool { unlessFailing { scan.successor(of: state, choice) } != nil }
-    let mended = found.filter { succeeds(from: trace.lastState.changed(by: $0.empty)) }
+    let culprits = found.filter { succeeds(from: trace.lastState.changed(by: $0.empty)) }
     // One step can fill a list by itself. The successor is then left as it was at the error.
     _ = succeeds(from: trace.lastState)
-    let full = (mended.isEmpty ? found : mended).filter { $0.count(in: scan.successors) == $0.list.capacity }
-    found = full.isEmpty ? mended : full
+    let full = (culprits.isEmpty ? found : culprits).filter { $0.count(in: scan.successors) == $0.list.capacity }
+    found = full.isEmpty ? culprits : full
 
     // The full container may be a local variable of the step, and not a field.
     guard !found.isEmpty else { return message }
     let fields = found.map(\.field).withoutRepetitions.joined(separator: " or ")
     guard found.allSatisfy({ $0.content != nil && $0.list.links != nil }) else { return "\(message) (\(fields))" }
     let contents = found.compactMap(\.content).withoutRepetitions.joined(separator: " or ")
-    return "\(fields) has more \(contents) on their way than its capacity of \(found[0].list.capacity)"
-      + (contents == "requests" ? "; late ones count too" : "")
+    return "\(fields) has more \(contents) in flight than its capacity of \(found[0].list.capacity)"
+      + (contents == "requests" ? "; late requests count too" : "")
   }
 }

@@ -27,12 +27,12 @@ struct InconclusiveHeadline {
   private var stop: String {
     switch report.stopReason {
     case .maxDepth where report.strategy != .breadthFirst:
-      "no paths of more than \(grouped(report.depth)) states, see --max-depth"
+      "--max-depth limited paths to \(counted(report.depth, "state"))"
     case .maxDepth: "stopped at the depth given by --max-depth"
     case .maxStates: "stopped at the number of states given by --max-states"
     case .timeout: "stopped by --timeout"
     case .interrupt: "interrupted"
-    case .memory: "stopped when the memory was used up (--memory gives more, --spill uses the disk)"
+    case .memory: "stopped when the memory was used up (raise --memory, or use the disk with --spill)"
     case .disk: "stopped because the disk failed"
     case .constraint: "nothing was checked, as no initial state is within the state constraint"
     case .lossy, nil: "stopped"

@@ -13,8 +13,11 @@ package struct ModelTraits: ReflectedCodable, Sendable {
   package var mayStop: Bool
 
   package init(specification: String, defaults: JSON, checkedCount: Int, hasOtherFairness: Bool, mayStop: Bool) {
-    (self.specification, self.defaults, self.checkedCount) = (specification, defaults, checkedCount)
-    (self.hasOtherFairness, self.mayStop) = (hasOtherFairness, mayStop)
+    self.specification = specification
+    self.defaults = defaults
+    self.checkedCount = checkedCount
+    self.hasOtherFairness = hasOtherFairness
+    self.mayStop = mayStop
   }
 
   /// Short descriptions of the model's property selection and fairness, where these differ from the defaults.

@@ -72,8 +72,10 @@ public struct MutationReport {
 
     public init(model: String, before: Report, after: Report) {
       self.model = model
-      (statesBefore, statesAfter) = (before.distinctStates, after.distinctStates)
-      (stepsBefore, stepsAfter) = (before.generatedStates, after.generatedStates)
+      statesBefore = before.distinctStates
+      statesAfter = after.distinctStates
+      stepsBefore = before.generatedStates
+      stepsAfter = after.generatedStates
     }
   }
 
@@ -91,10 +93,10 @@ public struct MutationReport {
 
 extension MutationReport {
   func text(_ style: Style) -> [String] {
-    let names = models.map { "\"\($0.name)\" (\(grouped($0.distinctStates)) states)" }
+    let names = models.map { "\"\($0.name)\" (\(counted($0.distinctStates, "state")))" }
     var lines = [style.heading(specification), "  checked with \(names.joined(separator: ", "))"]
     lines += list("no property notices", "unnoticed", style)
-    lines += list("the search did not come to its end with", "unfinished", style)
+    lines += list("the search did not finish for", "unfinished", style)
     return lines + [summary(style)]
   }
 
@@ -130,9 +132,9 @@ extension MutationReport.Difference {
     }
     if statesBefore != statesAfter { return "\(model): \(change(statesBefore, statesAfter, "state"))" }
     if stepsBefore != stepsAfter {
-      return "\(model): as many states, and \(change(stepsBefore, stepsAfter, "step")) between them"
+      return "\(model): the same number of states, but \(change(stepsBefore, stepsAfter, "step")) between them"
     }
-    return "\(model): as many states and steps, but not the same"
+    return "\(model): the same number of states and steps, but different ones"
   }
 }
 

@@ -29,20 +29,17 @@ public struct OutcomesReport: @unchecked Sendable {
 
 extension OutcomesReport {
   public func text(_ style: Style, isFull: Bool, replayCommand: String?) -> [String] {
-    var lines = [
-      style.heading(specification),
-      "  \(style.heading(model)): \(grouped(outcomes.states)) states, \(grouped(outcomes.transitions)) transitions",
-    ]
+    let size = "\(counted(outcomes.states, "state")), \(counted(outcomes.transitions, "transition"))"
+    var lines = [style.heading(specification), "  \(style.heading(model)): \(size)"]
     if outcomes.statesOutsideConstraint > 0 {
-      lines.append(
-        "    \(grouped(outcomes.statesOutsideConstraint)) states are outside the state constraint: anything may follow there"
-      )
+      let subject = counted(outcomes.statesOutsideConstraint, "state is", "states are")
+      lines.append("    \(subject) outside the state constraint; every goal counts as reachable from there")
     }
 
     func add(_ rows: [[String]]) { lines += table(rows).map { "    \($0)" } }
     let knowsCosts = outcomes.goals.contains { $0.cost != nil }
     add(
-      [["goal", "first in state"] + (knowsCosts ? ["messages until then"] : [])]
+      [["goal", "first reached at depth"] + (knowsCosts ? ["messages until then"] : [])]
         + outcomes.goals.map { goal in
           [goal.name, goal.depth.map { grouped($0) } ?? "never"] + (knowsCosts ? [goal.cost?.text ?? ""] : [])
         })
@@ -52,7 +49,7 @@ extension OutcomesReport {
       [["what can still be reached", "states", "initial states"]]
         + outcomes.valences.map { valence in
           [
-            valence.goals.isEmpty ? "nothing of this" : valence.goals.joined(separator: ", or "),
+            valence.goals.isEmpty ? "none of the goals" : valence.goals.joined(separator: ", or "),
             grouped(valence.states), grouped(valence.initialStates),
           ]
         })
@@ -60,21 +57,22 @@ extension OutcomesReport {
     if !outcomes.decisions.isEmpty {
       lines.append("")
       add(
-        [["where a choice is open", "steps", "that narrow it"]]
+        [["action in undecided states", "steps", "that rule out a goal"]]
           + outcomes.decisions.map { [$0.action, grouped($0.steps), grouped($0.decides)] })
     }
     if let (pairs, open) = outcomes.postponable, pairs > 0 {
+      let share = open == pairs ? "All" : "\(grouped(open)) of the"
       lines.append(
-        "    \(open == pairs ? "All" : grouped(open)) of \(grouped(pairs)) steps that are enabled in such states can be put off "
-          + "until the choice is still open after them.")
+        "    \(share) \(grouped(pairs)) steps enabled in undecided states can be delayed "
+          + "so that they leave the outcome undecided.")
     }
 
     if let undecided {
-      lines.append("    A choice can stay open for ever, in a fair behaviour:")
+      lines.append("    The outcome can stay undecided forever, as in this fair behaviour:")
       lines += undecided.text(style, isFull: isFull).map { "      \($0)" }
       if let replayCommand { lines.append("    replay: \(replayCommand)") }
     } else if !outcomes.decisions.isEmpty {
-      lines.append("    No fair behaviour leaves an initial choice open for ever.")
+      lines.append("    No fair behaviour stays undecided forever.")
     }
     return lines
   }

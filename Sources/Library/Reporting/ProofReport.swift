@@ -113,7 +113,7 @@ extension ProofReport {
     if let stopReason, violated.isEmpty, open.contains(where: { $0.verdict == .open }) {
       headline = style.yellow("\(stopReason) before \(quoted(open.filter { $0.verdict == .open })) could be proved")
     } else if properties.isEmpty {
-      headline = style.green("proves \(names(assumptions)), which is about constants alone")
+      headline = style.green("proves \(names(assumptions)), which depends only on the constants")
     } else if let anySize, open.isEmpty {
       let claim = "proves \(quoted(proved.filter { !$0.isStrengthening }))"
       headline =
@@ -136,20 +136,19 @@ extension ProofReport {
     if !open.isEmpty && !proved.isEmpty {
       lines.append("    proved\(anySize == nil ? "" : " for this size"): \(quoted(proved))\(exception)")
     }
-    lines.append(
-      "    \(counted(steps, anySize?.isProved == true ? "action" : "step")), \(counted(questions, "question")) to Z3, \(formatted(seconds: seconds))"
-    )
+    let work = counted(steps, anySize?.isProved == true ? "action" : "step")
+    lines.append("    \(work), \(counted(questions, "SMT query", "SMT queries")), \(formatted(seconds: seconds))")
     if !assumptions.isEmpty {
-      lines.append("    true of the constants: \(names(assumptions))")
+      lines.append("    assumptions that the constants satisfy: \(names(assumptions))")
     }
     if let stopReason, !properties.contains(where: { $0.verdict == .open }) {
-      lines.append("    " + style.yellow("\(stopReason) before the last question"))
+      lines.append("    " + style.yellow("\(stopReason) before the last SMT query"))
     }
 
     lines += (omissions + (anySize?.lines ?? []) + lemmas + notes).map { "    \($0)" }
     lines += failures.map { "    " + style.yellow("may overflow or fail: \($0)") }
     for action in idleActions {
-      lines.append("    " + style.yellow("never enabled in a state in which these are true: \(action)"))
+      lines.append("    " + style.yellow("never enabled while these invariants hold: \(action)"))
     }
 
     lines += progress.map { "    \($0)" }
@@ -177,7 +176,7 @@ extension ProofReport {
     return Set(open.map { $0.shownSteps ?? 0 }).sorted(by: >).map { shown in
       let group = open.filter { ($0.shownSteps ?? 0) == shown }
       let names = group.map { "\"\($0.name)\"" }.joined(separator: ", ")
-      if shown == 0 { return "no step was looked at yet for \(names)" }
+      if shown == 0 { return "no step has been checked yet for \(names)" }
       return "\(grouped(shown)) of \(grouped(steps)) steps were shown to keep \(names) true"
         + (group.count > 1 ? " together" : "")
     }
@@ -194,7 +193,7 @@ extension ProofReport {
         + (property.replayCommand.map { [run.replayLine($0)] } ?? [])
     }
     guard let step = property.step else { return ["\(name): \(property.reason ?? "no answer")"] }
-    let advice = "an invariant that excludes the first state is missing: Inductive(\"…\") { s in … }"
+    let advice = "add an invariant that excludes the first state: Inductive(\"…\") { s in … }"
     return ["\(name) can become false in one step:"] + step.text(style, isFull: isFull).map { "  \($0)" }
       + (property.image?.refusal(style) ?? [])
       + [property.isViolated == false ? "no run does that; \(advice)" : "if no run does that, \(advice)"]

@@ -10,8 +10,9 @@ struct Remarks {
   var all: [String] {
     if let scenario = report.scenario, scenario.trace == nil, report.expectation.outcome == "holds" { return [] }
     // Models usually expect to hold, so the headline already says enough about an unexpected violation.
+    let expectsToHold = report.expectation.outcome == "holds"
     var remarks = report.expectation.mismatches.filter {
-      report.verdict != .inconclusive && !$0.hasPrefix("expected holds, but it ")
+      report.verdict != .inconclusive && !(expectsToHold && $0.contains(", but it "))
     }.map { style.red($0) }
 
     func note(_ text: String) { remarks.append(style.dim(text)) }
@@ -22,49 +23,49 @@ struct Remarks {
 
     for count in report.faults?.fewest?.dropFirst() ?? [] { remarks.append("or with \(count)") }
     for property in report.properties where property.kind == .sometimes && property.verdict == .violated {
-      if property.name == report.violatedProperty?.name { continue }  // says the headline
+      if property.name == report.violatedProperty?.name { continue }  // The headline already names it.
       remarks.append(style.red("no reachable state satisfies \"\(property.name)\""))
     }
     for property in report.properties where property.verdict == .leftOut {
       guard report.expectation.outcome == "violates \"\(property.name)\"", report.verdict == .holds else { continue }
-      note("expected \(report.expectation.outcome), which was left out")
+      note("\(report.expectation.phrase), but that property was left out")
     }
 
     if report.scenario != nil { return remarks }
     remarks += temporalRemarks() + report.specificationNotes.map(style.dim)
     if !report.omissions.isEmpty { remarks += (["not modelled:"] + report.omissions.map { "  \($0)" }).map(style.dim) }
-    enumerate(report.facts.droppedRequests, after: "late requests dropped where they change nothing")
+    enumerate(report.facts.droppedRequests, after: "late requests dropped where they have no effect")
     enumerate(report.facts.ghosts.filter { !$0.isStored }.map(\.name), after: "ghost fields left out of the search")
     enumerate(report.facts.ghosts.filter(\.isStored).map(\.name), after: "ghost fields stored with each state")
     let someHold = report.properties.contains { $0.verdict == .holds }
     if report.isComplete && report.verdict == .inconclusive && someHold { note("every other property holds") }
 
     if let unfinished = report.unfinished {
-      warn("\(unfinished) was still running in some state when the search was stopped, and was given up")
+      warn("\(unfinished) was still running in some state when the search was stopped, so it was abandoned")
     }
     // A `Sometimes` property that no state satisfies has no trace.
     if report.verdict == .violated, report.counterexample == nil, let violatedProperty = report.violatedProperty,
       violatedProperty.kind != .sometimes
     {
-      warn("there was no time to find the steps that lead there")
+      warn("there was no time left to reconstruct the counterexample")
     }
 
     if report.verdict == .holds, report.reductions.contains("partial-order") || !report.facts.deadMessages.isEmpty {
-      note("capacities were not checked: a step that finds a container full waits")
-      let title = "some branches were not compared with their formulas, for lack of an answer from Z3"
+      note("capacities were not checked: a step that would overflow a container waits instead")
+      let title = "some branches were not compared with their formulas, because Z3 gave no answer"
       enumerate(report.unvalidatedParts, after: title)
     }
-    enumerate(report.facts.deadFields, after: "reset where they are dead")
-    enumerate(report.facts.deadMessages, after: "dead messages received at once")
+    enumerate(report.facts.deadFields, after: "dead fields (reset while their values cannot matter)")
+    enumerate(report.facts.deadMessages, after: "dead messages (received at once, as they cannot matter)")
     remarks += report.reductionNotes.map { style.dim("--reduce: \($0)") }
     if let loss = report.loss { remarks += loss.remarks.map { style.dim($0) } }
 
     if report.isComplete && !report.sums.isEmpty {
-      note("evaluated twice, in an optimized and in an unoptimized build, without a difference")
+      note("evaluated twice, in an optimised and an unoptimised build, with the same results")
     }
     if let failure = report.checkpoint?.failure { warn("no checkpoint could be written: \(failure)") }
     if report.isDepthFirst && report.counterexample != nil {
-      note("a path that was taken depth-first; there can be a shorter one")
+      note("this path was found depth-first, so there may be a shorter one")
     }
     remarks += report.allocationNotes.map(style.dim)
 
@@ -173,15 +174,16 @@ extension Loss {
     let formula =
       switch kind {
       case .hashCompaction:
-        "lossy: signatures of \(bits) bits, \(percent); a new state compared with c of them is missed with probability "
-          + "1 − (1 − 1/(2^\(bits) − 1))^c"
+        "lossy: \(bits)-bit signatures, \(percent); a new state that is compared with c signatures is missed "
+          + "with probability 1 − (1 − 1/(2^\(bits) − 1))^c"
       case .bitstate:
-        "lossy: 3 bits a state of \(grouped(bits)), \(percent); a new state is missed with probability fill^3"
+        "lossy: 3 bits per state in a table of \(grouped(bits)) bits, \(percent); "
+          + "a new state is missed with probability fill^3"
       }
     return [
       formula,
-      "at least one state was omitted with probability \(probability); what only omitted states "
-        + "lead to is not counted",
+      "at least one state was omitted with probability \(probability); states that are reachable only through "
+        + "omitted states are not counted",
     ]
   }
 }

@@ -35,7 +35,7 @@ extension Report {
   /// Lines that list the conditions that are redundant, or that the model does not exercise.
   public func conditionList(_ style: Style) -> [String] {
     guard let conditions, !conditions.conditions.isEmpty else { return [] }
-    return ["conditions with one outcome in \(grouped(conditions.states)) states:"]
+    return ["conditions that never varied in \(counted(conditions.states, "state")):"]
       + conditions.conditions.map { condition in
         let outcome =
           switch condition.outcome {

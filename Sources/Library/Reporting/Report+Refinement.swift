@@ -21,9 +21,9 @@ extension Report {
 extension Report.Image {
   func refusal(_ style: Style) -> [String] {
     guard let changes else {
-      return ["\(specification) does not begin with"] + lines.map { "  \($0.path): \($0.text)" }
+      return ["\(specification) does not allow this initial state:"] + lines.map { "  \($0.path): \($0.text)" }
     }
-    return ["\(specification) does not allow the last step, in which it sees"] + changes.map { "  \($0.text(style))" }
+    return ["\(specification) does not allow the last step, which it sees as:"] + changes.map { "  \($0.text(style))" }
   }
 
   public init(_ image: Refinement.Image) {

@@ -32,7 +32,7 @@ extension Report {
     fault.trace == nil || fault.message.hasPrefix("it ") ? "\(fault.place): \(fault.message)" : fault.message
   }
 
-  private var fromStart: String { facts.start.map { " from \"\($0)\" on" } ?? "" }
+  private var fromStart: String { facts.start.map { " starting from \"\($0)\"" } ?? "" }
 
   /// A phrase that says how many faults the verdict assumes.
   var inEnvironment: String {
@@ -105,9 +105,11 @@ extension Report {
   /// How much was explored, in one line.
   public func counts() -> String {
     if let steps = scenario?.steps { return "a scenario, \(counted(steps, "step")) taken" }
+
+    let states =
+      reductions.contains("symmetry") ? counted(distinctStates, "orbit") : "\(grouped(distinctStates)) distinct"
     var parts = [
-      "\(grouped(distinctStates)) \(reductions.contains("symmetry") ? "orbits" : "distinct")"
-        + (reductions.contains { $0 != "symmetry" } ? " in a reduced search" : ""),
+      states + (reductions.contains { $0 != "symmetry" } ? " in a reduced search" : ""),
       "\(grouped(generatedStates)) generated", "depth \(depth)",
       formatted(seconds: seconds + (markov?.seconds ?? 0)), formatted(bytes: peakMemory),
     ]
@@ -141,10 +143,10 @@ extension Report {
   public func exclusions(_ style: Style) -> [String] {
     guard fault == nil, let property = violatedProperty, let temporal = property.temporal else { return [] }
     if temporal.excludedBy.isEmpty {
-      return [style.dim("more fairness for a single action would not exclude this behaviour")]
+      return [style.dim("adding fairness to any single action would not exclude this behaviour")]
     }
-    if temporal.excludedBy.count == 1 { return ["this behaviour is excluded by \(temporal.excludedBy[0])"] }
-    return ["this behaviour is excluded by any of"] + temporal.excludedBy.map { "  \($0)" }
+    if temporal.excludedBy.count == 1 { return ["this behaviour would be excluded by \(temporal.excludedBy[0])"] }
+    return ["this behaviour would be excluded by any of"] + temporal.excludedBy.map { "  \($0)" }
   }
 
   /// The actions with how often each was enabled, taken, and led to a new state.
@@ -155,9 +157,25 @@ extension Report {
       let newStates = spilledBytes > 0 ? "–" : grouped(action.coverage.newStates)
       rows.append([name, grouped(action.coverage.enabled), grouped(action.coverage.taken), newStates])
     }
-    return table(rows) + (facts.droppedRequests.isEmpty ? [] : ["steps that take dropped requests are not counted"])
-      + (facts.deadMessages.isEmpty ? [] : ["receipts and losses of dead messages are not counted"])
+    return table(rows) + (facts.droppedRequests.isEmpty ? [] : ["steps that receive dropped requests are not counted"])
+      + (facts.deadMessages.isEmpty ? [] : ["steps that receive or lose dead messages are not counted"])
   }
+}
+
+extension Report.Expectation {
+  /// The start of a sentence about an unmet expectation, such as `expected the model to violate "safe"`.
+  package static func phrase(for outcome: String) -> String {
+    let verb: String =
+      switch outcome {
+      case "holds": "hold"
+      case "deadlocks": "deadlock"
+      case "fails": "fail"
+      default: "violate\(outcome.dropFirst("violates".count))"
+      }
+    return "expected the model to \(verb)"
+  }
+
+  var phrase: String { Self.phrase(for: outcome) }
 }
 
 extension CheckResult: CustomStringConvertible {

@@ -252,7 +252,8 @@ extension Report {
     seconds = (result.elapsed / .microseconds(1)).rounded() / 1e6
     peakMemory = result.peakMemory
     searchMemory = result.searchMemory
-    (contention, ranks) = (result.contention, result.ranks)
+    contention = result.contention
+    ranks = result.ranks
     facts = result.facts
     spilledBytes = result.spilledBytes
     diskFailure = result.diskFailure?.description
@@ -317,7 +318,7 @@ extension Report {
     }
     quantities = quantities.map { Quantity($0.question) }
     fault = Fault(message: difference, place: "self-check", line: nil, frames: [], trace: nil)
-    expectation.mismatches = ["expected \(expectation.outcome), but two builds of the specification differ"]
+    expectation.mismatches = ["\(expectation.phrase), but two builds of the specification differ"]
   }
 
   /// The actions that the user sees, without those that the library added.
@@ -351,8 +352,10 @@ extension Report.Trace {
   init(_ trace: DistCheckKernel.Trace, isAbridged: Bool) {
     token = trace.token.description
     loop = trace.loop
-    (reasons, declaration) = (trace.reasons, trace.system?.declaration)
-    (modifiers, earlierSteps) = (trace.system?.modifiers ?? [], trace.system?.earlierSteps ?? [])
+    reasons = trace.reasons
+    declaration = trace.system?.declaration
+    modifiers = trace.system?.modifiers ?? []
+    earlierSteps = trace.system?.earlierSteps ?? []
     simplicity = trace.simplicity
     shape = isAbridged ? .null : trace.system.map { JSON($0.shownShape) } ?? .null
     omittedSteps = isAbridged ? max(0, trace.steps.count - 2 * Self.shownAtEachEnd) : 0
@@ -379,8 +382,12 @@ extension Report.Change {
   init(_ change: DistCheckKernel.Change) {
     path = change.path
     switch change.kind {
-    case .replaced(let old, let new): (before, after, added, removed) = (old, new, [], [])
-    case .membership(let new, let old): (before, after, added, removed) = (nil, nil, new, old)
+    case .replaced(let old, let new):
+      before = old
+      after = new
+    case .membership(let new, let old):
+      added = new
+      removed = old
     }
   }
 }

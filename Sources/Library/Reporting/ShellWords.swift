@@ -25,7 +25,8 @@ extension String {
 
   /// Splits a command line into words, undoing the quoting of `shellWord`.
   package var shellWords: [String] {
-    var (words, word): ([String], [UInt8]?) = ([], nil)
+    var words: [String] = []
+    var word: [UInt8]?
     var rest = Array(utf8)[...]
     while let byte = rest.popFirst() {
       switch Unicode.Scalar(byte) {
@@ -34,14 +35,16 @@ extension String {
       case "\\": word = (word ?? []) + [rest.popFirst() ?? byte]
       case "'", "\"":
         let quoted = rest.prefix { $0 != byte }
-        (word, rest) = ((word ?? []) + quoted, rest.dropFirst(quoted.count + 1))
+        word = (word ?? []) + quoted
+        rest = rest.dropFirst(quoted.count + 1)
       case "$" where rest.first == UInt8(ascii: "'"):
         var quoted = rest.dropFirst().prefix { $0 != UInt8(ascii: "'") }
         rest = rest.dropFirst(quoted.count + 2)
         while let byte = quoted.popFirst() {
           let code =
             byte == UInt8(ascii: "\\") ? UInt8(String(decoding: quoted.prefix(3), as: UTF8.self), radix: 8) : nil
-          (word, quoted) = ((word ?? []) + [code ?? byte], quoted.dropFirst(code == nil ? 0 : 3))
+          word = (word ?? []) + [code ?? byte]
+          quoted = quoted.dropFirst(code == nil ? 0 : 3)
         }
       default: word = (word ?? []) + [byte]
       }

@@ -31,7 +31,7 @@ extension SimulationReport {
     let rate = seconds > 0 ? Int(Double(steps) / seconds) : 0
     let how = strategy + (changePoints.map { " with \($0) change \($0 == 1 ? "point" : "points")" } ?? "")
     return [
-      "\(counted(walks, "walk")), \(grouped(steps)) steps, \(grouped(checkedStates)) states checked, "
+      "\(counted(walks, "walk")), \(counted(steps, "step")), \(counted(checkedStates, "state")) checked, "
         + "\(grouped(rate)) steps/s, \(formatted(seconds: seconds)), \(formatted(bytes: peakMemory))",
       "\(how), depth \(grouped(depth)), seed \(seed)",
     ]
@@ -57,12 +57,12 @@ extension SimulationReport {
       let names = temporal.map { "\"\($0.name)\"" }.joined(separator: ", ")
       remarks.append(
         checksLiveness
-          ? "no fair lasso among the states of the walks violates \(names)"
-          : style.yellow("these walks have not checked temporal properties: \(names)"))
+          ? "no fair loop through the visited states violates \(names)"
+          : style.yellow("these walks did not check temporal properties: \(names)"))
     }
     for action in actions where action.enabled == 0 && !action.isOptional {
       let location = "\(action.file ?? specification):\(action.line)"
-      remarks.append(style.yellow("enabled on no walk: \(action.name) (guard at \(location))"))
+      remarks.append(style.yellow("never enabled in any walk: \(action.name) (guard at \(location))"))
     }
     return remarks
   }
@@ -70,13 +70,13 @@ extension SimulationReport {
   /// Tables of the walks' lengths, why they ended, the goals that they reached and the actions that they took.
   public func statistics() -> [String] {
     let mean = fixed(lengths.mean, digits: 1)
-    var lines = ["states on a walk: \(grouped(lengths.shortest)) to \(grouped(lengths.longest)), mean \(mean)"]
+    var lines = ["states per walk: \(grouped(lengths.shortest)) to \(grouped(lengths.longest)), mean \(mean)"]
     lines += histogram().map { "  \($0)" }
 
     let endings = [
       ("at the depth limit", endings.depth), ("where the system may stop", endings.stopped),
       ("at the state constraint", endings.constraint), ("with nowhere new to go", endings.exhausted),
-      ("with what was found", endings.found),
+      ("at a violation or error", endings.found),
     ]
     lines.append("walks ended")
     lines += table(endings.filter { $0.1 > 0 }.map { [$0.0, grouped($0.1)] }).map { "  \($0)" }

@@ -11,7 +11,7 @@ extension SizeAnalysis {
     }
     let rest = fields.count - rows.count
     let lines = table([["field", "values", "multiplies by"]] + rows) + (rest > 0 ? ["and \(rest) more"] : [])
-    let title = "why it is large, as seen in \(grouped(states)) states:"
+    let title = "why the state space is large, based on \(counted(states, "state")):"
     return [title] + lines.map { "  \($0)" } + advice.map(style.yellow)
   }
 }

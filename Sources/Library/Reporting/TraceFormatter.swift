@@ -16,7 +16,7 @@ private struct TraceFormatter {
     } else {
       for index in 0..<trace.length {
         if (!isFull || trace.omittedSteps > 0) && middle.contains(index) {
-          if index == shown { lines.append(style.dim("… \(grouped(middle.count)) steps; shown by --full")) }
+          if index == shown { lines.append(style.dim("… \(counted(middle.count, "step")); shown by --full")) }
           if index == trace.loop { lines.append(style.bold("from state \(index + 1) on, again and again:")) }
         } else {
           lines += describe(trace.steps[index < shown ? index : index - trace.omittedSteps], at: index)
@@ -42,7 +42,7 @@ private struct TraceFormatter {
     lines += effects(of: shown, isWhole: isFull || index == 0, width: columns - indent.count).map { indent + $0 }
     for fairness in step.fairness { lines.append(indent + style.green("✓ ") + style.dim(fairness)) }
     guard index == trace.loop else { return lines }
-    return lines + [style.bold(index == trace.length - 1 ? "stops here for ever" : "then, again and again:")]
+    return lines + [style.bold(index == trace.length - 1 ? "stops here forever" : "then, again and again:")]
   }
 
   private func effects(of step: Report.Step, isWhole: Bool, width: Int) -> [String] {
@@ -124,7 +124,8 @@ extension Report.Trace {
 
   func replayLine(_ command: String) -> String {
     // Linux limits a single command-line argument to this number of bytes.
-    "replay: \(token.utf8.count <= 131_071 ? command : "the token is too long for a command line; --json has it")"
+    if token.utf8.count <= 131_071 { return "replay: \(command)" }
+    return "replay: the token is too long for a command line; use --json to get it"
   }
 }
 

@@ -18,7 +18,10 @@ extension VerificationReport {
     /// A last line that was left out, with the reason as its text.
     public var cutOff: Place?
 
-    package init(name: String, log: String) { (self.name, self.log) = (name, log) }
+    package init(name: String, log: String) {
+      self.name = name
+      self.log = log
+    }
   }
 
   public struct Ordering: ReflectedCodable, Equatable, Sendable {
@@ -43,7 +46,10 @@ extension VerificationReport {
     public var waitsFor: Place?
 
     package init(name: String, standing: Standing, place: Place? = nil, waitsFor: Place? = nil) {
-      (self.name, self.standing, self.place, self.waitsFor) = (name, standing, place, waitsFor)
+      self.name = name
+      self.standing = standing
+      self.place = place
+      self.waitsFor = waitsFor
     }
   }
 
@@ -60,7 +66,11 @@ extension VerificationReport {
     package var causes: [Int]
 
     package init(process: String, place: Place, title: String?, kind: Kind, causes: [Int] = []) {
-      (self.process, self.place, self.title, self.kind, self.causes) = (process, place, title, kind, causes)
+      self.process = process
+      self.place = place
+      self.title = title
+      self.kind = kind
+      self.causes = causes
     }
   }
 
@@ -72,7 +82,9 @@ extension VerificationReport {
     private var state: [Int]
 
     package init(action: Int, ordinal: Int, words: [UInt64]) {
-      (self.action, self.ordinal, state) = (action, ordinal, words.map { Int(truncatingIfNeeded: $0) })
+      self.action = action
+      self.ordinal = ordinal
+      state = words.map { Int(truncatingIfNeeded: $0) }
     }
 
     package var words: [UInt64] { state.map { UInt64(truncatingIfNeeded: $0) } }
@@ -88,10 +100,11 @@ extension VerificationReport {
           + "\(grouped(file.skipped)) skipped, \(grouped(file.checked)) checked")
       if let first = file.otherText.first {
         let count =
-          file.other == 1 ? "1 line is no event: line" : "\(grouped(file.other)) lines are no events, first line"
+          file.other == 1
+          ? "1 line is not an event: line" : "\(grouped(file.other)) lines are not events; the first is line"
         lines.append("  \(count) \(first.line): \(first.text.count > 100 ? first.text.prefix(99) + "…" : first.text)")
       }
-      if let cutOff = file.cutOff { lines.append("  line \(cutOff.line) was left out, since \(cutOff.text)") }
+      if let cutOff = file.cutOff { lines.append("  line \(cutOff.line) was left out: \(cutOff.text)") }
     }
     for log in files.filter({ $0.name == $0.log }) {
       let parts = files.filter { $0.log == log.name }.map(\.name)
@@ -103,7 +116,7 @@ extension VerificationReport {
 
 extension VerificationReport.Ordering {
   fileprivate var text: String {
-    if means == [.lines] { return "that of the lines" }
+    if means == [.lines] { return "as in the log" }
     let names = means.map { means in
       switch means {
       case .times: "times with a skew of \(skew.map { $0 == $0.rounded() && $0 < 1e15 ? "\(Int($0))" : "\($0)" } ?? "")"
@@ -111,6 +124,7 @@ extension VerificationReport.Ordering {
       default: means.rawValue
       }
     }
-    return "\(grouped(processes)) processes, ordered by \(names.isEmpty ? "nothing" : names.joined(separator: " and "))"
+    let order = names.isEmpty ? "with no order between them" : "ordered by \(names.joined(separator: " and "))"
+    return "\(counted(processes, "process", "processes")), \(order)"
   }
 }

@@ -9,15 +9,16 @@ extension VerificationReport {
     }
 
     if rejection == nil, !isFull, let last = trace?.steps.last {
-      lines.append("  \(verdict == .violated ? "It may have been" : "Before it") \(style.bold(last.title)):")
+      let lead = verdict == .violated ? "The violating step may have been" : "The step before it was"
+      lines.append("  \(lead) \(style.bold(last.title)):")
       lines += last.changes.prefix(6).map { "    " + $0.text(style) }
     }
     if let trace, isFull {
-      lines += ["", "  \(rejection == nil ? "The behaviour that breaks it" : "The longest behaviour that fits"):"]
+      lines += ["", "  \(rejection == nil ? "The failing behaviour" : "The longest behaviour that fits"):"]
       lines += trace.text(style, isFull: false).map { "    " + $0 }
     }
     if trace != nil, let replayCommand {
-      let title = isFull ? "the same again" : rejection == nil ? "the steps that break it" : "the steps up to there"
+      let title = isFull ? "replay" : rejection == nil ? "replay the failing steps" : "replay the steps up to there"
       lines += ["", "  \(title): \(replayCommand)"]
     }
 
@@ -44,15 +45,15 @@ extension VerificationReport {
 
   private var reason: String {
     // With several processes, more lines may have been read than checked.
-    let checked = "the best order fits for \(grouped(files.map(\.checked).reduce(0, +))) lines"
+    let checked = "the best order explains \(counted(files.map(\.checked).reduce(0, +), "line"))"
     let progress = ordering.means == [.lines] ? "nothing is wrong up to there" : checked
     return switch stopReason {
     case _ where rejection != nil:
-      "no order that was tried gets beyond \(rejection!.place.text(withFile: true)), but not all were tried"
+      "no order that was tried gets past \(rejection!.place.text(withFile: true)), but not all orders were tried"
     case "states":
       "more than \(grouped(limit ?? mostStates)) states fit the next line; \(progress); see --max-states"
     case "memory": "out of memory; \(progress); see --memory"
-    case "unchecked": "what was checked fits, but not all was checked"
+    case "unchecked": "the checked lines fit, but part of the log was not checked"
     case "time": "out of time; \(progress)"
     case "interrupt": "interrupted; \(progress)"
     default: "not all orders were tried; \(progress)"
@@ -67,7 +68,7 @@ extension VerificationReport {
       let isSingle = strategy == "depth" && verdict == .accepted
       parts.append(isSingle ? "one behaviour that fits" : "\(counted(states, "state")) at the end")
     }
-    if mostStates > 1 { parts.append("at most \(grouped(mostStates)) at a time") }
+    if mostStates > 1 { parts.append("at most \(grouped(mostStates)) states at a time") }
     parts.append(formatted(seconds: seconds))
     return parts.joined(separator: ", ")
   }
@@ -75,9 +76,9 @@ extension VerificationReport {
   package var remarks: [String] {
     var notes = notes
     if let possiblyBroken {
-      notes.append(
-        "some behaviours that fit break \"\(possiblyBroken.property)\" at \(possiblyBroken.place.text(withFile: logs.count > 1))\(verdict == .rejected ? "" : "; others do not")"
-      )
+      let place = possiblyBroken.place.text(withFile: logs.count > 1)
+      let others = verdict == .rejected ? "" : "; others do not"
+      notes.append("some behaviours that fit the log violate \"\(possiblyBroken.property)\" at \(place)\(others)")
     }
     if !fieldsNotFound.isEmpty {
       notes.append("the mapping looks for fields that no line has: \(fieldsNotFound.joined(separator: ", "))")
@@ -99,8 +100,8 @@ extension VerificationReport {
       let names = goals.filter { $0.kind == kind && $0.states == 0 }.map { "\"\($0.property)\"" }
       return names.isEmpty ? [] : ["\(text): \(names.joined(separator: ", "))"]
     }
-    return table(rows) + (never.isEmpty ? [] : ["in no line: \(never.joined(separator: ", "))"])
-      + missed("sometimes", "never reached") + missed("trigger", "never begun")
+    return table(rows) + (never.isEmpty ? [] : ["never taken in the log: \(never.joined(separator: ", "))"])
+      + missed("sometimes", "never reached") + missed("trigger", "never triggered")
   }
 }
 
@@ -115,18 +116,17 @@ extension VerificationReport.Rejection {
   package func text(_ style: Style, in specification: String, withFile: Bool) -> [String] {
     var lines = ["", "  \(style.dim(withFile ? "\(place.file):\(place.line):" : "\(place.line):")) \(place.text)"]
     if let order {
-      lines.append(
-        "  The best order fits for \(grouped(order.followed)) of \(grouped(order.total)) events, and this one could come next."
-      )
+      let share = "\(grouped(order.followed)) of \(grouped(order.total))"
+      lines.append("  The best order explains \(share) events, and this event could come next.")
     }
-    if let actor { lines.append("  \(actor) acts.") }
+    if let actor { lines.append("  This is a step of \(actor).") }
 
     lines.append(
       states == 1
-        ? "  One state fits the lines before it. In it:"
-        : "  \(grouped(states)) states fit the lines before it. In them:")
+        ? "  One state fits the earlier lines. In that state:"
+        : "  \(grouped(states)) states fit the earlier lines. In those states:")
     for candidate in candidates.prefix(8) {
-      let some = candidate.states < states ? style.dim(" [in \(grouped(candidate.states))]") : ""
+      let some = candidate.states < states ? style.dim(" [in \(grouped(candidate.states)) of them]") : ""
       lines.append("    " + candidate.text(style, in: specification) + some)
       if let condition = candidate.condition {
         let values =
@@ -163,7 +163,7 @@ extension VerificationReport.Rejection {
       let name = process.name == process.place?.file ? "" : "\(process.name): "
       switch process.standing {
       case .finished: return "\(process.name): has no more lines"
-      case .blamed: return "\(name)\(place) is the line above"
+      case .blamed: return "\(name)\(place) is the rejected line"
       case .waits: return "\(name)\(place) waits for \(process.waitsFor?.text(withFile: true) ?? "another process")"
       case .stuck:
         let candidate = others.first { $0.place == process.place }?.candidates.first

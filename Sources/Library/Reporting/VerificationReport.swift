@@ -257,9 +257,14 @@ extension VerificationReport.Rejection {
       switch candidate.reason {
       case .notEnabled: result.reason = "not enabled"
       case .noInstance: result.reason = "no instance"
-      case .fault(let message): (result.reason, result.specified) = ("fails", message)
+      case .fault(let message):
+        result.reason = "fails"
+        result.specified = message
       case .field(let name, let logged, let specified):
-        (result.reason, result.field, result.logged, result.specified) = ("field", name, logged, specified)
+        result.reason = "field"
+        result.field = name
+        result.logged = logged
+        result.specified = specified
       }
       result.states = candidate.states
       result.fileName = candidate.location?.file.split(separator: "/").last.map(String.init)
@@ -282,8 +287,8 @@ extension Hint: CustomStringConvertible {
   public var description: String {
     switch kind {
     case .withoutLine: "It would fit without this line"
-    case .swappedWithNext: "It would fit if this line and the next changed places"
-    case .swappedWithPrevious: "It would fit if this line and the one before it changed places"
+    case .swappedWithNext: "It would fit if this line and the next were swapped"
+    case .swappedWithPrevious: "It would fit if this line and the previous one were swapped"
     case .hiddenStep(let step): "It would fit if \(step) had happened before this line"
     case .otherField(let name, let logged, let specified):
       specified == "another"

@@ -44,8 +44,14 @@ public final class ObjectHost<Object: RecordedObject> {
 
   @inlinable
   public func forget(operationsToo: Bool) {
-    if operationsToo { (operations, responses, isReadOnly, decoder) = ([], [], [], CallDecoder()) }
-    (objects, sets) = (NumberedValues(), NumberedValues())
+    if operationsToo {
+      operations = []
+      responses = []
+      isReadOnly = []
+      decoder = CallDecoder()
+    }
+    objects = NumberedValues()
+    sets = NumberedValues()
     _ = objects.number(of: Object())
   }
 
@@ -54,9 +60,9 @@ public final class ObjectHost<Object: RecordedObject> {
   @inlinable
   public func state(after index: Int, in state: Int) -> Int {
     while !results.isEmpty { results.removeLast() }
-    let keepsItsWord =
+    let respectsReadOnly =
       state & 1 == 0 ? step(index, from: state >> 1) : sets.values[state >> 1].allSatisfy { step(index, from: $0) }
-    guard keepsItsWord, let first = results.first else { return keepsItsWord ? -1 : -2 }
+    guard respectsReadOnly, let first = results.first else { return respectsReadOnly ? -1 : -2 }
     return results.allSatisfy { $0 == first } ? first << 1 : sets.number(of: Set(results).sorted()) << 1 | 1
   }
 

@@ -70,5 +70,7 @@ public struct RecordedCall {
   public let result: LogValue
 
   /// An error for a call that the type does not know.
-  public var unknown: any Error { LogError("the type knows no operation \"\(name)\"; see --function and --ignore") }
+  public var unknown: any Error {
+    LogError("the object type has no operation \"\(name)\"; rename it with --function, or skip it with --ignore")
+  }
 }

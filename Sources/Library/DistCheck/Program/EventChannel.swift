@@ -28,7 +28,7 @@ final class EventChannel: Sendable {
     if CommandLine.arguments.count > 1 {
       eventCount = Mutex(nil)
       guard let request = try? JSON(parsing: CommandLine.arguments[1])?.decoded(as: Request.self) else {
-        Self.refuse("the argument is no request of the command distcheck\n")
+        Self.refuse("the argument is not a valid distcheck request\n")
       }
       self.request = request
       return
@@ -70,7 +70,7 @@ final class EventChannel: Sendable {
       let count = read(input, &bytes, bytes.count)
       if count < 0 && errno == EINTR { continue }
       guard count > 0 else {
-        refuse("a compiled specification is run by the command distcheck\n")
+        refuse("this is a compiled specification, which cannot run by itself; run distcheck on its source file\n")
       }
       reader.append(bytes[..<count])
     }

@@ -16,7 +16,8 @@ extension Model {
     func number(_ count: Int) -> String { count == .max ? ".max" : "\(count)" }
     let limits = faultBudget.limits.map { "FaultKind(\($0.key.name.debugDescription)): \(number($0.value))" }.sorted()
     let listed = "[\(limits.isEmpty ? ":" : limits.joined(separator: ", "))]"
-    let (others, total) = (number(faultBudget.others), number(faultBudget.total))
+    let others = number(faultBudget.others)
+    let total = number(faultBudget.total)
     let budget =
       (others, total) == ("0", ".max") ? listed : "FaultBudget(limits: \(listed), others: \(others), total: \(total))"
     return (checked.isEmpty ? [] : [".checking(\(checked.map(\.debugDescription).joined(separator: ", ")))"])

@@ -16,7 +16,7 @@ struct Program {
   /// - Parameter world: Nil unless the search is distributed.
   func run(_ task: Request.Task, in world: Communicator? = nil) throws(Event.Failure) {
     guard channel.request.version == Request.currentVersion else {
-      throw .internalError("the compiled specification is of another version of distcheck")
+      throw .internalError("the specification was compiled by another version of distcheck")
     }
 
     channel.send(.began(.models))
@@ -25,7 +25,7 @@ struct Program {
     case .list: list(try models())
     case .distribute(let distribution): distribute(distribution)
     case .sizes(let log):
-      guard let logEntry else { throw .internalError("there is no mapping") }
+      guard let logEntry else { throw .internalError("no log mapping was compiled with the specification") }
       channel.send(.sizes(try logEntry.sizes(for: log)))
     case .verify(let subject, let request): try VerifyTask(mapped(subject), request).run()
     case .drive(let subject, let request): try DriveTask(target: mapped(subject), request: request).run()
@@ -53,7 +53,7 @@ struct Program {
   }
 
   func models() throws(Event.Failure) -> [(entry: SpecificationProgram.Entry, model: Model)] {
-    let all = try evaluate("the list of models fails") {
+    let all = try evaluate("evaluating the list of models failed") {
       entries.flatMap { entry in entry.models().map { (entry, $0) } }
     }.get()
     var known: Set<[String]> = []
@@ -76,7 +76,7 @@ struct Program {
     guard all.indices.contains(subject.model), all[subject.model].model.name == subject.name else {
       throw .specification(
         .evaluationError,
-        "the specification does not list the same models in every run: \"\(subject.name)\" is not there")
+        "the list of models must be the same in every run, but \"\(subject.name)\" is now missing")
     }
     return try Target(all[subject.model].model, of: all[subject.model].entry, subject, in: self)
   }
@@ -84,7 +84,7 @@ struct Program {
   /// The model that the log mapping names, or the subject's model if there is no mapping.
   private func mapped(_ subject: Request.Subject) throws(Event.Failure) -> Target {
     guard let logEntry else { return try find(subject) }
-    let model = try evaluate("the specification that \(logEntry.name) names fails", logEntry.model).get()
+    let model = try evaluate("creating the specification for the mapping \(logEntry.name) failed", logEntry.model).get()
     // Use the same size names as a check of this specification would, so that both see the same system.
     let name = model.specificationName
     let sizeNames = entries.first { $0.name == name }?.sizeNames ?? []

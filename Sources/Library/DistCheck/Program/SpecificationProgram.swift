@@ -43,8 +43,8 @@ public enum SpecificationProgram {
     func requireOwn(_ model: Model) throws(Event.Failure) {
       if owns(model) { return }
       throw .usage(
-        "\"\(model.name)\" is listed by \(name); for other sizes, list it in its own type, \(Self.path(of: model.type))"
-      )
+        "\"\(model.name)\" is listed by \(name), so its sizes cannot be changed; "
+          + "list it in the models of its own type, \(Self.path(of: model.type))")
     }
   }
 

@@ -49,7 +49,8 @@ struct Target {
       !sizes.contains { $0 == setting.name && $1 == Int(setting.text) }
     }
 
-    let result = try evaluate("its constants fail with these sizes", model: given) { () throws(ConstantError) in
+    let context = "computing its constants failed with these sizes"
+    let result = try evaluate(context, model: given) { () throws(ConstantError) in
       let resized = entry.resize?(given) ?? given
       return settings.isEmpty ? resized : try resized.setting(settings)
     }
@@ -120,7 +121,7 @@ struct Target {
       let reason =
         names.isEmpty
         ? "declares no values with Show"
-        : "shows no such value; there are \(names.map { "\"\($0)\"" }.joined(separator: ", "))"
+        : "has no Show value with this name; choose from \(names.map { "\"\($0)\"" }.joined(separator: ", "))"
       throw .usage("--show \(name): \(entry.name) \(reason)")
     }
     system.views.removeAll { !wanted.contains($0.name) }
@@ -140,16 +141,19 @@ struct Target {
       guard let end = run.end else { throw refusal("in the model \"\(model.name)\", \(run.failure)") }
       if run.endCount > 1 && !system.quantities.isEmpty {
         throw refusal(
-          "it can end in \(run.endCount) states, and quantities need one; give its steps their arguments and draws")
+          "the scenario can end in \(run.endCount) different states, but quantities need a single starting state; "
+            + "specify the arguments and random draws of its steps")
       }
       return end
     }
 
-    guard let token = ReplayToken(name) else { throw refusal("neither a scenario nor a token") }
-    guard system.accepts(token) else { throw refusal("neither a scenario nor a token of the model \"\(model.name)\"") }
+    guard let token = ReplayToken(name) else { throw refusal("this is neither a scenario name nor a replay token") }
+    guard system.accepts(token) else {
+      throw refusal("this is neither a scenario name nor a replay token for the model \"\(model.name)\"")
+    }
     var trace: Trace?
     ignoringTraps { trace = try? Trace(token.path, of: system) }
-    guard let trace else { throw refusal("the model \"\(model.name)\" cannot take all of its steps") }
+    guard let trace else { throw refusal("the model \"\(model.name)\" cannot take all the steps of this token") }
     return GuidedExecution(of: system, trace)
   }
 
@@ -183,7 +187,7 @@ struct Target {
 extension TransitionSystem {
   /// Refuses a system with draws or rates, which formulas cannot follow.
   @discardableResult func withoutChance(for use: String) throws(Event.Failure) -> Self {
-    if hasChance { throw .usage("\(use): draws and rates have no translation to formulas") }
+    if hasChance { throw .usage("\(use): random draws and rates cannot be translated into SMT formulas") }
     return self
   }
 }

@@ -194,10 +194,11 @@ struct CheckTask: ModelTask {
     if request.fewestFaults != nil && result.verdict != .inconclusive && result.stopReason != nil
       && report.expectation.isMet
     {
-      throw .specification(.inconclusive, "stopped before all smallest numbers of faults were found", model: model)
+      throw .specification(
+        .inconclusive, "the search stopped before it had found all minimal combinations of faults", model: model)
     }
     if system.lateRequests != nil && !report.expectation.isMet && expectation.withoutCounts.mismatches(result).isEmpty {
-      report.expectation.mismatches.append("expected counts are those of --keep-late-requests")
+      report.expectation.mismatches.append("the expected counts may apply only with --keep-late-requests")
     }
 
     report.declaredProperties = plain.properties.map(\.name) + plain.quantities.map(\.question.name)

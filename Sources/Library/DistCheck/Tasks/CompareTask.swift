@@ -11,8 +11,8 @@ struct CompareTask: ModelTask {
     let comparison = BuildComparison(try target.system())
     channel.send(.began(.search))
     switch request {
-    case .timed(let milliseconds): tellBlocks(comparison.explore(limit: .max, time: .milliseconds(milliseconds)))
-    case .blocks(let states): tellBlocks(comparison.explore(limit: states))
+    case .timed(let milliseconds): sendBlocks(comparison.explore(limit: .max, time: .milliseconds(milliseconds)))
+    case .blocks(let states): sendBlocks(comparison.explore(limit: states))
     case .states(let block):
       _ = comparison.explore(limit: (block + 1) * BuildComparison.blockSize) { state, hashes in
         guard state / BuildComparison.blockSize == block else { return }
@@ -30,7 +30,7 @@ struct CompareTask: ModelTask {
     }
   }
 
-  private func tellBlocks(_ outcome: BuildComparison.Outcome) {
+  private func sendBlocks(_ outcome: BuildComparison.Outcome) {
     channel.send(
       .compared(.blocks(states: outcome.states, hashes: outcome.blocks, endless: outcome.endless)))
   }

@@ -39,7 +39,8 @@ struct DriveTask: ModelTask {
           isStopped: campaign.givesUpWaiting)
       })
 
-    (report.specification, report.model) = (specification, target.program.logEntry?.name ?? model.name)
+    report.specification = specification
+    report.model = target.program.logEntry?.name ?? model.name
     channel.send(.driven(report))
   }
 
@@ -50,7 +51,7 @@ struct DriveTask: ModelTask {
     let preview = LogPreview(
       configuration: LogConfiguration(records: []), isComplete: false, context: interpreter.context
     ) { _ in }
-    let context = "\(entry.name) fails before the first line"
+    let context = "\(entry.name) failed before reading the first line"
     try evaluate(context) { try interpreter.begin(preview) }.mapError {
       Event.Failure.notASpecification("\(context): \($0)")
     }.get()

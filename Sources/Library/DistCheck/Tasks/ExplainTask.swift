@@ -53,7 +53,8 @@ struct ExplainTask: ModelTask {
         report = try explanation(of: property, in: last ?? nil, explainer)
       } else {
         let names = system.actionNames + system.properties.map { "\"\($0.name)\"" }
-        throw ExplanationError(reason: "there is none; there are \(names.joined(separator: ", "))")
+        let choices = names.joined(separator: ", ")
+        throw ExplanationError(reason: "no action or property has this name; choose from \(choices)")
       }
     } catch {
       throw .specification(.usage, "--why-not \(name): \(error.reason)", model: model)
@@ -86,10 +87,10 @@ struct ExplainTask: ModelTask {
 
   /// The last state of a token's execution, or nil if the token belongs to another system.
   private func lastState(of token: String) throws(Event.Failure) -> [UInt64]? {
-    guard let token = ReplayToken(token) else { throw .usage("--replay: \"\(token)\" is no token") }
+    guard let token = ReplayToken(token) else { throw .usage("--replay: \"\(token)\" is not a valid token") }
     do throws(ReplayFailure) { return try Checker(system).replay(token).trace.lastState } catch {
       if case .otherSystem = error { return nil }
-      throw .usage("--replay: the token does not fit this model")
+      throw .usage("--replay: the token cannot be replayed in this model")
     }
   }
 
@@ -112,12 +113,12 @@ struct ExplainTask: ModelTask {
     of property: PropertyTable, in state: [UInt64]?, _ explainer: Explainer
   ) throws(ExplanationError) -> ExplanationReport {
     guard let state else {
-      throw ExplanationError(reason: "of a property, ask at the end of an execution: add --replay TOKEN")
+      throw ExplanationError(reason: "a property can only be explained at the end of an execution; add --replay TOKEN")
     }
     let holds: (UnsafeRawPointer) -> Bool
     switch property.predicate {
     case .always(let predicate), .sometimes(let predicate), .possible(let predicate): holds = predicate
-    case .step, .temporal: throw ExplanationError(reason: "it is not about single states")
+    case .step, .temporal: throw ExplanationError(reason: "step properties and temporal properties cannot be explained")
     }
     let reason = try explainer.reason(holds, isFalseIn: state)
     return report(on: property.name, isProperty: true, reason)

@@ -24,11 +24,11 @@ struct ExploreTask: ModelTask {
     channel.beginSearch()
     // A step that does not terminate is listed as a failing step, next to the others.
     try leavingEndlessEvaluations(after: .seconds(1)) { () throws(Event.Failure) in
-      try look()
+      try reportCurrentState()
     }
   }
 
-  private func look() throws(Event.Failure) {
+  private func reportCurrentState() throws(Event.Failure) {
     var replay = try replay()
     var execution = GuidedExecution(of: system, replay.trace)
     if !request.titles.isEmpty || request.randomSteps > 0 {
@@ -40,7 +40,7 @@ struct ExploreTask: ModelTask {
     var outcome: ExplorationReport.Search?
     if let goal = try goal() {
       guard execution.isWithinConstraint else {
-        throw .usage("a search begins within the state constraint, and this state is outside: go back first")
+        throw .usage("cannot search from here, because this state is outside the state constraint; go back first")
       }
       // A condition can read any field of any process, so the search must not merge states.
       var searched = system
@@ -61,8 +61,8 @@ struct ExploreTask: ModelTask {
       case .impossible: outcome = .impossible
       case .undecided:
         if let fault {
-          let place = fault.place == "property \"\"" && request.property == nil ? "a value of Show" : fault.place
-          throw .usage("the search has ended, because \(place) fails: \(fault.fault.message)")
+          let place = fault.place == "property \"\"" && request.property == nil ? "a Show value" : fault.place
+          throw .usage("the search stopped because \(place) fails: \(fault.fault.message)")
         }
         outcome = .undecided
       }
@@ -112,7 +112,7 @@ struct ExploreTask: ModelTask {
       }
       return try replay(execution.token)
     }
-    guard let token = ReplayToken(text) else { throw .usage("\"\(text)\" is no token") }
+    guard let token = ReplayToken(text) else { throw .usage("\"\(text)\" is not a valid token") }
     return try replay(token)
   }
 
@@ -121,8 +121,8 @@ struct ExploreTask: ModelTask {
       let reason =
         switch error {
         case .otherSystem: "the execution belongs to another model, other constants, or an earlier version"
-        case .notEnabled(let step): "step \(step) of the execution is not possible any more"
-        default: "the execution is not possible any more"
+        case .notEnabled(let step): "step \(step) of the execution is no longer possible"
+        default: "the execution is no longer possible"
         }
       throw .usage(reason)
     }

@@ -22,21 +22,21 @@ struct GraphTask: ModelTask {
     guard diagram.nodes.count <= request.maxNodes else {
       let count = grouped(diagram.nodes.count)
       throw .inconclusive(
-        "\(count) different states are too many for a drawing: merge them with --by, or take a smaller model")
+        "\(count) different states are too many to draw; merge them with --by, or use a smaller model")
     }
 
     let legend = request.showsActions ? "; green: enables, red: disables" : ""
     channel.send(
-      .drawn(diagram.dot(title: "\(specification), \(model.name): \(grouped(diagram.states)) states\(legend)")))
+      .drawn(diagram.dot(title: "\(specification), \(model.name): \(counted(diagram.states, "state"))\(legend)")))
   }
 
   private func failure(_ obstacle: StateDiagram.Obstacle) -> Event.Failure {
     switch obstacle {
     case .tooManyStates:
-      .inconclusive("there are more than \(grouped(request.maxStates)) states: take a smaller model")
+      .inconclusive("the model has more than \(grouped(request.maxStates)) states; use a smaller model")
     case .stopped: .inconclusive("interrupted")
     case .noSuchField(let name, let others):
-      .usage("--by: there is no field \"\(name)\"; there are \(others.joined(separator: ", "))")
+      .usage("--by: there is no field \"\(name)\"; choose from \(others.joined(separator: ", "))")
     case .fault(let fault): .evaluation(fault, in: "the specification fails", model: model)
     }
   }

@@ -44,11 +44,13 @@ struct LogTask: ModelTask {
       if case .fault(let fault) = error { throw fault }
       throw isStopped()
         ? Event.Failure.stopped
-        : .inconclusive("--tour: the model has more than \(grouped(limit)) states, or 4 GB; choose a smaller one")
+        : .inconclusive(
+          "--tour: the model has more than \(grouped(limit)) states, or needs more than 4 GB; use a smaller model")
     }
 
     // Send lines in batches, because one event per line would take longer than the tour itself.
-    var (count, lines) = (0, [String]())
+    var count = 0
+    var lines: [String] = []
     func flush() {
       if !lines.isEmpty { channel.send(.line(lines.joined(separator: "\n"))) }
       lines = []

@@ -95,7 +95,7 @@ extension TransitionSystem {
   /// Notes on rates whose meaning may surprise.
   var rateNotes: [String] {
     actions.filter { $0.rate != nil && $0.takesMessage != nil }.map {
-      "equal messages are one instance of \($0.name), and so have its rate only once"
+      "identical messages count as one instance of \($0.name), so its rate applies to them only once"
     }
   }
 }

@@ -24,16 +24,16 @@ struct OutcomesTask: ModelTask {
       switch error {
       case .noGoals:
         throw .specification(
-          .usage, "there is no goal: a Sometimes, or an Eventually, says what to look for", model: model)
+          .usage, "there is no goal to look for; add a Sometimes or Eventually property", model: model)
       case .tooManyGoals:
         throw .usage("there are more than 64 goals; choose some with --goal")
       case .noSuchGoal(let name, let others):
         let list = others.map { "\"\($0)\"" }.joined(separator: ", ")
         throw .usage(
-          "--goal: there is no Sometimes or Eventually \"\(name)\"; "
-            + (others.isEmpty ? "there is none at all" : "there are \(list)"))
+          "--goal: there is no Sometimes or Eventually property \"\(name)\"; "
+            + (others.isEmpty ? "the model has none" : "choose from \(list)"))
       case .tooManyStates:
-        throw .inconclusive("the model has too many states for this: choose a smaller one")
+        throw .inconclusive("the model has too many states to analyse its outcomes; use a smaller model")
       case .stopped: throw .stopped
       case .fault(let fault): throw .evaluation(fault, in: "the specification fails", model: model)
       }

@@ -88,7 +88,7 @@ struct ProveTask: ModelTask {
 
   private var notes: [String] {
     model.faultBudget == .unlimited
-      ? [] : ["a proof lets faults happen any number of times; a search of this model runs \(model.faultBudget.phrase)"]
+      ? [] : ["the proof allows any number of faults, whereas a search of this model runs \(model.faultBudget.phrase)"]
   }
 
   /// The names of all properties of the specification, including those that the model does not check.
@@ -113,7 +113,7 @@ struct ProveTask: ModelTask {
     if !chosen.assumptions.isEmpty { return chosen }
     guard chosen.properties.contains(where: { $0.name == name }) else {
       let names = (system.properties.map(\.name) + system.assumptions).map { "\"\($0)\"" }.joined(separator: ", ")
-      throw .specification(.usage, "there is no property \"\(name)\"; there are \(names)", model: model)
+      throw .specification(.usage, "there is no property \"\(name)\"; choose from \(names)", model: model)
     }
     return chosen
   }
@@ -121,7 +121,7 @@ struct ProveTask: ModelTask {
   private func refuseAfterCrash() throws(Event.Failure) {
     guard SolverLibrary.hasCrashed else { return }
     throw .internalError(
-      "Z3 \(SolverLibrary.version ?? "") has crashed, so nothing is proved; DISTCHECK_Z3 can name another copy of it")
+      "Z3 \(SolverLibrary.version ?? "") crashed, so nothing is proved; set DISTCHECK_Z3 to use another copy of Z3")
   }
 
   private func proverOptions(_ system: TransitionSystem) -> Prover.Options {
@@ -167,10 +167,10 @@ struct ProveTask: ModelTask {
       property.reason = "it is false in an initial state"
     case .unanswered(let action):
       property.verdict = .unanswered
-      property.reason = "Z3 gave no answer in time, for the action \(action)"
+      property.reason = "Z3 timed out on the action \(action)"
     case .untranslatable(let reason, let line):
       property.verdict = .untranslatable
-      property.reason = "it has no translation: \(reason)\(line.map { " (line \($0))" } ?? "")"
+      property.reason = "it cannot be translated into a formula: \(reason)\(line.map { " (line \($0))" } ?? "")"
     case .fails(let state, let action, let ordinal):
       property.verdict = .notInductive
       // With whole states, the compiled code traps in a step that overflows a ghost.
@@ -184,7 +184,7 @@ struct ProveTask: ModelTask {
         property.image = system.properties.first { $0.name == result.name }?.refinement?
           .image(of: trace.lastState, after: state).map { Report.Image($0) }
         var trace = Report.Trace(trace)
-        trace.steps[0].title = "Any state in which all of them are true"
+        trace.steps[0].title = "Any state in which all the invariants are true"
         return trace
       }
       if finding.overflowsGhost { property.step = nil }
@@ -199,13 +199,15 @@ struct ProveTask: ModelTask {
     switch stop {
     case .noSolver:
       .internalError(SolverLibrary.absence)
-    case .nothingToProve: .specification(.usage, "there is nothing to prove: no Always and no Step", model: model)
+    case .nothingToProve:
+      .specification(.usage, "there is nothing to prove: the model has no Always or Step property", model: model)
     case .untranslatable(let part, let reason, let line):
-      .inconclusive("\(specification)\(line.map { ":\($0)" } ?? ""): \(part) has no translation: \(reason)")
+      .inconclusive(
+        "\(specification)\(line.map { ":\($0)" } ?? ""): \(part) cannot be translated into a formula: \(reason)")
     case .disagreement(let difference):
-      .internalError("the formulas are not what the compiled code does, so nothing is proved: \(difference)")
+      .internalError("the formulas disagree with the compiled code, so nothing is proved: \(difference)")
     case .stopped:
-      .inconclusive("\(Self.stopReason) while the specification was translated; nothing was asked yet")
+      .inconclusive("\(Self.stopReason) while translating the specification, before the first SMT query")
     }
   }
 

@@ -5,13 +5,15 @@ import DistCheckSimulation
 extension Quantity {
   mutating func estimate(from all: [Sample], depth: Int, _ isContinuous: Bool) {
     let samples = all.filter { $0.condition != .missed }
-    (runs, hasChoices) = (all.count, all.contains(where: \.hasChosen))
+    runs = all.count
+    hasChoices = all.contains(where: \.hasChosen)
     guard !samples.isEmpty else {
-      return notes = [all.isEmpty ? "no run was finished" : "no run has reached the condition"]
+      return notes = [all.isEmpty ? "no run finished" : "no run reached the condition"]
     }
 
     let unknown = samples.count { $0.outcome == .unknown || $0.condition == .unknown }
-    let (count, error) = (Double(samples.count), 1 - Self.confidence)
+    let count = Double(samples.count)
+    let error = 1 - Self.confidence
     func share(within time: Double) -> Range {
       let reached = samples.count { $0.outcome == .reached && $0.condition == .reached && $0.value <= time }
       var share = Interval(
@@ -36,23 +38,24 @@ extension Quantity {
     case .sum, .value, .longRun: estimateMean(samples, unknown: unknown, depth: depth)
     }
 
-    notes[0] += ", from \(grouped(samples.count)) runs"
+    notes[0] += ", from \(counted(samples.count, "run"))"
     if unknown > 0 {
-      notes.append("\(grouped(unknown)) runs were cut off by the state constraint, or after \(grouped(depth)) steps")
+      let subject = counted(unknown, "run was", "runs were")
+      notes.append("\(subject) cut off by the state constraint, or after \(counted(depth, "step"))")
     }
-    if hasChoices { notes.append("each choice was made with even chances; other schedulers can give other values") }
+    if hasChoices { notes.append("each choice was made uniformly at random; other schedulers can give other values") }
     if let whole = value?.whole, question.claims.contains(where: { !$0.allows(whole) }) { verdict = .violated }
   }
 
   private mutating func estimateMean(_ samples: [Sample], unknown: Int, depth: Int) {
     if samples.contains(where: { $0.outcome == .missed && $0.condition == .reached }) {
       if question.kind == .sum { value = Range(Interval(lower: .infinity, upper: .infinity, exact: "∞")) }
-      return notes.append("a run has stopped without reaching the goal, or cannot reach it any more")
+      return notes.append("a run stopped without reaching the goal, or can no longer reach it")
     }
 
     guard samples.count >= 30, unknown == 0 || question.kind == .sum && samples.allSatisfy({ $0.condition == .reached })
     else {
-      return notes.append("a mean needs 30 runs, and all have to come to their end")
+      return notes.append("estimating a mean needs at least 30 runs, and all of them must finish")
     }
 
     // The start and end of a long run bias its mean slightly, and more runs cannot make up for that.
@@ -65,9 +68,9 @@ extension Quantity {
         lower: isPositive ? max(0, lower) : unknown > 0 ? -.infinity : lower,
         upper: unknown > 0 ? .infinity : min(ceiling, upper)))
 
-    notes[0] += " by the normal law, which overlooks what is too rare for these runs"
+    notes[0] += " by the normal approximation, which can miss rare events"
     if question.kind == .longRun {
-      notes.append("a run has \(grouped(depth)) steps, which may be too few to forget the start; see --depth")
+      notes.append("each run has \(grouped(depth)) steps, which may be too few to reach a steady state; see --depth")
     }
   }
 }

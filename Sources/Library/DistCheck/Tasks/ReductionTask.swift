@@ -59,7 +59,7 @@ struct ReductionTask: ModelTask {
 
   private func reduction(of system: TransitionSystem) throws(Event.Failure) -> Reduction {
     guard let program = programCode(at: code) else {
-      throw .usage("--reduce: needs a compiled specification that can read its own file")
+      throw .usage("--reduce: the compiled specification cannot read its own file")
     }
     if let problem = SolverLibrary.problem { throw .internalError(problem) }
     let isStopped = channel.beginSearch(timeoutMilliseconds: timeoutMilliseconds)
@@ -68,9 +68,10 @@ struct ReductionTask: ModelTask {
     } catch {
       switch error {
       case .untranslatable(let part, let reason, let line):
-        throw .usage("--reduce: \(part)\(line.map { " (line \($0))" } ?? "") has no translation: \(reason)")
+        throw .usage(
+          "--reduce: \(part)\(line.map { " (line \($0))" } ?? "") cannot be translated into a formula: \(reason)")
       case .disagreement(let flaw):
-        throw .internalError("--reduce: the formulas are not what the compiled code does: \(flaw)")
+        throw .internalError("--reduce: the formulas disagree with the compiled code: \(flaw)")
       case .stopped: throw .stopped
       }
     }

@@ -12,7 +12,10 @@ struct ReductionTrial {
 
   init(_ whole: TransitionSystem) {
     system = whole
-    (system.properties, system.mayStop, system.isSymmetric) = ([], { _ in true }, false)
+    system.properties = []
+    system.mayStop = { _ in true }
+    system.isSymmetric = false
+
     let first = search(system)
     lacksRoom = first.fault?.fault.isForLackOfRoom ?? false
     if !first.isComplete { bounds.maxDepth = max(2, first.depth - 1) }

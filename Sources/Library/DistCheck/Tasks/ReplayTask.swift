@@ -16,7 +16,7 @@ struct ReplayTask: ModelTask {
 
     let system = try target.system()
     let bare = system.faultLimits == nil ? nil : try target.unlimited.system()
-    guard let token = ReplayToken(text) else { throw .usage("--replay: \"\(text)\" is no token") }
+    guard let token = ReplayToken(text) else { throw .usage("--replay: \"\(text)\" is not a valid token") }
 
     let replay: Replay
     do throws(ReplayFailure) {
@@ -35,7 +35,7 @@ struct ReplayTask: ModelTask {
         throw .usage("--replay: step \(step) of the token is not enabled")
       case .stopped: throw .inconclusive("--replay: interrupted")
       case .noLoop:
-        throw .usage("--replay: the token does not lead back to where its loop begins")
+        throw .usage("--replay: the token does not lead back to the start of its loop")
       }
     }
 

@@ -26,8 +26,11 @@ struct SampleTask: ModelTask {
     graph.explore(atMost: 300)
     graph.walk(steps: 2000)
 
-    let (reached, code) = (graph.states, NativeCode(system))
-    var (random, entries, steps) = (RandomSource(seed: 0, walk: 0), [JSON](), 0)
+    let reached = graph.states
+    let code = NativeCode(system)
+    var random = RandomSource(seed: 0, walk: 0)
+    var entries: [JSON] = []
+    var steps = 0
     while entries.count < min(60, 4 * reached.count), steps < 3000, entries.count < 8 || .now - start < .seconds(3),
       !isStopped()
     {
@@ -96,7 +99,8 @@ struct SampleTask: ModelTask {
   /// sends a report only if a property is violated.
   private func search(since start: ContinuousClock.Instant) {
     var searched = system
-    (searched.properties, searched.mayStop) = (claims.filter { !$0.isStrengthening }, { _ in true })
+    searched.properties = claims.filter { !$0.isStrengthening }
+    searched.mayStop = { _ in true }
     let bounds = Bounds(maxStates: searchSeconds > 2 ? 10_000_000 : 100_000, timeout: .seconds(searchSeconds))
     let result = Checker.search(searched, bounds, threads: nil)
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
@@ -111,7 +115,8 @@ struct SampleTask: ModelTask {
     guard let found, let trace = found.trace else { return }
     var property = ProofReport.Property(
       name: found.name, isStrengthening: false, verdict: trace.path.choices.isEmpty ? .falseInitially : .notInductive)
-    (property.isViolated, property.counterexample) = (true, Report.Trace(trace))
+    property.isViolated = true
+    property.counterexample = Report.Trace(trace)
     var report = ProofReport(
       specification: specification, model: model.name, properties: [property], idleActions: [],
       steps: trace.path.choices.count, questions: 0, seconds: (.now - start) / .seconds(1))

@@ -15,17 +15,18 @@ struct ScenarioTask: ModelTask {
     let result = leavingEndlessEvaluations(after: .seconds(60)) { ScriptRun(script, in: system).result }
     if result.holds && script.lacksChecks {
       throw .specification(
-        .inconclusive, "its steps happen, but its checks are compiled only for its own sizes", model: model)
+        .inconclusive, "the scenario's steps are possible, but its checks only work with its original sizes",
+        model: model)
     }
     if model.expectation != model.expectation.withoutCounts || !model.claims.isEmpty {
       throw .specification(
-        .inconclusive, "a scenario has no counts and no quantities; expect them of a Model", model: model)
+        .inconclusive, "a scenario cannot expect counts or quantities; use a Model for that", model: model)
     }
 
     let unchecked =
       system.quantities.map(\.question.name) + system.properties.filter { $0.kind == .possible }.map(\.name)
     if result.holds, let name = unchecked.first(where: model.checked.contains) {
-      throw .specification(.inconclusive, "a scenario cannot check \"\(name)\"; give that to a Model", model: model)
+      throw .specification(.inconclusive, "a scenario cannot check \"\(name)\"; check it in a Model", model: model)
     }
 
     let expectation = model.expectation

@@ -19,7 +19,8 @@ struct SimulateTask: ModelTask {
   func run() throws(Event.Failure) {
     if model.script != nil && target.subject.start == nil {
       throw .specification(
-        .usage, "simulate follows no scenario; check it, or begin at its end with --from", model: model)
+        .usage, "a scenario cannot be simulated; run it with distcheck check, or start from its end with --from",
+        model: model)
     }
 
     var expectation = model.expectation
@@ -68,13 +69,13 @@ struct SimulateTask: ModelTask {
 
     for quantity in report.quantities where (quantity.verdict == .violated) != (quantity.name == refuted) {
       let found = quantity.name == refuted ? "does not contradict" : "contradicts"
-      report.expectation.mismatches.append("the estimate \(found) what is claimed of \"\(quantity.name)\"")
+      report.expectation.mismatches.append("the estimate \(found) the expected value of \"\(quantity.name)\"")
     }
     if report.verdict == .inconclusive && options.checksLiveness {
       let claims = report.quantities.filter { $0.value == nil && !$0.question.claims.isEmpty }.map(\.name)
       let properties = system.properties.filter { $0.kind == .possible || $0.isTemporal && !result.checksLiveness }
       for name in claims + properties.map(\.name) {
-        report.expectation.mismatches.append("\"\(name)\" was not checked; --safety leaves it out")
+        report.expectation.mismatches.append("\"\(name)\" was not checked; add --safety to skip it")
       }
     }
 
@@ -103,11 +104,11 @@ struct SimulateTask: ModelTask {
           quantity.hasChoices = true
           quantity.runs = 0
           quantity.notes = [
-            "there is a choice between \(between); --strategy uniform makes each choice with even chances"
+            "there is a choice between \(between); --strategy uniform makes each choice at random"
           ]
         case .fault(let fault):
           throw .specification(
-            .evaluationError, "a run for \"\(quantity.name)\" fails: \(fault.message)", model: model)
+            .evaluationError, "a run that estimates \"\(quantity.name)\" failed: \(fault.message)", model: model)
         case .mixture(let rated, let plain):
           throw .specification(
             .evaluationError, "\(plain) has no rate, and is enabled together with \(rated), which has one",
@@ -125,14 +126,15 @@ extension Expectation {
   ///
   /// Finding nothing is consistent with `holds`, but does not prove it.
   func mismatches(_ result: SimulationResult) -> [String] {
+    let expected = Report.Expectation.phrase(for: outcome.description)
     let found: Outcome
     switch result.verdict {
     case .specificationError: found = .fails
     case .violated:
       let violated = result.properties.first { $0.verdict == .violated }
       found = violated?.kind == .deadlock ? .deadlocks : .violates(violated?.name ?? "")
-    case .holds, .inconclusive: return outcome == .holds ? [] : ["expected \(outcome), but no walk came by it"]
+    case .holds, .inconclusive: return outcome == .holds ? [] : ["\(expected), but no walk did"]
     }
-    return found == outcome ? [] : ["expected \(outcome), but it \(found)"]
+    return found == outcome ? [] : ["\(expected), but it \(found)"]
   }
 }

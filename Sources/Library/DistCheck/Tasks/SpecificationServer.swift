@@ -44,12 +44,12 @@ final class SpecificationServer {
   /// The response to a line, or nil if the request is a notification.
   private func answer(_ line: String) -> JSON? {
     guard let request = JSON(parsing: line) else {
-      return failure(Refusal(code: -32700, message: "it is no JSON"), .null)
+      return failure(Refusal(code: -32700, message: "the request is not valid JSON"), .null)
     }
     let id = request["id"]
     let hasID = request.members.contains { $0.key == "id" }
     guard request["jsonrpc"].string == "2.0", let method = request["method"].string else {
-      return failure(Refusal(code: -32600, message: "it is no request of JSON-RPC 2.0"), id)
+      return failure(Refusal(code: -32600, message: "this is not a JSON-RPC 2.0 request"), id)
     }
     do throws(Refusal) {
       let result = try result(of: method, request["params"])
@@ -74,7 +74,8 @@ final class SpecificationServer {
     case "state": return try summary(current())
     default:
       throw Refusal(
-        code: -32601, message: "there is no method \"\(method)\": begin, enabled, take, observe, would, explain, state")
+        code: -32601,
+        message: "there is no method \"\(method)\"; choose from begin, enabled, take, observe, would, explain, state")
     }
   }
 
@@ -93,7 +94,7 @@ final class SpecificationServer {
   }
 
   private func current() throws(Refusal) -> LogFollower {
-    guard let run else { throw Refusal(code: -32000, message: "nothing has begun: call begin") }
+    guard let run else { throw Refusal(code: -32000, message: "no run has been started; call begin first") }
     return run
   }
 
@@ -117,7 +118,7 @@ final class SpecificationServer {
         of: observation, number: follower.tracker.lineCount, text: event.description)
       throw Refusal(code: 12, message: "no behaviour fits", data: .string(explanation))
     case .tooMany, .stopped:
-      throw Refusal(code: Status.inconclusive.rawValue, message: "more states fit than can be kept")
+      throw Refusal(code: Status.inconclusive.rawValue, message: "too many states fit the events to keep them all")
     case .fails(let fault, let part):
       throw Refusal(code: Status.evaluationError.rawValue, message: "\(part): \(fault.message)")
     }
@@ -146,7 +147,7 @@ final class SpecificationServer {
       try record.read(Array(event.description.utf8), file: "params", line: 1)
     } catch { throw Refusal(code: -32602, message: error.reason) }
     do throws(LogFailure) {
-      guard let read = try follower.read(record) else { throw LogFailure.usage("the event says nothing") }
+      guard let read = try follower.read(record) else { throw LogFailure.usage("the event is empty") }
       return read.observation
     } catch {
       switch error {

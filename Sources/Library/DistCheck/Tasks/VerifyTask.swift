@@ -30,9 +30,8 @@ struct VerifyTask: ModelTask {
       ) {
         let interpreter = entry?.interpreter() ?? NativeLog(system)
         let preview = try request.log.preview(pattern: entry?.pattern(), context: interpreter.context)
-        try evaluate("\(entry?.name ?? "") fails before the first line") { try interpreter.begin(preview) }.mapError(
-          Event.Failure.reading
-        ).get()
+        let context = "\(entry?.name ?? "") failed before reading the first line"
+        try evaluate(context) { try interpreter.begin(preview) }.mapError(Event.Failure.reading).get()
         if !hasBegun { channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds) }
         hasBegun = true
         return interpreter
@@ -73,7 +72,7 @@ extension SpecificationProgram.LogEntry {
   /// The sizes that the mapping derives from a log.
   func sizes(for log: Request.Log) throws(Event.Failure) -> [Int] {
     let preview = try log.preview(pattern: pattern(), context: LogContext())
-    let sizes = try evaluate("the sizes that \(name) gives fail") { try self.sizes(preview) }.mapError(
+    let sizes = try evaluate("sizes(_:) of \(name) failed") { try self.sizes(preview) }.mapError(
       Event.Failure.reading
     ).get()
 
@@ -82,13 +81,13 @@ extension SpecificationProgram.LogEntry {
       throw .specification(
         .notASpecification,
         sizes.isEmpty
-          ? "\(name) has the sizes \(names): give them in sizes(_:), or with -D"
-          : "\(name) has the sizes \(names), and sizes(_:) gives \(sizes.count)")
+          ? "\(name) has the sizes \(names); return them from sizes(_:), or set them with -D"
+          : "\(name) has the sizes \(names), but sizes(_:) returns \(counted(sizes.count, "value"))")
     }
 
     for (sizeName, size) in zip(sizeNames, sizes) where size < 1 {
       throw .specification(
-        .notASpecification, "sizes(_:) of \(name) gives \(sizeName) = \(size); it must be at least 1")
+        .notASpecification, "sizes(_:) of \(name) returns \(sizeName) = \(size); it must be at least 1")
     }
     return sizes
   }
@@ -141,7 +140,9 @@ extension LogConfiguration {
       records.append(record)
       record = LogRecord()
     }
-    if let other = reader.otherText.first { throw LogError("it is no JSON", file: reader.name, line: other.line) }
+    if let other = reader.otherText.first {
+      throw LogError("this line is not valid JSON", file: reader.name, line: other.line)
+    }
     return records
   }
 }

@@ -72,12 +72,14 @@ extension Quantity {
   /// The value as text for a table.
   package func valueText(isBrief: Bool = false) -> String {
     guard let value else { return points.isEmpty ? "not known" : "a distribution" }
-    let (text, only) = (text(value, isBrief: isBrief), question.schedulers.count == 1 && hasChoices && !isBrief)
+    let text = self.text(value, isBrief: isBrief)
+    let only = question.schedulers.count == 1 && hasChoices && !isBrief
     if question.kind == .almostSurely && !isBrief {
       return verdict == .holds
         ? "with probability 1" : "with probability \(text)\(hasChoices ? " under some scheduler" : "")"
     }
-    return only ? "\(text), the \(question.schedulers[0].rawValue)" : text
+    guard only else { return text }
+    return "\(text), the \(question.schedulers[0] == .least ? "minimum" : "maximum")"
   }
 
   /// A clause that lists the quantity's claims if its verdict is violated or inconclusive. Otherwise it is empty.
@@ -140,8 +142,8 @@ extension [Quantity] {
       fair.isEmpty
       ? "no fairness was assumed"
       : fair.count == chosen.count
-        ? "the fairness of the actions was assumed" : "fairness was assumed only for \(fair.joined(separator: ", "))"
-    return "the values are over all schedulers; \(fairness)"
+        ? "the actions' declared fairness was assumed" : "fairness was assumed only for \(fair.joined(separator: ", "))"
+    return "the values range over all schedulers; \(fairness)"
   }
 }
 
@@ -153,7 +155,8 @@ extension Quantity.Schedule {
 
   /// `the most probable path to the goal, with probability ≈ 0.25`
   package func title(ofPath index: Int) -> String {
-    let (rank, probability) = (["", "second ", "third "][min(index, 2)], paths[index].probability)
+    let rank = ["", "second ", "third "][min(index, 2)]
+    let probability = paths[index].probability
     let chance = probability < 1e-300 ? "below 1e-300" : "≈ \(decimal(probability, digits: 4))"
     return
       "the \(rank)most probable path \(reachesGoal ? "to the goal" : "that misses the goal"), with probability \(chance)"
@@ -161,7 +164,7 @@ extension Quantity.Schedule {
 
   var decisionLines: [String] {
     decisions.flatMap { ["in \($0.state)", "  take \($0.step)"] }
-      + (omittedDecisions > 0 ? ["… and in \(grouped(omittedDecisions)) more states"] : [])
+      + (omittedDecisions > 0 ? ["… and in \(counted(omittedDecisions, "more state"))"] : [])
   }
 }
 

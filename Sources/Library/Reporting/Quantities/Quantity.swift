@@ -17,7 +17,9 @@ package struct Quantity: Equatable, Sendable {
     }
 
     package init(lower: Double, upper: Double, exact: String? = nil) {
-      (self.lower, self.upper, self.exact) = (lower, upper, exact)
+      self.lower = lower
+      self.upper = upper
+      self.exact = exact
     }
   }
 
@@ -26,8 +28,15 @@ package struct Quantity: Equatable, Sendable {
     package var least: Interval
     package var greatest: Interval
 
-    package init(least: Interval, greatest: Interval) { (self.least, self.greatest) = (least, greatest) }
-    package init(_ value: Interval) { (least, greatest) = (value, value) }
+    package init(least: Interval, greatest: Interval) {
+      self.least = least
+      self.greatest = greatest
+    }
+
+    package init(_ value: Interval) {
+      least = value
+      greatest = value
+    }
 
     /// The interval that contains the number under all schedulers.
     package var whole: Interval {
@@ -51,7 +60,10 @@ package struct Quantity: Equatable, Sendable {
     package var time: Fraction
     package var probability: Range
 
-    package init(time: Fraction, probability: Range) { (self.time, self.probability) = (time, probability) }
+    package init(time: Fraction, probability: Range) {
+      self.time = time
+      self.probability = probability
+    }
   }
 
   /// The decisions of a scheduler, and its most probable paths.
@@ -60,14 +72,20 @@ package struct Quantity: Equatable, Sendable {
       package var state: String
       package var step: String
 
-      package init(state: String, step: String) { (self.state, self.step) = (state, step) }
+      package init(state: String, step: String) {
+        self.state = state
+        self.step = step
+      }
     }
 
     package struct Path: Equatable, Sendable {
       package var probability: Double
       package var trace: Report.Trace
 
-      package init(probability: Double, trace: Report.Trace) { (self.probability, self.trace) = (probability, trace) }
+      package init(probability: Double, trace: Report.Trace) {
+        self.probability = probability
+        self.trace = trace
+      }
     }
 
     /// Nil if there is no choice to make, or if the paths may belong to different schedulers.
@@ -81,7 +99,8 @@ package struct Quantity: Equatable, Sendable {
     package var paths: [Path] = []
 
     package init(scheduler: Question.Scheduler?, reachesGoal: Bool) {
-      (self.scheduler, self.reachesGoal) = (scheduler, reachesGoal)
+      self.scheduler = scheduler
+      self.reachesGoal = reachesGoal
     }
   }
 
@@ -90,8 +109,10 @@ package struct Quantity: Equatable, Sendable {
   package var verdict = CheckResult.Property.Verdict.leftOut
   package var value: Range?
   package var points: [Point] = []
-  /// Whether the model has choices, and whether only fair schedulers count.
-  package var (hasChoices, assumesFairness) = (false, false)
+  /// Whether the model has nondeterministic choices.
+  package var hasChoices = false
+  /// Whether only fair schedulers count.
+  package var assumesFairness = false
   /// For an estimate, the number of runs. The value is then a confidence interval.
   package var runs: Int?
   /// Explanations of why the value is infinite, imprecise or unknown.
@@ -113,11 +134,15 @@ package struct MarkovSummary: Equatable, Sendable {
   package var isContinuous: Bool
   /// Why states were left unexplored.
   package var stopReason: StopReason?
-  package var (choices, branches) = (0, 0)
+  package var choices = 0
+  package var branches = 0
   /// The time spent on exploring and solving the model.
   package var seconds: Double
 
   package init(states: Int, isContinuous: Bool, stopReason: StopReason?, seconds: Double) {
-    (self.states, self.isContinuous, self.stopReason, self.seconds) = (states, isContinuous, stopReason, seconds)
+    self.states = states
+    self.isContinuous = isContinuous
+    self.stopReason = stopReason
+    self.seconds = seconds
   }
 }

@@ -14,16 +14,17 @@ extension Report {
     if answers.contains(where: { $0.verdict == .violated }) {
       verdict = .violated
     } else if verdict == .holds, answers.contains(where: { $0.verdict == .inconclusive }) {
-      (verdict, stopReason) = (.inconclusive, reason)
+      verdict = .inconclusive
+      stopReason = reason
     }
     for quantity in answers where quantity.verdict != (isExpected(quantity) ? .violated : .holds) {
       let found =
         switch quantity.verdict {
         case .violated: "it violates \"\(quantity.name)\""
-        case .holds: "that holds"
+        case .holds: "\"\(quantity.name)\" holds"
         case .inconclusive, .leftOut: "\"\(quantity.name)\" is undecided"
         }
-      expectation.mismatches.append("expected \(expectation.outcome), but \(found)")
+      expectation.mismatches.append("\(expectation.phrase), but \(found)")
     }
   }
 
@@ -33,6 +34,6 @@ extension Report {
   package var chanceNotes: [String] {
     let saysMore = !properties.allSatisfy { $0.kind == .deadlock && $0.verdict != .violated }
     return facts.hasChance && scenario == nil && saysMore
-      ? ["safety and liveness treat a draw as a choice, and ignore how likely it is"] : []
+      ? ["safety and liveness checks treat a random draw as a choice, and ignore its probability"] : []
   }
 }

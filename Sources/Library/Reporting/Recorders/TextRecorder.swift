@@ -88,7 +88,7 @@ public final class TextRecorder: Recorder {
     guard options.countsModels && passed + failed + counts.open + nightly + counts.onlyProved > 1 else { return }
 
     var line = "models: \(passed) passed, \(failed) failed"
-    if counts.open > 0 { line += ", \(counts.open) open" }
+    if counts.open > 0 { line += ", \(counts.open) inconclusive" }
     if nightly > 0 { line += style.dim("; \(nightly) skipped without --nightly") }
     if counts.onlyProved > 0 { line += style.dim("; \(counts.onlyProved) only for distcheck prove") }
 
