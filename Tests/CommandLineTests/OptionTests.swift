@@ -70,6 +70,72 @@ import Testing
     #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
   }
 
+  @Test(arguments: [
+    ("a.swift --no-self-check --self-check", "--self-check and --no-self-check exclude each other"),
+    ("a.swift --no-self-check --list", "--list and --no-self-check exclude each other"),
+    ("a.swift --no-self-check --replay x", "--replay and --no-self-check exclude each other"),
+    ("a.swift --show leader --list", "--list and --show exclude each other"),
+    ("a.swift --continue", "--continue needs --checkpoint"),
+    ("a.swift --checkpoint-every 1s", "--checkpoint-every needs --checkpoint"),
+    ("a.swift --checkpoint c --checkpoint-every often", "--checkpoint-every often: write a time such as 30s or 5m"),
+    ("a.swift a.swift --checkpoint c", "--checkpoint needs a single specification"),
+    (
+      "a.swift --lossy bitstate --checkpoint c",
+      "--lossy and --checkpoint exclude each other: a lossy search keeps only hashes of states"
+    ),
+    ("resume", "Missing expected argument '<folder>'"),
+    ("prove a.swift --model a --model b", "--model: is given twice"),
+    ("log a.swift --length 0", "--length 0: must be at least 1"),
+    ("log a.swift --tour --mutate", "--tour and --mutate exclude each other"),
+    ("log a.swift --tour --seed 1", "--tour has nothing random: leave out --seed"),
+    ("log a.swift --max-states 5", "--max-states is for --tour"),
+    ("simulate", "Missing expected argument '<path>'"),
+  ])
+  func refusedByACommand(line: String, message: String) throws {
+    #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
+  }
+
+  @Test(arguments: [
+    ("--walks 0", "--walks 0: must be at least 1"),
+    ("--depth 0", "--depth 0: must be at least 1"),
+    ("--depth 100001", "--depth 100001: must be at most 100,000"),
+    ("--threads 0", "--threads 0: must be at least 1"),
+    ("--threads 257", "--threads 257: must be at most 256"),
+    ("--seed=-1", "--seed -1: must be at least 0"),
+    ("--seed x", "The value 'x' is invalid for '--seed <seed>'"),
+    ("--timeout soon", "--timeout soon: write a time such as 90, 90s, 5m or 2h"),
+    ("--minimize", "--minimize compares shortest counterexamples, and random walks do not find those"),
+    ("--change-points 3", "--change-points is for --strategy pct"),
+    ("--strategy pct --change-points=-1", "--change-points -1: must be at least 0"),
+    ("--strategy pct --change-points 1001", "--change-points 1001: must be at most 1,000"),
+    ("--json --statistics", "--json has the statistics already: leave out --statistics"),
+    ("--json --full", "--json shows whole states already: leave out --full"),
+  ])
+  func refusedSimulation(options: String, message: String) throws {
+    #expect(try refusal(of: "simulate a.swift \(options)") == "\(message) (see distcheck --help)")
+  }
+
+  @Test func unknownSimulationStrategy() throws {
+    let message = try refusal(of: "simulate a.swift --strategy luck")
+    #expect(message.contains("The value 'luck' is invalid for '--strategy <strategy>'"))
+  }
+
+  @Test(arguments: ["much", "16", "0M", "-1G", "15M", "9999999T", "1.5", "M"])
+  func refusedMemory(size: String) throws {
+    let message = try refusal(of: "a.swift --memory=\(size)")
+    #expect(message == "--memory \(size): write an amount such as 512M or 4G, at least 16M (see distcheck --help)")
+  }
+
+  @Test(arguments: ["16M", "16m", "16MB", "16MiB", "16384K", "0.5G"])
+  func acceptedMemory(size: String) throws {
+    #expect(try Command.parsed(["a.swift", "--memory", size]) is CheckCommand)
+  }
+
+  @Test(arguments: ["0/2", "3/2", "1", "a/b", "1/2/3"])
+  func refusedShard(shard: String) throws {
+    #expect(try refusal(of: "a.swift --shard \(shard)").hasPrefix("--shard \(shard): "))
+  }
+
   @Test func everyOptionThatTakesAListCanBeRepeated() throws {
     let commands = try #require(JSON(parsing: Command._dumpHelp()))["command"]["subcommands"].array
     let options = commands.flatMap { $0["arguments"].array }.filter { $0["isRepeating"] == true }

@@ -30,14 +30,12 @@
 // options: --model formula
 // row: An assumption that is false
 // options: --model assumption
-// row: Initial states, actions, properties, assumptions or constants whose code fails
-// options: --model failing
 
 import DistCheck
 
 enum Declared: Enumeration {
   case nothing, initial, actions, names, symmetric, unknown, parameter, instances, strengths, scopes, types, formula
-  case assumption, failing, action, arguments, part
+  case assumption, action, arguments, part
 }
 
 struct Declarations: Specification {
@@ -52,7 +50,6 @@ struct Declarations: Specification {
   }
 
   var initial: Initial<State> {
-    if wrong == .failing { State(isOn: wrong.ordinal + Int.max > 0) }
     if wrong != .initial { State() }
   }
 

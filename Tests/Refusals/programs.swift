@@ -127,7 +127,10 @@ struct Abstractions: Specification {
   }
 
   var actions: Actions<State> {
-    Action("Switch") { s in (s.isOn, s.history) = (true, true) }
+    Action("Switch") { s in
+      s.isOn = true
+      s.history = true
+    }
     Action("Use") { s in
       s.isOn
     } then: { s in

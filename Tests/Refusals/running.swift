@@ -24,6 +24,10 @@
 // options: --model symmetric
 // row: `--symmetry`, where nothing is declared `interchangeable`
 // options: --model plain --symmetry
+// row: Initial states, actions, properties, assumptions or constants whose code fails
+// options: --model failing
+// row: A `count` of a finite type that fails
+// options: --model count
 
 import DistCheck
 
@@ -97,4 +101,34 @@ struct Plain: Specification {
     }
   }
   static var models: Models { Model("plain", Plain()) }
+}
+
+struct Failing: Specification {
+  var step = 1
+  struct State: BitwiseCopyable { var isOn = false }
+  var initial: Initial<State> { State(isOn: step + Int.max > 0) }
+  var actions: Actions<State> {
+    Action("Stay") { s in
+      true
+    } then: { s in
+    }
+  }
+  static var models: Models { Model("failing", Failing()) }
+}
+
+struct Uncounted: Specification {
+  struct Part: Finite {
+    static var count: Int { Array(repeating: 2, count: 1)[Int(CommandLine.argc)] }
+    init(ordinal: Int) {}
+    var ordinal: Int { 0 }
+  }
+  struct State: BitwiseCopyable { var parts = Subset<Part>() }
+  var initial: Initial<State> { State() }
+  var actions: Actions<State> {
+    Action("Stay") { s in
+      true
+    } then: { s in
+    }
+  }
+  static var models: Models { Model("count", Uncounted()) }
 }

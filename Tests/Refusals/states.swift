@@ -16,8 +16,6 @@
 // options: --model subset
 // row: Sets of sets of more than 20 elements
 // options: --model sets
-// row: A `count` of a finite type that fails
-// options: --model count
 
 import DistCheck
 
@@ -85,15 +83,4 @@ struct Nested: Specification {
   struct State: BitwiseCopyable { var sets = Subset<Subset<Bounded<0, 30>>>() }
   var initial: Initial<State> { State() }
   static var models: Models { Model("sets", Nested()) }
-}
-
-struct Uncounted: Specification {
-  struct Part: Finite {
-    static var count: Int { Array(repeating: 2, count: 1)[Int(CommandLine.argc)] }
-    init(ordinal: Int) {}
-    var ordinal: Int { 0 }
-  }
-  struct State: BitwiseCopyable { var parts = Subset<Part>() }
-  var initial: Initial<State> { State() }
-  static var models: Models { Model("count", Uncounted()) }
 }

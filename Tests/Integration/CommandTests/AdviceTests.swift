@@ -14,7 +14,9 @@ import Testing
     var advice: String
 
     init(_ place: Place, _ text: String, _ advice: String) {
-      (self.place, self.text, self.advice) = (place, text, advice)
+      self.place = place
+      self.text = text
+      self.advice = advice
     }
   }
 

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// What takes memory each time it is evaluated is said, with its line; what does not, is not.
-@Suite(.timed, .needs(.linux)) struct AllocationTests {
+@Suite(.timed, .serialized, .needs(.linux)) struct AllocationTests {
   static let counters = Fixture(
     name: "counters.swift",
     source: """
@@ -37,12 +37,34 @@ import Testing
 
         static var models: Models { Model("three", Counters()).expects(.holds, distinctStates: 27) }
       }
+
+      struct Pair: Specification {
+        typealias Node = ID<Nodes, 2>
+        struct State: Variables { var isDown = false }
+        var actions: Actions<State> {
+          Action("Fail", for: Node.self) { s, _ in s.isDown = true }
+            .rate(for: Node.self) { _, n in Fraction(n.index + 1) }
+        }
+        var properties: Properties<State> { Expected("life", of: .time) { s in s.isDown } }
+        static var models: Models { Model("pair", Pair()).expects("life", is: 1 / 3) }
+      }
       """)
 
-  @Test func whatAllocatesIsSaid() async throws {
+  private func check(model: String) async throws -> Outcome {
     let workspace = try Workspace()
     try workspace.write(Self.counters.name, Self.counters.source)
-    let outcome = try await workspace.run(Self.counters.name, environment: Workspace.optimized)
+    return try await workspace.run(
+      Self.counters.name, "--model", model, "--no-self-check", environment: Workspace.optimized)
+  }
+
+  /// Of two nodes that fail at the rates 1 and 2, the first fails after 1/3.
+  @Test func aRateForAParameterAllocatesNothing() async throws {
+    let outcome = try await check(model: "pair")
+    #expect(outcome.code == 0 && !outcome.output.contains("allocates"), "\(outcome)")
+  }
+
+  @Test func whatAllocatesIsSaid() async throws {
+    let outcome = try await check(model: "three")
     #expect(outcome.code == 0)
     let remarks = outcome.output.split(separator: "\n").filter { $0.contains("allocates") }
     #expect(

@@ -113,7 +113,6 @@ import Testing
 
   /// `initial`, the models and assumptions have no more time than the search.
   @Test(
-    .needs(.slow),
     arguments: [
       ("models", "the list of models was being computed"),
       ("initial", "good: stopped while assumptions and initial states were being computed"),

@@ -1,4 +1,3 @@
-import DistCheckReporting
 import Foundation
 import TestSupport
 import Testing

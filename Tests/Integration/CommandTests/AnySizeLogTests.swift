@@ -3,7 +3,7 @@ import Testing
 
 /// Logs, ranges, ghosts, protocols and messages in `prove --any-size`. A variant is false only from size 4 on, where
 /// formulas and code are not compared.
-@Suite(.timed, .needs(.z3)) struct AnySizeLogTests {
+@Suite(.timed, .serialized, .needs(.z3)) struct AnySizeLogTests {
   private static let source = #"""
     import DistCheck
     protocol Lattice { associatedtype Size; var size: Size { get }; func join(_ other: Self) -> Self }

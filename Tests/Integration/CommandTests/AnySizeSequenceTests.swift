@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Functions of sequences, faults and computed names in `prove --any-size`.
-@Suite(.timed, .needs(.z3)) struct AnySizeSequenceTests {
+@Suite(.timed, .serialized, .needs(.z3)) struct AnySizeSequenceTests {
   private static let source = #"""
     import DistCheck
     struct Terms<let nodes: Int>: Specification {

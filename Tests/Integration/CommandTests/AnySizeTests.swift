@@ -1,10 +1,9 @@
-import DistCheckReporting
 import Foundation
 import TestSupport
 import Testing
 
 /// `prove --any-size`. `Tests/Scripts/Comparisons/any-size` compares it with the search on random protocols.
-@Suite(.timed, .needs(.z3)) struct AnySizeTests {
+@Suite(.timed, .serialized, .needs(.z3)) struct AnySizeTests {
   /// Each node votes once. One file has all variants, so that each size is compiled once.
   private static let source = """
     import DistCheck

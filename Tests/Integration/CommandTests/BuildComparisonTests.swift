@@ -171,42 +171,32 @@ import Testing
     ]
   }
 
-  @Test func unoptimizedBuildFails() async throws {
+  /// A verdict needs the unoptimised build until the builds have been found to agree, and never after that.
+  @Test func theUnoptimizedBuildIsNeededOnce() async throws {
     let workspace = try Workspace()
-    let outcome = try await run(unoptimized: "echo 'Stack dump:' >&2; kill -ABRT $$", in: workspace, "")
+    let broken = try workspace.write("broken", "")
+    let script = "if [ -e '\(broken.path)' ]; then echo 'Stack dump:' >&2; kill -ABRT $$; fi"
+
+    let outcome = try await run(unoptimized: script, in: workspace, "")
     #expect(outcome.code == 70)
     #expect(outcome.output.contains("counter: holds\n"))
     #expect(
       outcome.errors.contains(
         /^distcheck: counter.swift: the Swift compiler failed on it \(signal 6\); what it said is in .*compiler-\w+.txt\ndistcheck: so verdicts were not compared .*\n$/
       ))
-    #expect(try await run(unoptimized: "exit 1", in: workspace, "--no-self-check").code == 0)
-  }
+    #expect(try await run(unoptimized: script, in: workspace, "--no-self-check").code == 0)
 
-  /// Once they are found to agree, builds are not compared again, and the unoptimised one is not needed any more.
-  @Test func comparedOnce() async throws {
-    let workspace = try Workspace()
-    let script = "if [ -e '\(workspace.folder.path)/broken' ]; then exit 1; fi"
+    try FileManager.default.removeItem(at: broken)
     #expect(try await run(unoptimized: script, in: workspace, "").code == 0)
-    let entries = workspace.entries()
+    let entries = workspace.entries().filter { !$0.hasPrefix("compiler-") }
     #expect(entries.count == 2)
     #expect(entries.flatMap { workspace.names(in: "cache/\($0)") }.count { $0.hasPrefix("compared-") } == 1)
+
     for entry in entries where !workspace.names(in: "cache/\(entry)").contains(where: { $0.hasPrefix("compared-") }) {
       try FileManager.default.removeItem(at: workspace.folder.appending(path: "cache/\(entry)"))
     }
     try workspace.write("broken", "")
     #expect(
       try await workspace.shell("exec \"$distcheck\" counter.swift", environment: environment(workspace)).code == 0)
-  }
-
-  @Test(arguments: [
-    ("--self-check", "--self-check and --no-self-check exclude each other"),
-    ("--list", "--list and --no-self-check exclude each other"),
-    ("--replay x", "--replay and --no-self-check exclude each other"),
-  ])
-  func refused(options: String, message: String) async throws {
-    let outcome = try await Library.workspace.shell("exec \"$distcheck\" counter.swift --no-self-check \(options)")
-    #expect(outcome.code == 64)
-    #expect(outcome.errors == "distcheck: \(message) (see distcheck --help)\n")
   }
 }

@@ -1,4 +1,3 @@
-import DistCheckDriver
 import Foundation
 import TestSupport
 import Testing
@@ -51,6 +50,12 @@ import Testing
   @Test func eviction() async throws {
     expectHolds(try await run())
     let real = try entry()
+
+    // Nobody else may even look into the folders that distcheck has made.
+    for path in [cache, "\(cache)/\(real)"] {
+      #expect(try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int == 0o700)
+    }
+
     let manifest = try String(contentsOfFile: "\(cache)/\(real)/manifest", encoding: .utf8)
     let inputs = manifest.split(separator: "\n", maxSplits: 2, omittingEmptySubsequences: false)[2]
     var old: [String] = []
@@ -102,14 +107,6 @@ import Testing
     #expect(outcome.errors.contains("belongs to user 12345 and has mode 700, so others "))
   }
 
-  /// Made by distcheck, nobody else may even look into it.
-  @Test func mode() async throws {
-    expectHolds(try await run())
-    for path in [cache, "\(cache)/\(workspace.entries()[0])"] {
-      #expect(try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int == 0o700)
-    }
-  }
-
   /// Where it cannot be, a temporary folder takes its place, and is gone afterwards.
   @Test(arguments: Scale.first(1, of: ["/proc/distcheck", "/dev/null", "a file", "a\nb"]))
   func temporary(place: String) async throws {
@@ -150,9 +147,13 @@ import Testing
 
   /// From an empty cache, and with a cache whose only entry is damaged.
   @Test func tenAtOnce() async throws {
-    // The optimised program needs nothing else from the cache.
-    let environment = environment + Workspace.optimized
-    expectHolds(try await workspace.run("counter.swift", "--no-self-check", environment: environment))
+    // With no linker next to the compiler, a program needs no shared library from the cache.
+    let real = try await workspace.shell("command -v swiftc").output.dropLast()
+    try workspace.write("bin/swiftc", "#!/bin/sh\nexec '\(real)' \"$@\"\n", isExecutable: true)
+    let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
+    let wrapped: [String: String?] = environment + ["PATH": "\(workspace.folder.path)/bin:\(path)"]
+
+    expectHolds(try await workspace.run("counter.swift", "--no-self-check", environment: wrapped))
     let entry = workspace.entries()[0]
     try FileManager.default.copyItem(
       atPath: "\(cache)/\(entry)/program", toPath: workspace.folder.appending(path: "prebuilt").path)
@@ -161,13 +162,13 @@ import Testing
       "bin/swiftc",
       """
       #!/bin/sh
-      [ "$1" = --version ] && exec echo '\(CompilerTrial.testedVersions[0])'
+      [ "$1" = --version ] && exec '\(real)' --version
       while [ $# -gt 0 ]; do [ "$1" = -o ] && output="$2"; shift; done
       touch arrived.$$
       until [ "$(ls arrived.* | wc -l)" -ge 10 ]; do sleep 0.05; done
       cp '\(workspace.folder.path)/prebuilt' "$output"
       """, isExecutable: true)
-    let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
+
     for round in Scale.first(1, of: 0..<6) {
       if round % 2 == 0 { try FileManager.default.removeItem(atPath: cache) }
       if round % 2 == 1 {
@@ -184,7 +185,7 @@ import Testing
         cat out.* | grep -v holds | grep distcheck:
         exit 0
         """,
-        environment: environment + ["PATH": "\(workspace.folder.appending(path: "bin").path):\(path)"])
+        environment: wrapped)
       #expect(outcome.output == "100\n")
       #expect(workspace.entries().count == 1)
     }

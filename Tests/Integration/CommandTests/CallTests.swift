@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Methods, handlers, stores and the control flow of programs. The random programs compare their counts.
-@Suite(.timed) struct CallTests {
+@Suite(.timed, .serialized) struct CallTests {
   let workspace = try! Workspace()
 
   private func path(_ name: String) -> String { Checkout.root.appending(path: name + ".swift").path }

@@ -1,4 +1,3 @@
-import DistCheckReporting
 import Foundation
 import TestSupport
 import Testing
@@ -91,7 +90,8 @@ import Testing
   @Test func whatIsCutOffWidensTheInterval() async throws {
     let cut = try await quantities("-D", "shape=cycle", "-D", "limit=2")[0]
     #expect(cut["goal"]?["lower"].number == 0.25 && cut["goal"]?["upper"].number == 1 && cut["goal"]?["exact"] == .null)
-    #expect(cut["goal"]?["notes"].description.contains("state constraint") == true)
+    let notes = String(describing: cut["goal"]?["notes"] ?? JSON.null)
+    #expect(notes.contains("state constraint"))
     #expect(cut["share"]?["lower"].number == 0.125 && cut["share"]?["upper"].number == 0.875)
     let stopped = try await run("chance.swift", "--model", "slow", "--max-states", "20")
     #expect(stopped.code == 20 && stopped.output.contains("[0, 1]") && stopped.output.contains("the interval so far"))
@@ -154,11 +154,5 @@ import Testing
     #expect(contains(cycling["away"], 0.75, within: 0.16) && contains(cycling["cost"], 2, within: 0.01))
     let choosing = try await run(["simulate", "chance.swift", "-D", "shape=three"] + options)
     #expect(choosing.output.contains("there is a choice between x and y(1)"), "\(choosing.output)")
-  }
-
-  @Test func decimalsAreRoundedOutward() {
-    #expect([decimal(0.1, .down), decimal(0.1, .up), decimal(0.1)] == ["0.09999999", "0.1000001", "0.1"])
-    #expect([decimal(1, .up), decimal(-2 / 3, .down), decimal(999.99999, .up)] == ["1", "-0.6666667", "1000"])
-    #expect([decimal(4.48205879e-8), decimal(1.9e30), decimal(1234567.89)] == ["4.482059e-8", "1.9e30", "1234568"])
   }
 }

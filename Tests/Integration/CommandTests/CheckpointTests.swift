@@ -317,27 +317,10 @@ import Testing
   @Test(arguments: [
     ("resume empty", 64, "empty: there is no checkpoint here"),
     ("resume missing", 64, "missing: there is no checkpoint here"),
-    ("resume", 64, "Missing expected argument '<folder>' (see distcheck --help)"),
     ("../long.swift --checkpoint saved", 64, "--checkpoint: ../long.swift has 6 models; name one with --model"),
     (
       "../long.swift --model narrow -D limit=3...4 --checkpoint saved", 64,
       "--checkpoint and a sweep exclude each other"
-    ),
-    (
-      "../long.swift ../long.swift --checkpoint saved", 64,
-      "--checkpoint needs a single specification (see distcheck --help)"
-    ),
-    (
-      "../long.swift --model narrow --lossy bitstate --checkpoint saved", 64,
-      "--lossy and --checkpoint exclude each other: a lossy search keeps only hashes of states (see distcheck --help)"
-    ),
-    (
-      "../long.swift --model narrow --checkpoint-every 1s", 64,
-      "--checkpoint-every needs --checkpoint (see distcheck --help)"
-    ),
-    (
-      "../long.swift --model narrow --checkpoint saved --checkpoint-every often", 64,
-      "--checkpoint-every often: write a time such as 30s or 5m (see distcheck --help)"
     ),
     ("../long.swift --model narrow --checkpoint ../long.swift", 70, "../long.swift: is no folder"),
     ("../long.swift --model narrow --spill ../long.swift/disk", 70, "../long.swift/disk: Not a directory"),

@@ -12,26 +12,30 @@ import Testing
     return try String(contentsOf: folder.appending(path: name), encoding: .utf8)
   }
 
-  @Test(
-    .needs(.slow),
-    arguments: [
-      // Values without information, of which the optimiser of Swift 6.3 gives undefined addresses.
-      ("without-information.swift", 5),
-      // Large enums that change their case in place.
-      ("left-over.swift", 3),
-      // Slots beyond the end of a list.
-      ("truncation.swift", 2),
-      // Fairness of several actions together.
-      ("fairness-groups.swift", 2),
-      ("fair-part.swift", 8),
-      // Crash the optimiser of Swift 6.3 unless it is told to leave arguments whole.
-      ("maps.swift", 28),
-      // The optimiser of Swift 6.3 loses writes of them: other counts.
-      ("inline-arrays.swift", 36),
-    ])
-  func shapesAreCheckedRightly(name: String, models: Int) async throws {
-    try workspace.write(name, try shapes(name))
-    let outcome = try await workspace.run(name, "--no-self-check", environment: Workspace.optimized)
+  /// The small files are joined, so that they share an optimised build.
+  @Test(arguments: [
+    // Values without information, of which the optimiser of Swift 6.3 gives undefined addresses; large enums that
+    // change their case in place; and slots beyond the end of a list.
+    (["without-information.swift", "left-over.swift", "truncation.swift"], 5 + 3 + 2),
+    // Crash the optimiser of Swift 6.3 unless it is told to leave arguments whole.
+    (["maps.swift"], 28),
+    // The optimiser of Swift 6.3 loses writes of them: other counts.
+    (["inline-arrays.swift"], 36),
+  ] as [([String], Int)])
+  func shapesAreCheckedRightly(names: [String], models: Int) async throws {
+    try await check(names, models: models, environment: Workspace.optimized)
+  }
+
+  /// Fairness of several actions together, and of a part of an action. The optimiser plays no part in these.
+  @Test func fairnessIsCheckedRightly() async throws {
+    try await check(["fairness-groups.swift", "fair-part.swift"], models: 2 + 8, environment: [:])
+  }
+
+  private func check(_ names: [String], models: Int, environment: [String: String?]) async throws {
+    let name = names[0]
+    try workspace.write(name, try names.map(shapes).joined())
+
+    let outcome = try await workspace.run(name, "--no-self-check", environment: environment)
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.hasPrefix("\(name): \(models) models, all as expected"))

@@ -82,15 +82,6 @@ import Testing
     #expect(outcome.output.contains(": deadlock\n"))
   }
 
-  @Test func sweepInJSON() async throws {
-    let outcome = try await Library.run(.constants, "-D", "limit=1...4", "--json")
-    #expect(outcome.code == 0)
-    let reports = try outcome.output.split(separator: "\n").map {
-      try JSONSerialization.jsonObject(with: Data($0.utf8)) as? [String: Any]
-    }
-    #expect(reports.map { ($0?["constants"] as? [String: Any])?["limit"] as? Int } == [1, 2, 3, 4])
-  }
-
   @Test func sweepWithViolations() async throws {
     let outcome = try await Library.run(.verdicts, "-D", "always=3...4")
     #expect(outcome.code == 12)
@@ -268,7 +259,7 @@ import Testing
 
       struct Failing: Specification {
         struct Part: Finite {
-          static var count: Int { Int.max + Int(CommandLine.argc) }
+          static var count: Int { fatalError("no count") }
           init(ordinal: Int) {}
           var ordinal: Int { 0 }
         }
@@ -280,17 +271,17 @@ import Testing
       }
 
       """)
-    let list = try await workspace.run("failing.swift", "--list", environment: Workspace.optimized)
+    let list = try await workspace.run("failing.swift", "--list")
     #expect(list.code == 75)
     #expect(list.output == "failing.swift\n  failing: holds\n")
     #expect(
       list.errors
-        == "distcheck: failing.swift:5: model \"failing\": its constants cannot be shown: arithmetic overflow\n")
-    let check = try await workspace.run("failing.swift", environment: Workspace.optimized)
+        == "distcheck: failing.swift:5: model \"failing\": its constants cannot be shown: fatal error: no count\n")
+    let check = try await workspace.run("failing.swift")
     #expect(check.code == 75)
     #expect(
       check.errors
         == "distcheck: failing.swift:5: model \"failing\": the specification fails before its first step: "
-        + "arithmetic overflow\n")
+        + "fatal error: no count\n")
   }
 }

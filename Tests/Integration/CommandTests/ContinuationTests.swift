@@ -63,11 +63,6 @@ import Testing
     #expect(outcome.code == 70 && outcome.errors.contains("no further: the memory is full"), "\(outcome.errors)")
   }
 
-  @Test func needsAFolder() async throws {
-    let outcome = try await workspace.search("../long.swift --continue")
-    #expect(outcome.code == 64 && outcome.errors.contains("--continue needs --checkpoint"))
-  }
-
   /// actionlint does not look into the steps of an action, so they are made those of a workflow.
   @Test(.needs(.tool("actionlint", isMandatoryInCI: true), .python(module: "yaml")))
   func workflowsAreValid() async throws {

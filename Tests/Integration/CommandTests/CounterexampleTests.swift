@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What a counterexample shows, what it leaves out, and by which names.
-@Suite(.timed) struct CounterexampleTests {
+@Suite(.timed, .serialized) struct CounterexampleTests {
   private static let source = """
     import DistCheck
 

@@ -32,9 +32,8 @@ import Testing
   }
 
   @Test func allModelsOfAFileHaveTheReportsOfOneMachine() async throws {
-    let (alone, together) = (
-      try await shell("\"$distcheck\" verdicts.swift --verbose"), try await shell("ranks 3 verdicts.swift")
-    )
+    let alone = try await shell("\"$distcheck\" verdicts.swift --verbose")
+    let together = try await shell("ranks 3 verdicts.swift")
     #expect(together.output.contains(" on 3 ranks\n"))
     #expect(together.stableOutput.replacing(" on 3 ranks", with: "") == alone.stableOutput)
     #expect(together.errors == alone.errors)
@@ -67,7 +66,8 @@ import Testing
     func reports(_ command: String) async throws -> [[String: Any]] {
       try await shell("\(command) verdicts.swift --json").output.split(separator: "\n").map(json)
     }
-    let (alone, together) = (try await reports("\"$distcheck\""), try await reports("ranks 3"))
+    let alone = try await reports("\"$distcheck\"")
+    let together = try await reports("ranks 3")
     #expect(alone.count > 2 && alone.count == together.count)
     let costs = ["seconds", "peakMemoryBytes", "searchMemoryBytes", "threads", "ranks", "contention"]
     for (one, many) in zip(alone, together) {
@@ -160,9 +160,8 @@ import Testing
         }
       }
       """)
-    let (alone, together) = (
-      try await shell("\"$distcheck\" shop.swift --verbose"), try await shell("ranks 2 shop.swift")
-    )
+    let alone = try await shell("\"$distcheck\" shop.swift --verbose")
+    let together = try await shell("ranks 2 shop.swift")
     #expect(alone.output.ranges(of: "--replay").count == 2, "\(alone.errors)")
     #expect(together.stableOutput.replacing(" on 2 ranks", with: "") == alone.stableOutput)
   }

@@ -1,4 +1,3 @@
-import DistCheckReporting
 import Foundation
 import TestSupport
 import Testing
@@ -34,7 +33,7 @@ import Testing
   ) {
     let outcome = try await workspace.shell(
       #""$distcheck" drive "$spec" --json \#(options) -- python3 lock.py "$change""#,
-      environment: ["spec": specification, "change": change])
+      environment: ["spec": specification, "change": change], mostlyWaits: change.contains("time.sleep"))
     try await expectNoProcess()
     return (outcome.code, JSON(parsing: outcome.output) ?? .string(outcome.errors))
   }

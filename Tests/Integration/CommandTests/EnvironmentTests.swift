@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Faults, from the command line to the report.
-@Suite(.timed) struct EnvironmentTests {
+@Suite(.timed, .serialized) struct EnvironmentTests {
   /// A value on two nodes: lost by one crash of the first, or by two of the second's messages.
   private static let specification = """
     import DistCheck

@@ -32,7 +32,7 @@ import Testing
 
   @Test(arguments: faults)
   func fault(model: String, line: Int, place: String, message: String) async throws {
-    let outcome = try await Library.run(.faults, "--model", model)
+    let outcome = try await Library.run(.faults, "--model", model, "--no-self-check")
     #expect(outcome.code == 75)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.hasPrefix("faults.swift\n  \(model): fails: \(message)\n"))

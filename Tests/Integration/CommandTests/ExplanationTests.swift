@@ -2,8 +2,8 @@ import TestSupport
 import Testing
 
 /// `--why-not` and `--explain-guards` name the conditions of the source.
-@Suite(.timed) struct ExplanationTests {
-  private static let lock = """
+@Suite(.timed, .serialized) struct ExplanationTests {
+  fileprivate static let lock: String = """
     import DistCheck
 
     struct Lock: Specification {
@@ -29,22 +29,23 @@ import Testing
       func mayStop(_ s: State) -> Bool { true }
       var properties: Properties<State> {
         Always("mutual exclusion") { s in s.inside.count <= 1 }
-        Always("patience") { s in s.tries[0] < 2 && s.tries[1] < 2 }
+        if !isIdle { Always("patience") { s in s.tries[0] < 2 && s.tries[1] < 2 } }
+        if isIdle { Always("patience") { s in s.inside.count < 2 || s.tries[0] == s.tries[1] } }
       }
+      var isIdle = false
       static var models: Models {
         Model("holds", Lock()).expects(.violates("patience"))
+        Model("idle", Lock(isIdle: true))
       }
     }
     """
 
   private func run(_ arguments: String) async throws -> Outcome {
-    let workspace = try Workspace()
-    try workspace.write("lock.swift", Self.lock)
-    return try await workspace.shell("exec \"$distcheck\" lock.swift \(arguments)")
+    try await Library.run("guards.swift \(arguments)", on: .guards)
   }
 
   @Test func overAllStates() async throws {
-    let outcome = try await run("--why-not Steal")
+    let outcome = try await run("--model holds --why-not Steal")
     #expect(outcome.code == 0, "\(outcome.errors)")
     #expect(outcome.output.contains("Steal is never enabled"))
     #expect(outcome.output.contains("line 19 s.inside.count == 2\n"))
@@ -52,23 +53,17 @@ import Testing
   }
 
   @Test func atTheEndOfAnExecution() async throws {
-    let workspace = try Workspace()
-    try workspace.write("lock.swift", Self.lock)
-    let found = try await workspace.shell("exec \"$distcheck\" lock.swift --model holds")
+    let found = try await run("--model holds")
     let token = try #require(found.token)
-    let enter = try await workspace.shell("exec \"$distcheck\" lock.swift --replay \(token) --why-not Enter")
+    let enter = try await run("--replay \(token) --why-not Enter")
     #expect(enter.output.contains("Enter(0): s.inside.isEmpty is false, line 13, column 7\n"), "\(enter.output)")
-    let patience = try await workspace.shell("exec \"$distcheck\" lock.swift --replay \(token) --why-not patience")
+    let patience = try await run("--replay \(token) --why-not patience")
     #expect(patience.output.contains("\"patience\" is false there"), "\(patience.output)\(patience.errors)")
     #expect(patience.output.contains(" < 2 is false, line 26, column "))
   }
 
   @Test func whatIsNotNeeded() async throws {
-    let workspace = try Workspace()
-    let holding = Self.lock.replacing(".expects(.violates(\"patience\"))", with: "")
-      .replacing("s.tries[0] < 2 && s.tries[1] < 2", with: "s.tries[0] <= 2 && s.tries[1] <= 2")
-    try workspace.write("lock.swift", holding)
-    let outcome = try await workspace.shell("exec \"$distcheck\" lock.swift --explain-guards")
+    let outcome = try await run("--model idle --explain-guards")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     // Whoever is not inside can leave as well: nothing is said of that.
     #expect(
@@ -83,28 +78,21 @@ import Testing
 
   /// Of an implication that holds, the right side may never matter.
   @Test func conditionsWithOneOutcome() async throws {
-    let workspace = try Workspace()
-    let idle = Self.lock.replacing(".expects(.violates(\"patience\"))", with: "")
-      .replacing(
-        "s.tries[0] < 2 && s.tries[1] < 2", with: "s.inside.count < 2 || s.tries[0] == s.tries[1]")
-    try workspace.write("lock.swift", idle)
-    let outcome = try await workspace.shell("exec \"$distcheck\" lock.swift --coverage")
+    let outcome = try await run("--model idle --coverage")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(
       outcome.output.contains(
         """
             conditions with one outcome in 21 states:
               line 19 s.inside.count == 2: never true, Steal
-              line 26 s.tries[0] == s.tries[1]: never evaluated, "patience"
+              line 27 s.tries[0] == s.tries[1]: never evaluated, "patience"
 
         """), "\(outcome.output)")
-    let json = try await workspace.shell("exec \"$distcheck\" lock.swift --coverage --json")
+    let json = try await run("--model idle --coverage --json")
     #expect(json.output.contains(#""outcome":"always-false","part":"Steal""#), "\(json.output)")
   }
 
-  private static let counter = """
-    import DistCheck
-
+  fileprivate static let counter: String = """
     struct Counter: Specification {
       struct State: BitwiseCopyable {
         var x: Bounded<0, 4> = 0
@@ -130,36 +118,37 @@ import Testing
 
   /// Of an action that is never enabled, only conditions that exclude each other are named, and none that is true.
   @Test(
-    .needs(.slow),
     arguments: [
       ("Overtake", "never true: s.y > s.x\n"), ("Both", "never true together: s.x > 2 && s.x < 2\n"),
       ("Refuse", "never true: !(s.y < 5)\n"),
     ])
   func conflict(action: String, expected: String) async throws {
-    let workspace = try Workspace()
-    try workspace.write("counter.swift", Self.counter)
-    let outcome = try await workspace.shell("exec \"$distcheck\" counter.swift --why-not \(action)")
+    let outcome = try await run("--model counter --why-not \(action)")
     #expect(outcome.code == 0, "\(outcome.errors)")
     #expect(outcome.output.contains(expected), "\(outcome.output)")
   }
 
   /// Without the condition of X, its effect fails. What cannot be explained does not keep the others from it.
   @Test func whatKeepsAnEffectFromFailingIsNeeded() async throws {
-    let workspace = try Workspace()
-    try workspace.write("counter.swift", Self.counter)
-    let outcome = try await workspace.shell("exec \"$distcheck\" counter.swift --explain-guards")
+    let outcome = try await run("--model counter --explain-guards")
     #expect(outcome.code == 0, "\(outcome.errors)")
     let action = outcome.output.split(separator: "  counter: ").first { $0.hasPrefix("X is enabled") }
     #expect(action?.contains("every property still holds") == false, "\(outcome.output)")
     #expect(
-      outcome.output.contains("Root cannot be explained: it uses floating point; calculate with integers (line 19)"),
+      outcome.output.contains("Root cannot be explained: it uses floating point; calculate with integers (line 51)"),
       "\(outcome.output)")
   }
 
   @Test func unknownName() async throws {
-    let outcome = try await run("--why-not Entr")
+    let outcome = try await run("--model holds --why-not Entr")
     #expect(outcome.code == 64)
     #expect(
       outcome.errors.contains("--why-not Entr: there is none; there are Enter, Leave, Steal, \"mutual exclusion\""))
   }
+}
+
+extension Fixture {
+  /// The specifications of `ExplanationTests`. They share a file, because each file costs an optimised build.
+  static let guards: Fixture = Fixture(
+    name: "guards.swift", source: ExplanationTests.lock + "\n" + ExplanationTests.counter, needsIR: true)
 }

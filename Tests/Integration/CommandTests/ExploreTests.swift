@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck explore`, `graph`, `watch`, `diff` and `doctor`.
-@Suite(.timed) struct ExploreTests {
+@Suite(.timed, .serialized) struct ExploreTests {
   private let workspace: Workspace
 
   init() throws {

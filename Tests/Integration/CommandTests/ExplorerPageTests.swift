@@ -86,6 +86,11 @@ import Testing
     let workspace = try Workspace()
     try workspace.write("page.swift", Self.specification)
     try workspace.write("visit.py", Self.visitor)
+
+    // The explorer would compile the optimised program and its IR separately, to explain a guard.
+    let explained = try await workspace.run("page.swift", "--why-not", "Reset")
+    try #require(explained.code == 0, "\(explained)")
+
     let outcome = try await workspace.shell(
       """
       "$distcheck" explore page.swift --no-browser > address 2> errors & server=$!
@@ -93,7 +98,7 @@ import Testing
       python3 visit.py \(try #require(Browser.path)); code=$?
       kill -INT $server; wait $server
       exit $code
-      """, environment: Workspace.optimized)
+      """)
     #expect(outcome.code == 0 && outcome.output == "right\n", "\(outcome.output)\(outcome.errors)")
   }
 }

@@ -56,11 +56,11 @@ import Testing
 
   @Test func spacesAndOtherLetters() async throws {
     let path = "ein Ordner/Größe ✓ (2).swift"
-    try workspace.write(path, Fixture.counter(mayStop: "s.n == 3 && UInt8(Int(s.n) + 253) == 0"))
-    let failed = try await workspace.run(path, environment: Workspace.optimized)
+    try workspace.write(path, Fixture.counter(mayStop: #"fatalError("too far")"#))
+    let failed = try await workspace.run(path)
     #expect(failed.code == 75)
     #expect(failed.errors.isEmpty)
-    #expect(failed.output.contains("    \(path):12: mayStop: Not enough bits to represent the passed value\n"))
+    #expect(failed.output.contains("    \(path):12: mayStop: fatal error: too far\n"))
 
     try workspace.write(path, Fixture.counter(mayStop: "false"))
     let found = try await workspace.run(path)

@@ -15,7 +15,8 @@ import Testing
 
   /// The two checksums at the end of a checkpoint, computed as its documentation says.
   private func sealed(_ body: [UInt64]) -> Data {
-    var (first, second): (UInt64, UInt64) = (0, 0x6A09_E667_F3BC_C908)
+    var first: UInt64 = 0
+    var second: UInt64 = 0x6A09_E667_F3BC_C908
     for word in body {
       let product = ((first &+ 0x9E37_79B9_7F4A_7C15) ^ word).multipliedFullWidth(by: 0xD6E8_FEB8_6659_FD93)
       first = product.high ^ product.low
@@ -58,7 +59,8 @@ import Testing
     let head = beginning(of: body)
     for _ in Scale.first(6, of: 0..<60) {
       let place = Int.random(in: 2..<(random.chance(0.5) ? head : body.count), using: &random)
-      let (word, bit): (UInt64, UInt64) = (body[place], 1 << (random.next() % 64))
+      let word: UInt64 = body[place]
+      let bit: UInt64 = 1 << (random.next() % 64)
       let others: [UInt64] = [0, word &+ 1, word &- 1, 1 << 63, 1 << 40, .max >> 1, word ^ bit]
       var forged = body
       forged[place] = others.randomElement(using: &random)!

@@ -50,7 +50,8 @@ import Testing
     var generator = SplitMix64(seed: options.count)
     let checkpoint = workspace.folder.appending(path: "saved/checkpoint").path
     let begin = "counters.swift --no-self-check \(options) --checkpoint saved --checkpoint-every 30ms"
-    var (kills, ends) = (0, 0)
+    var kills = 0
+    var ends = 0
     while kills < Self.kills || ends == 0 {
       try #require(kills + ends < 10 * Self.kills)
       let resumes = FileManager.default.fileExists(atPath: checkpoint)

@@ -8,6 +8,7 @@ enum Library {
       let workspace = try Workspace()
       for fixture in [
         Fixture.counter, .constants, .faults, .values, .verdicts, .large, .long, .lock, .lockVariants, .chance,
+        .running, .proofs, .retries, .guards,
       ] {
         try workspace.write(fixture.name, fixture.source)
       }
@@ -31,6 +32,26 @@ enum Library {
       environment: fixture.environment + environment)
   }
 
+  /// Runs a line of arguments in the folder, once the fixture that it names is compiled.
+  static func run(_ arguments: String, on fixture: Fixture) async throws -> Outcome {
+    try await compiled.wait(for: fixture)
+    return try await workspace.shell("exec \"$distcheck\" \(arguments)", environment: fixture.environment)
+  }
+
+  private static func compile(_ fixture: Fixture) async throws {
+    if fixture.needsIR {
+      // This command is refused, but only after one compilation has yielded both the optimised program and its IR. A
+      // search would keep only the program.
+      _ = try await workspace.run("prove", fixture.name, "--property", "no such property")
+      return
+    }
+
+    // Otherwise each check that fails early would begin the unoptimised build for a comparison, and give it up.
+    for environment in Set([fixture.environment, [:]]) {
+      _ = try await workspace.run("--list", fixture.name, environment: environment)
+    }
+  }
+
   static let compiled = Compiled()
 
   /// Lets whoever comes first compile a fixture, and the others wait.
@@ -38,14 +59,7 @@ enum Library {
     private var tasks: [String: Task<Void, any Error>] = [:]
 
     func wait(for fixture: Fixture) async throws {
-      let task =
-        tasks[fixture.name]
-        ?? Task {
-          // Otherwise each check that fails early would begin the unoptimised build for a comparison, and give it up.
-          for environment in Set([fixture.environment, [:]]) {
-            _ = try await Library.workspace.run("--list", fixture.name, environment: environment)
-          }
-        }
+      let task = tasks[fixture.name] ?? Task { try await Library.compile(fixture) }
       tasks[fixture.name] = task
       try await task.value
     }
@@ -58,4 +72,6 @@ struct Fixture {
   var source: String
   /// What `Library.run` adds to the environment.
   var environment: [String: String?] = [:]
+  /// Whether its tests translate it to formulas, as `prove`, `--reduce` and `--why-not` do.
+  var needsIR: Bool = false
 }

@@ -161,15 +161,6 @@ import Testing
     #expect(violated.output.contains("  idle: violates \"served\" (as expected)\n"))
   }
 
-  @Test func depthFirst() async throws {
-    let outcome = try await Library.run(.lock, "--model", "fair", "--strategy", "depth-first")
-    #expect(outcome.code == 20)
-    #expect(outcome.output.contains("  fair: inconclusive: not everything was checked; "))
-    #expect(
-      outcome.output.contains(
-        "    \"served\", \"free\" were not checked: a depth-first search checks no temporal properties\n"))
-  }
-
   @Test func symmetry() async throws {
     let fair = try await Library.run(.lockVariants, "--model", "fair", "--symmetry")
     #expect(fair.code == 0)
@@ -178,12 +169,6 @@ import Testing
     #expect(idle.code == 0)
     #expect(idle.output.contains("  idle: violates \"served\" (as expected)\n    5 orbits, "))
     #expect(idle.output.contains("      stops here for ever\n"))
-  }
-
-  @Test func lossy() async throws {
-    let outcome = try await Library.run(.lock, "--model", "fair", "--lossy", "bits=32")
-    #expect(outcome.code == 20)
-    #expect(outcome.output.contains("were not checked: a lossy search checks no temporal properties\n"))
   }
 
   /// A search that ends before properties are looked at says so.

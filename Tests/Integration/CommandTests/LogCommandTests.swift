@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck log`, and `distcheck verify` of what it has written.
-@Suite(.timed) struct LogCommandTests {
+@Suite(.timed, .serialized) struct LogCommandTests {
   private static let root = Checkout.root
 
   private let workspace: Workspace
@@ -99,10 +99,6 @@ import Testing
   }
 
   @Test(arguments: [
-    ("log --length 0", "--length 0: must be at least 1"),
-    ("log --tour --mutate", "--tour and --mutate exclude each other"),
-    ("log --tour --seed 1", "--tour has nothing random: leave out --seed"),
-    ("log --max-states 5", "--max-states is for --tour"),
     ("log -D resourceManagers=2...3", "-D resourceManagers: log takes one value; ranges are for checking"),
     ("verify --pattern x", "--pattern: needs a mapping; give one with --log"),
     ("verify --config x", "--config: needs a mapping; give one with --log"),

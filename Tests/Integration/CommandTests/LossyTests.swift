@@ -41,7 +41,6 @@ import Testing
   }
 
   @Test(
-    .needs(.slow),
     arguments: [
       ("always", 12, "  always: violates \"below\" in a lossy search\n"),
       ("step", 12, "  step: violates \"steady\" in a lossy search\n"),
@@ -51,12 +50,13 @@ import Testing
       ("sometimes", 20, "  sometimes: nothing wrong in a lossy search (expected "),
     ])
   func whatIsFoundIsReal(model: String, code: Int32, line: String) async throws {
+    let exact = try await Library.run(.verdicts, "--model", model)
+    let replay = exact.output.split(separator: "\n").first { $0.contains("replay: ") }
+
     for kind in ["bits=32", "bitstate=64K"] {
       let outcome = try await Library.run(.verdicts, "--model", model, "--lossy", kind)
       #expect(outcome.code == code)
       #expect(outcome.output.contains(line))
-      let exact = try await Library.run(.verdicts, "--model", model)
-      let replay = exact.output.split(separator: "\n").first { $0.contains("replay: ") }
       if let replay, code != 20 { #expect(outcome.output.contains(replay)) }
     }
   }
@@ -106,24 +106,23 @@ import Testing
 
   @Test func logThatCannotBeWritten() async throws {
     func line(_ reason: String) -> String {
-      "  large: inconclusive: stopped because the disk failed (\(reason)); nothing wrong in a lossy search (expected "
+      "  long: inconclusive: stopped because the disk failed (\(reason)); nothing wrong in a lossy search (expected "
     }
     let nowhere = try await Library.run(
-      .large, "--max-states", "1000000", "--lossy", "bits=32",
-      environment: Workspace.optimized + ["DISTCHECK_TMP": "/nowhere"])
+      .running, "--model", "long", "--max-states", "1000000", "--lossy", "bits=32",
+      environment: ["DISTCHECK_TMP": "/nowhere"])
     #expect(nowhere.code == 20)
     #expect(nowhere.output.contains(line("/nowhere: No such file or directory")))
     // A limit on the size of files, in blocks of 512 bytes, is like a disk that is full.
-    try await Library.compiled.wait(for: .large)
     let full = try await Library.workspace.shell(
-      "export DISTCHECK_TMP=/tmp; ulimit -f 400; exec \"$distcheck\" large.swift --max-states 1000000 --lossy bits=32",
+      """
+      export DISTCHECK_TMP=/tmp; ulimit -f 400
+      exec "$distcheck" running.swift --model long --max-states 1000000 --lossy bits=32
+      """,
       environment: Workspace.optimized)
     #expect(full.code == 20)
     #expect(full.output.contains(line("/tmp: File too large")))
     #expect(full.errors.isEmpty)
-    let room = try await Library.run(
-      .large, "--max-states", "100000", "--lossy", "bits=32", environment: Workspace.optimized)
-    #expect(room.output.contains("stopped at the number of states"))
   }
 
   /// Nothing is left in the folder.
@@ -131,9 +130,9 @@ import Testing
     let folder = Library.workspace.folder.appending(path: "log")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     let outcome = try await Library.run(
-      .large, "--max-states", "100000", "--lossy", "bits=32",
-      environment: Workspace.optimized + ["DISTCHECK_TMP": folder.path])
-    #expect(outcome.output.contains("  large: inconclusive: stopped at the number of states"))
+      .running, "--model", "long", "--max-states", "100000", "--lossy", "bits=32",
+      environment: ["DISTCHECK_TMP": folder.path])
+    #expect(outcome.output.contains("  long: inconclusive: stopped at the number of states"))
     #expect(Library.workspace.names(in: "log").isEmpty)
   }
 }

@@ -161,19 +161,9 @@ import Testing
     #expect(!workspace.names(in: "other").contains("checkpoint"))
   }
 
-  @Test(arguments: ["much", "16", "0M", "-1G", "15M", "9999999T", "1.5", "M"])
-  func sizesThatAreRefused(size: String) async throws {
-    let outcome = try await run("--memory=\(size)")
-    #expect(outcome.code == 64)
-    #expect(
-      outcome.errors
-        == "distcheck: --memory \(size): write an amount such as 512M or 4G, at least 16M (see distcheck --help)\n")
-    #expect(outcome.output.isEmpty)
-  }
-
-  @Test(arguments: ["16M", "16m", "16MB", "16MiB", "16384K", "0.5G"])
-  func sizesThatAreTaken(size: String) async throws {
-    let outcome = try await run("--model narrow -D limit=2 --memory \(size)", environment: [:])
+  /// `OptionTests` has the other ways to write an amount.
+  @Test func theSmallestAmountIsEnoughForASmallModel() async throws {
+    let outcome = try await run("--model narrow -D limit=2 --memory 16M", environment: [:])
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
   }

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck mutate` lists the changes that no property notices.
-@Suite(.timed) struct MutationTests {
+@Suite(.timed, .serialized) struct MutationTests {
   /// - Parameter property: What is always true of the state.
   private static func counter(_ property: String = "s.n <= 3", expectation: String = ".holds") -> String {
     """
@@ -71,7 +71,9 @@ import Testing
   }
 
   @Test func functionsOfActionsAreChanged() async throws {
-    let outcome = try await Self.run(Self.counter(), "--json")
+    let outcome = try await Self.run(Self.counter(), "--json --strict")
+    #expect(outcome.code == 1, "--strict fails a run with unnoticed mutants")
+
     let report = try #require(
       try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
     let mutants = try #require(report["mutants"] as? [[String: Any]])
@@ -129,10 +131,6 @@ import Testing
     #expect(verdicts(in: "Short") == verdicts(in: "Named") && verdicts(in: "Short").count > 15)
     #expect(outcome.output.contains("$0.votes.isMajorityWithOneMore") && !outcome.output.contains("shorthand"))
     #expect(report["notCompiled"] as? Int == 1)
-  }
-
-  @Test func strictEndsWithOne() async throws {
-    #expect(try await Self.run(Self.counter(), "--strict").code == 1)
   }
 
   /// The property never returns, so no machine finishes the unchanged model in time.

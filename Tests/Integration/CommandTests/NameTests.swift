@@ -26,8 +26,8 @@ import Testing
       }
 
       """)
-    for option in ["", "--list", "--coverage"] {
-      let outcome = try await workspace.shell("exec \"$distcheck\" names.swift \(option)")
+    for command in ["check", "check --list", "simulate --walks 5 --statistics"] {
+      let outcome = try await workspace.shell("exec \"$distcheck\" \(command) names.swift")
       #expect(!outcome.output.unicodeScalars.contains { $0 != "\n" && $0.properties.generalCategory == .control })
       #expect(!outcome.output.unicodeScalars.contains { $0.value == 0x2028 || $0.value == 0x202E })
       #expect(outcome.output.contains("  one\\u{A}models: 9 passed, 0 failed\\u{2028}: "))

@@ -41,7 +41,8 @@ struct Numbers: Equatable {
   /// Without what no other number tells: what was counted for each action, and how many states lay outside the constraint.
   func ignoringTallies() -> Numbers {
     var numbers = self
-    (numbers.coverage, numbers.outside) = ([], 0)
+    numbers.coverage = []
+    numbers.outside = 0
     return numbers
   }
 

@@ -1,4 +1,3 @@
-import DistCheckDriver
 import Foundation
 import TestSupport
 import Testing
@@ -67,20 +66,6 @@ import Testing
     #expect(outcome.errors.contains("could not start") && outcome.errors.contains("build distcheck again"))
   }
 
-  @Test func theRuntimeIsFoundInAnExecutable() throws {
-    let program = try Data(contentsOf: Executable.url, options: .alwaysMapped)
-    let identity = try #require(SwiftRuntime.identity(loadedBy: program))
-    let parts = try #require(identity.wholeMatch(of: /(.*\/libswiftCore\.so) (\d+)/))
-    let library = try Data(contentsOf: URL(fileURLWithPath: String(parts.1)), options: .alwaysMapped)
-    #expect(Int(parts.2) == library.count)
-  }
-
-  @Test(arguments: [0, 5, 63, 64, 4096]) func aDamagedProgramHasNoRuntime(length: Int) throws {
-    let beginning = Data(try Data(contentsOf: Executable.url, options: .alwaysMapped).prefix(length))
-    #expect(SwiftRuntime.identity(loadedBy: beginning) == nil)
-    #expect(SwiftRuntime.identity(loadedBy: beginning.prefix(6) + Data(repeating: 0xFF, count: length)) == nil)
-  }
-
   // MARK: Folders
 
   /// The home folder is a file, so that even root cannot write there.
@@ -128,11 +113,5 @@ import Testing
     try workspace.write("cache/photo.jpg", "")
     let outcome = try await workspace.run("doctor", environment: ["DISTCHECK_CACHE": path("cache")])
     #expect(outcome.code == 70 && outcome.output.contains(/✗ cache +.*holds photo\.jpg/), "\(outcome)")
-  }
-
-  @Test func aFileErrorIsPutInPlainWords() throws {
-    let file = path("missing/file")
-    let error = try #require(throws: CocoaError.self) { try Data().write(to: URL(fileURLWithPath: file)) }
-    #expect(CommandError(error).message == "\(file): No such file or directory")
   }
 }

@@ -1,9 +1,8 @@
-import DistCheckReporting
 import TestSupport
 import Testing
 
 /// Which runs and properties a proof covers: a ghost never restricts a run, and the report names what is left out.
-@Suite(.timed, .needs(.z3)) struct ProofScopeTests {
+@Suite(.timed, .serialized, .needs(.z3)) struct ProofScopeTests {
   /// In the variants 1 to 7 and 11 nothing limits who is admitted, so four nodes violate "at most three". The fourth admission
   /// overflows a ghost, in a different way in each variant. All variants share one file, to save compilations.
   private static let source = #"""

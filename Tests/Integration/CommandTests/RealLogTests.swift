@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck verify` on several files, on pipes, and on what a mapping or a log leaves open.
-@Suite(.timed) struct RealLogTests {
+@Suite(.timed, .serialized) struct RealLogTests {
   private let workspace: Workspace
 
   /// One folder, so that the mapping is compiled once.

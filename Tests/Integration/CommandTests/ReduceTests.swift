@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Reduced searches of the specifications that there are, against full ones.
-@Suite(.timed) struct ReduceTests {
+@Suite(.timed, .serialized) struct ReduceTests {
   private static let specifications = Scale.first(
     1, of: ["peterson", "ring-election", "bloom-filter", "dining-philosophers"])
 
@@ -34,7 +34,10 @@ import Testing
   }
 
   @Test(arguments: specifications) func verdictsAreTheSame(name: String) async throws {
-    let (full, reduced) = (try await results(name), try await results(name, "--reduce --analyze-first"))
+    // The reduced search comes first, because one compilation then yields both the program and its IR.
+    let reduced = try await results(name, "--reduce --analyze-first")
+    let full = try await results(name)
+
     #expect(!full.isEmpty && full.count == reduced.count)
     for (model, result) in full {
       #expect(reduced[model]?.result == result.result, "\(name), \(model)")
@@ -51,38 +54,8 @@ import Testing
 
   /// The reduced search empties the queue before it is filled again. `AlwaysPossible` needs all states.
   @Test func aFullQueueIsAnEvaluationError() async throws {
-    let workspace = try Workspace()
-    try workspace.write(
-      "pipe.swift",
-      """
-      import DistCheck
-
-      struct Pipe: Specification {
-        struct State: BitwiseCopyable {
-          var queue = Queue<1, Bool>()
-          var written: Bounded<0, 2> = 0
-          var read: Bounded<0, 2> = 0
-          var hasMore = false
-        }
-        var initial: Initial<State> { State() }
-        var actions: Actions<State> {
-          Action("Read") { s in !s.queue.isEmpty } then: { s in
-            _ = s.queue.dequeue()
-            s.read += 1
-          }
-          Action("Write") { s in s.written == 0 || s.written == 1 && s.hasMore } then: { s in
-            s.queue.enqueue(true)
-            s.written += 1
-          }
-          Action("Prepare") { s in s.written == 1 && !s.hasMore } then: { s in s.hasMore = true }
-        }
-        func mayStop(_ s: State) -> Bool { true }
-        var properties: Properties<State> { AlwaysPossible("all is read") { s in s.read == 2 } }
-        static var models: Models { Model("pipe", Pipe()) }
-      }
-
-      """)
-    let outcome = try await workspace.run("pipe.swift", "--reduce", "--analyze-first", "--threads", "1")
+    let arguments = "retries.swift --model pipe --reduce --analyze-first --threads 1 --no-self-check"
+    let outcome = try await Library.run(arguments, on: .retries)
     #expect(outcome.code == 75, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains(" is full (") && outcome.output.contains("4. Write\n"), "\(outcome.output)")
   }
@@ -91,8 +64,8 @@ import Testing
   @Test func temporalPropertiesAreRefused() async throws {
     let reason = "a reduced search checks no temporal properties; add --safety"
     let workspace = try Workspace()
-    let path = Checkout.root.appending(path: "Specs/ring-election.swift").path
-    let outcome = try await workspace.shell("exec \"$distcheck\" '\(path)' --reduce")
+    let path = Checkout.root.appending(path: "Specs/peterson.swift").path
+    let outcome = try await workspace.run(path, "--model", "Peterson", "--reduce", "--no-self-check")
     #expect(outcome.code == 64 && outcome.errors.contains(reason), "\(outcome.output)\(outcome.errors)")
   }
 }

@@ -3,9 +3,9 @@ import TestSupport
 import Testing
 
 /// `Refines`: each step is one of another specification, or changes nothing that it sees.
-@Suite(.timed) struct RefinementTests {
+@Suite(.timed, .serialized) struct RefinementTests {
   /// A clock with minutes is one with hours. It can be set back, jump, or begin at the wrong time.
-  private static let clock = """
+  static let clock: String = """
     import DistCheck
 
     struct Hours: Specification {
@@ -93,10 +93,10 @@ import Testing
   }
 
   @Test(.needs(.z3)) func isProved() async throws {
-    let proof = try await run("prove clock.swift")
+    let proof = try await Library.run("prove proofs.swift --model right", on: .proofs)
     #expect(proof.code == 0, "\(proof.output)\(proof.errors)")
     #expect(proof.output.contains("right: proves \"hours\" for any number of steps"))
-    let open = try await run("prove clock.swift --model jumps")
+    let open = try await Library.run("prove proofs.swift --model jumps", on: .proofs)
     #expect(open.code == 12, "\(open.output)\(open.errors)")
     #expect(open.output.contains("Hours does not allow the last step"))
     #expect(open.output.contains("Strike"))

@@ -18,13 +18,14 @@ import Testing
   }
 
   /// Files with examples that need the optimised build: to name the kind of a trap, and to fill the memory.
-  private static let optimized: Set = ["declarations.swift", "listed.swift", "running.swift", "states.swift"]
+  private static let optimized: Set = ["listed.swift", "running.swift"]
 
   @Test(arguments: try Set(Example.all().map(\.file)).subtracting(optimized).sorted())
   func saysWhatTheTableSays(file: String) async throws { try await compare(file, environment: [:]) }
 
   @Test(arguments: optimized.sorted())
   func optimizedBuildSaysWhatTheTableSays(file: String) async throws {
+    if file == Fixture.running.name { try await Library.compiled.wait(for: .running) }
     try await compare(file, environment: Workspace.optimized)
   }
 
@@ -52,6 +53,14 @@ import Testing
       for message in row.messages { #expect(printed.contains(message), "\(row.what)\n\(printed)") }
     }
   }
+}
+
+extension Fixture {
+  /// An example with an optimised build. Other tests use its model "long", which has too many states for any search.
+  static let running: Fixture = Fixture(
+    name: "running.swift",
+    source: try! String(contentsOf: Checkout.root.appending(path: "Tests/Refusals/running.swift"), encoding: .utf8),
+    environment: Workspace.optimized)
 }
 
 /// A row of the table.

@@ -14,16 +14,6 @@ import Testing
     #expect(outcome.output.hasSuffix("models: 1 passed, 2 failed\n"))
   }
 
-  @Test func modelAfterOneThatCannotBeChecked() async throws {
-    let source = Fixture.verdicts.source.replacing(
-      "static var models: Models {\n",
-      with: "static var models: Models {\n    Model(\"first\", Verdicts(limit: 0))\n")
-    try workspace.write("verdicts.swift", source)
-    let outcome = try await workspace.run("verdicts.swift", "--verbose")
-    #expect(outcome.code == 12)
-    #expect(outcome.output.contains("  holds: holds\n"))
-  }
-
   @Test(arguments: ["transport=invalid", "transport=invalid.losing"])
   func noSuchTransport(setting: String) async throws {
     let outcome = try await Library.run(.constants, "-D", setting)
@@ -39,14 +29,6 @@ import Testing
   @Test func bounded() async throws {
     let outcome = try await Library.run(.faults, "--model", "bounded")
     #expect(outcome.output.contains("faults.swift:46: action Bounded: 6 is above 5, the upper end of a Bounded\n"))
-  }
-
-  @Test func doubleInState() async throws {
-    try workspace.write("double.swift", Fixture.counter(fields: "    var time = 0.5"))
-    let outcome = try await workspace.run("double.swift")
-    #expect(outcome.code == 65)
-    #expect(
-      outcome.errors == "distcheck: double.swift: model \"counter\": State.time: Double is not a finite type\n")
   }
 
   @Test(arguments: Scale.first(1, of: ["ID<Never, 300>", "Bounded<0, 70000>"]))
@@ -89,10 +71,5 @@ import Testing
     let replay = try #require(found.output.firstMatch(of: /replay: distcheck (.*)\n/)).output.1
     let replayed = try await workspace.shell("exec \"$distcheck\" \(replay)")
     #expect(replayed.code == 0)
-  }
-
-  @Test func reasonIsThatOfTheSystem() async throws {
-    let outcome = try await workspace.run("new", "missing/lease")
-    #expect(outcome.errors == "distcheck: missing/lease.swift: cannot be written: No such file or directory\n")
   }
 }

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `Examples/ReplicatedStore`: the specification follows the processes while they run, and `distcheck verify` their logs.
-@Suite(.timed) struct ReplicatedStoreTests {
+@Suite(.timed, .serialized) struct ReplicatedStoreTests {
   private static let example = Checkout.root.appending(path: "Examples/ReplicatedStore").path
 
   private let workspace: Workspace

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Programs, counters and scenarios with the other commands.
-@Suite(.timed) struct RoleTests {
+@Suite(.timed, .serialized) struct RoleTests {
   private static let root = Checkout.root
   let workspace = try! Workspace()
 
@@ -129,34 +129,11 @@ import Testing
 
   /// The server's address and `Mode` take no memory, and the index of a lost reply is a difference of two counts.
   @Test(.needs(.z3)) func proofsSeeServices() async throws {
-    try workspace.write(
-      "service.swift",
-      """
-      import DistCheck
-      struct Lock<let workers: Int>: Specification {
-        typealias Worker = ID<Workers, workers>
-        enum Mode { case only }
-        struct Locals: Variables { var has = false }
-        struct State: Variables {
-          var owner: Worker?, mode = Mode.only
-          var worker = Worker.Processes<Locals>()
-          var server = Service<Worker, 2, Bool, Bool>(.unordered.losing)
-        }
-        var actions: Actions<State> {
-          Role(\\.worker) {
-            Call("acquire", to: \\.server, attempts: 1) { s, me in true } reply: { s, me, ok in me.has = ok }
-            If({ me in me.has }) { Line("use") { s, me in } }
-          }
-          Serve("grant", \\.server) { s, w, _ in
-            if s.owner == nil { s.owner = w }
-            return s.owner == w
-          }
-        }
-        var properties: Properties<State> { Always("alone") { s in s.worker.count(at: "use") <= 1 } }
-        static var models: Models { Model("two", Lock<2>()) }
-      }
-      """)
-    let outcome = try await workspace.run("prove", "service.swift", "--timeout", "1h", "--smt", "questions")
+    try await Library.compiled.wait(for: .proofs)
+    try workspace.write(Fixture.proofs.name, Fixture.proofs.source)
+
+    let outcome = try await workspace.run(
+      "prove", "proofs.swift", "--model", "service", "--timeout", "1h", "--smt", "questions")
     #expect(outcome.code == 0 && outcome.output.contains("proves \"alone\""), "\(outcome.output)\(outcome.errors)")
     // An index without a bound makes twenty times as many terms.
     #expect(try workspace.contents(of: "questions").count(where: \.isNewline) < 10_000)
@@ -164,25 +141,8 @@ import Testing
 
   /// By ranks, `b` falls from 2 to 1 when `a` overtakes it. No short search gets that far.
   @Test(.needs(.z3)) func proofsSeeCountersBeforeTheyAreRenumbered() async throws {
-    try workspace.write(
-      "late.swift",
-      """
-      import DistCheck
-      struct Late: Specification {
-        struct State: Variables { var a = Counter(), b = Counter(), time: Bounded<0, 50_000> = 0 }
-        var actions: Actions<State> {
-          Action("Tick") { s in s.time < .max } then: { s in s.time += 1 }
-          Action("A") { s in s.time == .max } then: { s in s.a.makeLargest() }
-          Action("B") { s in s.time == .max } then: { s in s.b.makeLargest() }
-        }
-        var properties: Properties<State> {
-          Step("none falls") { s, t in s.a <= t.a && s.b <= t.b }
-          Step("the largest stays") { s, t in s.a <= s.b || s.a == t.a }
-        }
-        static var models: Models { Model("late", Late()) }
-      }
-      """)
-    let output = try await workspace.run("prove", "late.swift", "--no-inference", "--timeout", "1h").output
+    let arguments = "prove proofs.swift --model overtaking --no-inference --timeout 1h"
+    let output = try await Library.run(arguments, on: .proofs).output
     #expect(
       output.contains("proved: \"none falls\"") && output.contains("cannot prove \"the largest stays\""), "\(output)"
     )
@@ -200,7 +160,6 @@ import Testing
   }
 
   @Test(
-    .needs(.slow),
     arguments: [
       "table-commit", "applied-index", "stale-read", "late-reply", "lost-lease", "unfenced-read", "stale-plan",
       "failed-write", "missed-delete", "duplicate-name",

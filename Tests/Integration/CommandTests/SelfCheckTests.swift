@@ -19,7 +19,9 @@ import Testing
       }
 
       struct Shaky: Specification {
-        enum Trouble: Enumeration { case none, effect, always, sometimes, constraint, otherEffect, otherProperty, otherGuard }
+        enum Trouble: Enumeration {
+          case none, effect, always, sometimes, constraint, otherEffect, otherProperty, otherGuard, violated
+        }
         var trouble = Trouble.none
         struct State: BitwiseCopyable {
           var n: UInt8 = 0
@@ -39,7 +41,7 @@ import Testing
           }
         }
         var properties: Properties<State> {
-          Always("calm") { s in s.n < 100 || trouble != .always || isCalm() }
+          Always("calm") { s in s.n < 100 || trouble != .violated && (trouble != .always || isCalm()) }
           Sometimes("met") { s in s.n >= 100 && (trouble != .sometimes || isCalm()) }
           Sometimes("there") { s in
             s.n == 100 || trouble == .otherProperty && s.n == 150 && _isDebugAssertConfiguration()
@@ -98,8 +100,8 @@ import Testing
   }
 
   @Test func violationIsTheSame() async throws {
-    let plain = try await Library.run(.verdicts, "--model", "always")
-    let checked = try await Library.run(.verdicts, "--model", "always", "--self-check")
+    let plain = try await run("--model violated")
+    let checked = try await run("--model violated --self-check")
     #expect(checked.code == 12)
     #expect(checked.token == plain.token)
     #expect(checked.stableOutput == plain.stableOutput)
@@ -107,7 +109,6 @@ import Testing
 
   /// Evaluated twice in the same build, and named.
   @Test(
-    .needs(.slow),
     arguments: [
       ("effect", "action Up"), ("always", "property \"calm\""), ("sometimes", "property \"met\""),
       ("constraint", "state constraint"),
@@ -129,7 +130,6 @@ import Testing
 
   /// The state that counts n is at depth n+1.
   @Test(
-    .needs(.slow),
     arguments: [
       ("otherEffect", "action Up", 100), ("otherProperty", "property \"there\"", 151),
       ("otherGuard", "action Restart", 101),

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck serve`, and the clients of `Examples/Serve`.
-@Suite(.timed) struct ServeTests {
+@Suite(.timed, .serialized) struct ServeTests {
   private static let root = Checkout.root
   private static let specification = root.appending(path: "Examples/Logs/lock-server.swift").path
 

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// The models of `Calls/services.swift`, each of which states its verdict, and what their reports say.
-@Suite(.timed) struct ServiceTests {
+@Suite(.timed, .serialized) struct ServiceTests {
   let workspace = try! Workspace()
 
   private struct Result: Decodable {

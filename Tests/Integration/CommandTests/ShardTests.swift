@@ -103,8 +103,5 @@ import Testing
       #expect(outcome.code == code && outcome.output.isEmpty, "\(files)")
       #expect(outcome.errors.contains(text) && outcome.errors.count(where: \.isNewline) == 1, "\(outcome.errors)")
     }
-    for shard in ["0/2", "3/2", "1", "a/b", "1/2/3"] {
-      #expect(try await workspace.run("verdicts.swift", "--shard", shard).code == 64)
-    }
   }
 }

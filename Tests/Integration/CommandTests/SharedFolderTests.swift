@@ -25,14 +25,12 @@ import Testing
 
   /// The second is refused and told who has the folder; the first comes to the right numbers.
   @Test(
-    .needs(.slow),
     arguments: [
       "--spill disk", "--spill disk --checkpoint CK", "--spill . --checkpoint saved", "--checkpoint saved",
     ])
   func twoAtOnce(folders: String) async throws {
-    let (first, second) = (
-      folders.replacing("CK", with: "saved"), folders.replacing("CK", with: "other")
-    )
+    let first = folders.replacing("CK", with: "saved")
+    let second = folders.replacing("CK", with: "other")
     let search = folders.contains("--spill") ? Self.search : Self.search.replacing("16M", with: "256M")
     let outcome = try await shell(
       """

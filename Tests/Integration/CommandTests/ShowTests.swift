@@ -68,7 +68,5 @@ import Testing
     let none = try await Library.run(.counter, "--show", "leader")
     #expect(none.code == 64)
     #expect(none.errors == "distcheck: --show leader: Counter declares no values with Show\n")
-    let listed = try await Library.run(.counter, "--show", "leader", "--list")
-    #expect(listed.errors == "distcheck: --list and --show exclude each other (see distcheck --help)\n")
   }
 }

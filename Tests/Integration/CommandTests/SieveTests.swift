@@ -38,7 +38,8 @@ import Testing
         Action("Receive", receiving: \\.mail) { s, m in m.body } then: { s, m in s.count[m.to] = 0 }
         Action("Lose", losing: \\.mail)
         Action("Crash", for: Node.self, fault: .crash) { s, n in s.crashes == 0 && trap == .nothing } then: { s, n in
-          (s.count[n], s.crashes) = (4, 1)
+          s.count[n] = 4
+          s.crashes = 1
         }
       }
       func constraint(_ s: State) -> Bool { s.count.max <= 3 && s.mail.count <= 2 }
@@ -75,7 +76,6 @@ import Testing
   }
 
   @Test(
-    .needs(.slow),
     arguments: Scale.first(
       2,
       of: [
@@ -83,9 +83,10 @@ import Testing
         "--lossy bits=32 --threads 1 --model step",
       ]))
   func sameResults(options: String) async throws {
-    let (plain, sieved) = (
-      try await reports("--sieve never --tables never \(options)"), try await reports("--sieve always \(options)")
-    )
+    // The filtered search comes first, because one compilation then yields both the program and its IR.
+    let sieved = try await reports("--sieve always \(options)")
+    let plain = try await reports("--sieve never --tables never \(options)")
+
     try #require(!plain.isEmpty && Set(plain.keys) == Set(sieved.keys))
     for (model, report) in plain {
       let other = try #require(sieved[model])
@@ -110,7 +111,11 @@ import Testing
       "grid.swift",
       """
       import DistCheck
-      import Foundation
+      #if canImport(Glibc)
+        import Glibc
+      #else
+        import Darwin
+      #endif
       let edge = Int(atoi(getenv("EDGE")))
       struct Grid: Specification {
         struct State: Variables { var x: Bounded<0, 255> = 0, y: Bounded<0, 255> = 0 }
@@ -122,13 +127,28 @@ import Testing
         static var models: Models { Model("grid", Grid()) }
       }
       """)
-    // The shared cache may have a sieve from an earlier run of this test.
-    let check = "DISTCHECK_CACHE=\"$PWD/cache\" \"$distcheck\" grid.swift --sieve always --no-self-check"
+    try removeCachedFilters(ofSourceContaining: #"getenv("EDGE")"#)
+
+    let check = "\"$distcheck\" grid.swift --sieve always --no-self-check"
     // The walks of the checksum see the first difference. Only the search comes as far as the second.
     let stale = try await workspace.shell("EDGE=2 \(check) > /dev/null; EDGE=251 \(check)")
     #expect(stale.code == 0 && stale.output.contains("63,001 distinct, 125,501 generated"), "\(stale)")
     let outcome = try await workspace.shell("EDGE=40 \(check) > /dev/null; EDGE=251 \(check)")
     #expect(outcome.code == 70)
     #expect(outcome.errors.contains("the sieve leaves out a step that matters"))
+  }
+
+  /// Removes the guard filters that an earlier run of the tests has left in the shared cache, but keeps the programs.
+  private func removeCachedFilters(ofSourceContaining text: String) throws {
+    let files = FileManager.default
+    for name in (try? files.contentsOfDirectory(atPath: Library.cache.path)) ?? [] {
+      let entry = Library.cache.appending(path: name)
+      let manifest = try? String(contentsOf: entry.appending(path: "manifest"), encoding: .utf8)
+      guard let manifest, manifest.contains(text) else { continue }
+
+      for note in try files.contentsOfDirectory(atPath: entry.path) where note.hasPrefix("sieve-") {
+        try files.removeItem(at: entry.appending(path: note))
+      }
+    }
   }
 }

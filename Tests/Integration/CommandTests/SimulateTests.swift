@@ -11,7 +11,6 @@ import Testing
   }
 
   @Test(
-    .needs(.slow),
     arguments: [
       ("holds", 0, "  holds: inconclusive: nothing wrong in 50 random walks\n"),
       ("expected violation", 0, "  expected violation: violates \"below\" in random walk 1 (as expected)\n"),
@@ -191,46 +190,11 @@ import Testing
 
   // MARK: Refused
 
+  /// `OptionTests` has the command lines that the parser refuses.
   @Test(
-    .needs(.slow),
     arguments: [
-      ([], "Missing expected argument '<path>' (see distcheck --help)"),
       (["missing.swift"], "missing.swift: no such file or folder"),
       (["."], ".: is a folder; simulate takes one specification"),
-      (["counter.swift", "--walks", "0"], "--walks 0: must be at least 1 (see distcheck --help)"),
-      (["counter.swift", "--depth", "0"], "--depth 0: must be at least 1 (see distcheck --help)"),
-      (["counter.swift", "--depth", "100001"], "--depth 100001: must be at most 100,000 (see distcheck --help)"),
-      (["counter.swift", "--threads", "0"], "--threads 0: must be at least 1 (see distcheck --help)"),
-      (["counter.swift", "--threads", "257"], "--threads 257: must be at most 256 (see distcheck --help)"),
-      (["counter.swift", "--seed=-1"], "--seed -1: must be at least 0 (see distcheck --help)"),
-      (
-        ["counter.swift", "--seed", "x"], "The value 'x' is invalid for '--seed <seed>' (see distcheck --help)"
-      ),
-      (
-        ["counter.swift", "--timeout", "soon"],
-        "--timeout soon: write a time such as 90, 90s, 5m or 2h (see distcheck --help)"
-      ),
-      (
-        ["counter.swift", "--minimize"],
-        "--minimize compares shortest counterexamples, and random walks do not find those (see distcheck --help)"
-      ),
-      (["counter.swift", "--change-points", "3"], "--change-points is for --strategy pct (see distcheck --help)"),
-      (
-        ["counter.swift", "--strategy", "pct", "--change-points=-1"],
-        "--change-points -1: must be at least 0 (see distcheck --help)"
-      ),
-      (
-        ["counter.swift", "--strategy", "pct", "--change-points", "1001"],
-        "--change-points 1001: must be at most 1,000 (see distcheck --help)"
-      ),
-      (
-        ["counter.swift", "--json", "--statistics"],
-        "--json has the statistics already: leave out --statistics (see distcheck --help)"
-      ),
-      (
-        ["counter.swift", "--json", "--full"],
-        "--json shows whole states already: leave out --full (see distcheck --help)"
-      ),
       (["counter.swift", "-D", "n=1...3"], "-D n: simulate takes one value; ranges are for checking"),
       (["counter.swift", "-D", "n=1", "-D", "n=2"], "-D n: is given twice"),
       (["counter.swift", "-D", "n"], "-D n: write -D name=value, -D name=3...6 or -D name=1,3,5"),
@@ -247,9 +211,6 @@ import Testing
     let model = try await simulate(.constants, "--model", "huge")
     #expect(model.code == 64)
     #expect(model.errors == "distcheck: constants.swift: no model \"huge\"; there are \"small\", \"blind\"\n")
-    let strategy = try await simulate(.constants, "--strategy", "luck")
-    #expect(strategy.code == 64)
-    #expect(strategy.errors.contains("The value 'luck' is invalid for '--strategy <strategy>'"))
     let constant = try await simulate(.counter, "-D", "n=1")
     #expect(constant.code == 64)
     #expect(constant.errors == "distcheck: Counter has no constant \"n\": it has none\n")

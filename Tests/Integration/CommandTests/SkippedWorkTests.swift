@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What the command says about work that it has skipped, and about lines in other files than the specification.
-@Suite(.timed) struct SkippedWorkTests {
+@Suite(.timed, .serialized) struct SkippedWorkTests {
   /// The "fix" has its test the wrong way round, so no worker ever reaches the assertion.
   private static let lock = """
     // distcheck: with parts/repair.swift

@@ -26,8 +26,9 @@ import Testing
       ("./missing.so", "DISTCHECK_Z3=./missing.so: cannot be loaded: "),
       ("./other.so", "DISTCHECK_Z3=./other.so: is not the library of Z3"),
     ] {
+      // Without a compiler on PATH, `doctor` skips its trial compilation.
       let outcome = try await workspace.shell(
-        "LD_LIBRARY_PATH=first:second${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH} exec \"$distcheck\" doctor",
+        "PATH=/nowhere LD_LIBRARY_PATH=first:second${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH} exec \"$distcheck\" doctor",
         environment: ["DISTCHECK_Z3": chosen])
       #expect(outcome.output.contains(expected), "\(outcome.output)")
     }

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Small models whose right answers can be worked out by hand, at places where two parts of the engine meet.
-@Suite(.timed) struct SoundnessTests {
+@Suite(.timed, .serialized) struct SoundnessTests {
   /// The plain search is the reference: each model expects its violation.
   @Test func reductionsKeepViolations() async throws {
     let workspace = try Workspace()
@@ -40,9 +40,12 @@ import Testing
         }
         var actions: Actions<State> {
           Action("Close") { s in !s.isClosed } then: { s in s.isClosed = true }
-          Action("Prepare") { s in s.line == 0 } then: { s in (s.isReady, s.line) = (true, 1) }
-          Action("Confirm") { s in s.line == 1 } then: { s in (s.isReady, s.line) = (true, 2) }
-          Action("Act") { s in s.isReady && s.line == 2 && !s.isClosed } then: { s in (s.isLate, s.line) = (true, 3) }
+          Action("Prepare") { s in s.line == 0 } then: { s in s.isReady = true; s.line = 1 }
+          Action("Confirm") { s in s.line == 1 } then: { s in s.isReady = true; s.line = 2 }
+          Action("Act") { s in s.isReady && s.line == 2 && !s.isClosed } then: { s in
+            s.isLate = true
+            s.line = 3
+          }
         }
         func mayStop(_ s: State) -> Bool { true }
         var properties: Properties<State> { Always("idle") { s in !s.isLate } }
@@ -235,27 +238,6 @@ import Testing
     let outcome = try await Self.workspace.get().shell(
       "\"$distcheck\" simulate numbers.swift --model clock -D period=\(period) --walks 200 --depth 500 --seed 1")
     #expect(outcome.code == 0 && outcome.output.contains("noon: ["), "\(outcome)")
-  }
-
-  /// Of two nodes that fail at the rates 1 and 2, the first fails after 1/3.
-  @Test func aRateForAParameterAllocatesNothing() async throws {
-    let workspace = try Workspace()
-    try workspace.write(
-      "rates.swift",
-      """
-      import DistCheck
-      struct Pair: Specification {
-        typealias Node = ID<Nodes, 2>
-        struct State: Variables { var isDown = false }
-        var actions: Actions<State> {
-          Action("Fail", for: Node.self) { s, _ in s.isDown = true }.rate(for: Node.self) { _, n in Fraction(n.index + 1) }
-        }
-        var properties: Properties<State> { Expected("life", of: .time) { s in s.isDown } }
-        static var models: Models { Model("pair", Pair()).expects("life", is: 1 / 3) }
-      }
-      """)
-    let outcome = try await workspace.run("rates.swift", "--no-self-check", environment: Workspace.optimized)
-    #expect(outcome.code == 0 && !outcome.output.contains("allocates"), "\(outcome)")
   }
 
   @Test(.needs(.python)) func quantitiesOfCombinedFeatures() async throws {

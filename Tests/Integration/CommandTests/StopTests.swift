@@ -36,15 +36,6 @@ import Testing
     #expect(outcome.output.contains("\n    action Endless was still running in some state when the search was stopped"))
   }
 
-  @Test(arguments: [SIGINT, SIGTERM])
-  func signal(number: Int32) async throws {
-    try await Library.compiled.wait(for: .large)
-    let outcome = try await workspace.interrupt("../large.swift", with: number)
-    #expect(outcome.code == 20)
-    #expect(outcome.output.contains("  large: inconclusive: interrupted; nothing wrong in what was explored\n"))
-    #expect(outcome.errors.isEmpty)
-  }
-
   @Test func secondSignalEndsSomethingEndless() async throws {
     try await Library.compiled.wait(for: .large)
     // Signals within 100 ms count as one.

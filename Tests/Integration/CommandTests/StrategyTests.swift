@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `--strategy`: another order of exploration, and what is said of it.
-@Suite(.timed) struct StrategyTests {
+@Suite(.timed, .serialized) struct StrategyTests {
   /// A long way and a short one to the same place.
   private static let ways = Fixture(
     name: "ways.swift",

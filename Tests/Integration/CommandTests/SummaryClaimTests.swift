@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// A summary names only true causes, sizes that were checked, and all that a verdict assumes or leaves out.
-@Suite(.timed) struct SummaryClaimTests {
+@Suite(.timed, .serialized) struct SummaryClaimTests {
   /// Nothing reads `logs`, so it is the cause of nothing.
   private static let source = """
     import DistCheck

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What a check of whole files prints: each thing once, and every limit of a verdict.
-@Suite(.timed) struct SummaryTests {
+@Suite(.timed, .serialized) struct SummaryTests {
   /// A model has (top + 1)^nodes states.
   private static let counters = """
     import DistCheck

@@ -66,17 +66,10 @@ import Testing
     #expect(outcome.output.isEmpty, "something is left behind")
   }
 
-  @Test(.needs(.file("/dev/full"))) func outputCannotBeWritten() async throws {
-    try await Library.compiled.wait(for: .verdicts)
-    let outcome = try await Library.workspace.shell("exec \"$distcheck\" verdicts.swift > /dev/full")
-    #expect(outcome.code == 70)
-  }
-
   @Test func newFileCannotBeWritten() async throws {
     let outcome = try await workspace.run("new", "missing/lease")
     #expect(outcome.code == 70)
-    #expect(outcome.errors.hasPrefix("distcheck: missing/lease.swift: cannot be written: "))
-    #expect(outcome.errors.split(separator: "\n").count == 1)
+    #expect(outcome.errors == "distcheck: missing/lease.swift: cannot be written: No such file or directory\n")
     #expect(workspace.names() == ["counter.swift"])
   }
 }

@@ -173,7 +173,6 @@ import Testing
   }
 
   @Test(
-    .needs(.slow),
     arguments: zip(1...3, ["--threads 1", "--threads 2 --symmetry --safety", "--threads 3 --faults crash=1"]))
   func sameResults(rows: Int, options: String) async throws {
     let plain = try await reports("--tables never \(options)")

@@ -44,14 +44,17 @@ import Testing
 
   /// Whoever has just saved a file sees what it says when it is run again, only sooner.
   @Test(.needs(.terminal)) func firstVerdicts() async throws {
-    _ = try await Library.workspace.shell("{ cat verdicts.swift; echo '// \(UUID())'; } > saved.swift")
+    let workspace = try Workspace()
     func verdicts() async throws -> String {
-      let outcome = try await onTerminal("saved.swift 2> /dev/null", environment: ["DISTCHECK_OPTIMIZE": "auto"])
+      let cache = workspace.folder.appending(path: "cache").path
+      let outcome = try await onTerminal(
+        "verdicts.swift 2> /dev/null", environment: ["DISTCHECK_OPTIMIZE": "auto", "DISTCHECK_CACHE": cache])
       return outcome.output.replacing(/[\d.]+ (s|[kMG]?B)\b/, with: "") + "\(outcome.code)"
     }
     let first = try await verdicts()
     #expect(first.contains("models: "))
     #expect(try await first == verdicts())
+    withExtendedLifetime(workspace) {}
   }
 
   /// What a pipe reads is plain even when progress goes to a terminal.

@@ -3,24 +3,25 @@ import Testing
 
 /// What is printed depends on the specification alone, not on how many threads explore it.
 @Suite(.timed) struct ThreadTests {
-  /// Violations, deadlocks, faults, traces and coverage.
-  @Test(arguments: ["verdicts", "constants", "values", "counter", "faults"])
+  /// Violations, deadlocks, evaluation errors and traces.
+  @Test(arguments: ["verdicts", "constants", "values", "faults"])
   func sameOutput(name: String) async throws {
     let fixture: Fixture =
       switch name {
       case "verdicts": .verdicts
       case "constants": .constants
       case "values": .values
-      case "counter": .counter
       default: .faults
       }
-    // `--coverage` needs the optimised build. One of the faults is a loop that does not end: that model is left out.
-    var options = name == "constants" || Scale.factor > 1 ? ["--coverage"] : []
+
+    // `--coverage` needs the optimised build. `sameViolation` compares the counts of actions without it.
+    var options: [String] = Scale.factor > 1 ? ["--coverage"] : []
     if name == "faults" {
-      let models = try await Library.run(fixture, "--list", "--json").output.matches(of: /"model":"(\w+)"/)
-      try #require(models.count > 20)
-      options += models.map { "--model=\($0.output.1)" }.filter { $0 != "--model=endless" }
+      // One error in each kind of place, and one that exhausts the stack of a worker.
+      let models = ["guardOverflow", "effect", "always", "step", "sometimes", "constraint", "mayStop", "recursion"]
+      options += models.map { "--model=\($0)" }
     }
+
     var outcomes: [Outcome] = []
     for threads in ["1", "2"] {
       try await Library.compiled.wait(for: fixture)

@@ -3,20 +3,30 @@ import TestSupport
 import Testing
 
 /// Code is translated exactly, or refused with its line. The specifications are in `Translations`.
-@Suite(.timed, .needs(.z3)) struct TranslationTests {
+@Suite(.timed, .serialized, .needs(.z3)) struct TranslationTests {
   private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Translations")
 
-  private func run(_ file: String, _ arguments: String, in workspace: Workspace) async throws -> Outcome {
-    try await workspace.shell("exec \"$distcheck\" prove '\(Self.folder.path)/\(file)' \(arguments)")
+  private let workspace: Workspace
+  private let lines: [Substring]
+
+  /// Joins the specifications into one file, so that they share an optimised build. The first has the default model.
+  init() throws {
+    let parts = try ["verdicts.swift", "ordinary.swift", "refused.swift"].map { name in
+      try String(contentsOf: TranslationTests.folder.appending(path: name), encoding: .utf8)
+    }
+    let source = parts.joined()
+
+    lines = source.split(separator: "\n", omittingEmptySubsequences: false)
+    workspace = try Workspace()
+    try workspace.write("verdicts.swift", source)
   }
 
-  private func lines(of file: String) throws -> [Substring] {
-    try String(contentsOf: Self.folder.appending(path: file), encoding: .utf8)
-      .split(separator: "\n", omittingEmptySubsequences: false)
+  private func prove(_ arguments: String) async throws -> Outcome {
+    try await workspace.shell("exec \"$distcheck\" prove verdicts.swift \(arguments)")
   }
 
   @Test func ordinaryCodeAgreesInAllItsBranches() async throws {
-    let outcome = try await run("ordinary.swift", "--self-check 300 --json", in: Workspace())
+    let outcome = try await prove("--model ordinary --self-check 300 --json")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.output.contains("\"untranslated\":[]"), "\(outcome.output)")
     // No reached or random state enables the action with the rare guard.
@@ -24,8 +34,8 @@ import Testing
   }
 
   @Test func eachRefusalNamesItsLine() async throws {
-    let outcome = try await run("refused.swift", "--self-check 10", in: Workspace())
-    let reasons = try lines(of: "refused.swift").enumerated().compactMap { index, line in
+    let outcome = try await prove("--model refused --self-check 10")
+    let reasons = lines.enumerated().compactMap { index, line in
       line.firstMatch(of: #/// (it .*)/#).map { "(line \(index + 1)): \($0.1)" }
     }
     #expect(reasons.count == 5)
@@ -33,8 +43,7 @@ import Testing
   }
 
   @Test func verdicts() async throws {
-    let workspace = try Workspace()
-    let stray = try #require(try lines(of: "verdicts.swift").firstIndex { $0.hasSuffix("// strays") }) + 1
+    let stray = try #require(lines.firstIndex { $0.hasSuffix("// strays") }) + 1
     for (arguments, code, texts) in [
       ("copyOnWrite", 12, ["a run violates \"ok\"", "out: 0 → 7"]),
       ("unnamed --no-inference", 20, ["cannot prove \"ok\""]),
@@ -45,7 +54,7 @@ import Testing
       ),
       ("stray", 20, ["verdicts.swift:\(stray): the action Peek has no translation: it can read or write outside"]),
     ] as [(String, Int32, [String])] {
-      let outcome = try await run("verdicts.swift", "-D claim=\(arguments)", in: workspace)
+      let outcome = try await prove("--model m -D claim=\(arguments)")
       let text = outcome.output + outcome.errors
       #expect(outcome.code == code, "\(text)")
       for expected in texts { #expect(text.contains(expected), "\(text)") }
@@ -58,7 +67,6 @@ import Testing
   }
 
   @Test(.needs(.tool("clang", isMandatoryInCI: true))) func aSolverThatCrashesIsReported() async throws {
-    let workspace = try Workspace()
     try workspace.write(
       "z3.c",
       """
@@ -70,7 +78,7 @@ import Testing
       """)
     let outcome = try await workspace.shell(
       """
-      clang -shared -fPIC -o z3.so z3.c && DISTCHECK_Z3=./z3.so exec "$distcheck" prove '\(Self.folder.path)/verdicts.swift'
+      clang -shared -fPIC -o z3.so z3.c && DISTCHECK_Z3=./z3.so exec "$distcheck" prove verdicts.swift --model m
       """)
     #expect(outcome.code == 70, "\(outcome.output)\(outcome.errors)")
     #expect(outcome.errors.contains("Z3 9.0.0 has crashed, so nothing is proved"), "\(outcome.errors)")

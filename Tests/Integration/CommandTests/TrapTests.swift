@@ -20,7 +20,7 @@ import Testing
         static func depth(_ n: Int) -> Int { n < 0 ? 0 : depth(n + 1) &+ depth(n + 2) }
         var initial: Initial<State> { State() }
         var actions: Actions<State> {
-          Action("Up") { s in s.n < 3 } then: { s in (s.n, s.copy) = (s.n + 1, s.n + 1) }
+          Action("Up") { s in s.n < 3 } then: { s in s.n += 1; s.copy = s.n }
           Action("Update") { s in s.n == 3 } then: { s in
             assert(recurses, "a real error at \\(s.n)%")
             s.n = Self.depth(s.n)
@@ -56,7 +56,8 @@ import Testing
 
   #if canImport(Glibc)
     @Test(arguments: ["never", "auto"]) func trialsShowOnlyWhatTheSpecificationPrints(optimize: String) async throws {
-      let outcome = try await run("traps.swift --model violation --optimize \(optimize)")
+      // With a constant on the command line, `auto` does not start an optimised build straight away.
+      let outcome = try await run("traps.swift --model violation -D limit=2 --optimize \(optimize)")
       #expect(outcome.code == 12)
       #expect(Set(outcome.errors.split(separator: "\n")) == ["in a trial"])
     }

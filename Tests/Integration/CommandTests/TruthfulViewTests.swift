@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// What pages, drawings and the explorer say of states is so.
-@Suite(.timed) struct TruthfulViewTests {
+@Suite(.timed, .serialized) struct TruthfulViewTests {
   private let workspace = try! Workspace()
 
   init() throws {
@@ -24,7 +24,7 @@ import Testing
         }
         var interchangeable: Interchangeable { Node.self }
         var actions: Actions<State> {
-          Action("Work", for: Node.self) { s, n in !s.busy[n] } then: { s, n in (s.busy[n], s.last) = (true, n) }
+          Action("Work", for: Node.self) { s, n in !s.busy[n] } then: { s, n in s.busy[n] = true; s.last = n }
           Action("::warning::Decide ##[error]") { s in s.decided = true }
         }
         var properties: Properties<State> {
@@ -102,8 +102,9 @@ import Testing
   }
 
   @Test func namesAreNoWorkflowCommands() async throws {
+    // In the table of statistics, the name of an action starts a line.
     let outcome = try await workspace.run(
-      "votes.swift", "--model", "m", "--coverage", environment: ["GITHUB_ACTIONS": "true"])
+      "simulate", "votes.swift", "--walks", "5", "--seed", "1", "--statistics", environment: ["GITHUB_ACTIONS": "true"])
     #expect(outcome.output.contains(#":\u{3A}warning::Decide ##\u{5B}error]"#))
     #expect(!outcome.output.contains(/(?m)^\s*::|##\[/))
   }

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Whatever was asked for and not checked makes a run inconclusive, unless an option has left it out.
-@Suite(.timed) struct UncheckedTests {
+@Suite(.timed, .serialized) struct UncheckedTests {
   private static let source = """
     import DistCheck
 

@@ -1,3 +1,4 @@
+import Foundation
 import TestSupport
 import Testing
 
@@ -27,9 +28,22 @@ import Testing
       """)
   }
 
-  private func run(_ arguments: String = "grid.swift --tables always --no-self-check") async throws -> Outcome {
+  private static let check: String = "grid.swift --tables always --no-self-check"
+
+  /// Runs the check with a cache that has not seen the wrappers before the test.
+  private func runWithOwnCache() async throws -> Outcome {
     try await workspace.shell(
-      #"PATH=$PWD/bin:$PATH DISTCHECK_CACHE=$PWD/cache "$distcheck" \#(arguments)"#, environment: Workspace.optimized)
+      #"PATH=$PWD/bin:$PATH DISTCHECK_CACHE=$PWD/cache "$distcheck" \#(Self.check)"#, environment: Workspace.optimized)
+  }
+
+  /// The compiler's path is part of the cache's key, so the wrappers are copied to a folder named after their contents.
+  private func runWithSharedCache(_ arguments: String) async throws -> Outcome {
+    try await workspace.shell(
+      """
+      tools="$build/test-tools-$(cat bin/swiftc bin/clang | cksum | tr ' ' -)"
+      [ -d "$tools" ] || cp -RP bin "$tools"
+      PATH=$tools:$PATH "$distcheck" \(arguments)
+      """, environment: Workspace.optimized + ["build": Executable.folder.path])
   }
 
   /// Its IR has another word for `load`.
@@ -40,9 +54,9 @@ import Testing
         "$real/clang" "$@" || exit
         case "$*" in *-emit-llvm*) sed -i 's/ = load / = fetch /' "$last" ;; esac
         """)
-    let outcome = try await run()
+    let outcome = try await runWithSharedCache(Self.check)
     #expect(outcome.code == 12 && outcome.errors.contains("the code of action Up cannot be traced"), "\(outcome)")
-    let doctor = try await run("doctor")
+    let doctor = try await runWithSharedCache("doctor")
     #expect(
       doctor.code == 0 && doctor.output.contains(/– stages +tracing fails, so searches have no tables; this/),
       "\(doctor)")
@@ -52,12 +66,12 @@ import Testing
     try await install(
       swiftc: #"[ "$1" = --version ] && exec echo 'Swift version 9.1 (swift-9.1-RELEASE)'"#,
       clang: "echo >> calls; exit 1")
-    let first = try await run()
+    let first = try await runWithOwnCache()
     let stages = first.errors.matches(of: /the stage "(\w+)" fails with this untested compiler/).map(\.1)
     #expect(first.code == 12 && stages == ["inlining", "tracing"], "\(first)")
     #expect(first.errors.contains("no tables were used: this build is not traced"))
     let calls = try workspace.contents(of: "calls")
-    let second = try await run()
+    let second = try await runWithOwnCache()
     #expect(
       try second.code == 12 && second.errors == first.errors && workspace.contents(of: "calls") == calls, "\(second)")
   }

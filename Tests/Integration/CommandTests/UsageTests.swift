@@ -5,19 +5,13 @@ import Testing
 /// Wrong usage: exit code 64, and one line that says what is wrong. `OptionTests` has the cases that need no process.
 @Suite(.timed) struct UsageTests {
   @Test(arguments: [
-    ([], "Missing expected argument '<paths> ...' (see distcheck --help)"),
     (["--bogus", "counter.swift"], "Unknown option '--bogus' (see distcheck --help)"),
     (["missing.swift"], "missing.swift: no such file or folder"),
-    (
-      ["counter.swift", "--list", "--replay", "x"],
-      "--list and --replay exclude each other (see distcheck --help)"
-    ),
     (["counter.swift", "--symmetry"], "--symmetry: Counter declares nothing interchangeable"),
     (
       ["outcomes", "counter.swift", "--goal", "peace"],
       "--goal: there is no Sometimes or Eventually \"peace\"; there is none at all"
     ),
-    (["counter.swift", "-D", "n=5...3"], "-D n=5...3: the range is empty"),
     (
       ["new", "2nd"], "2nd: a specification's name begins with a letter and has letters, digits and dashes"
     ),

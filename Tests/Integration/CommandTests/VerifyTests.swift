@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `distcheck verify`: logs of two-phase commit that hold and that do not, in every form that they come in.
-@Suite(.timed) struct VerifyTests {
+@Suite(.timed, .serialized) struct VerifyTests {
   private static let root = Checkout.root
   private static let specification = root.appending(path: "Specs/two-phase-commit.swift").path
   private static let mapping = root.appending(path: "Specs/Logs/two-phase-commit-java.swift").path

@@ -5,7 +5,7 @@ import Testing
 /// `Documentation/Reference.md` has every public declaration of the library, with its docstring.
 ///
 /// It is made of the symbol graph that comes with the compiler. After a change to a declaration or a docstring:
-/// `DISTCHECK_WRITE_REFERENCE=1 swift test --filter ReferenceTests`.
+/// `DISTCHECK_WRITE_REFERENCE=1 swift test --package-path Tests/Integration --filter ReferenceTests`.
 @Suite(.timed) struct ReferenceTests {
   private static let page = Package.root.appending(path: "Documentation/Reference.md")
 

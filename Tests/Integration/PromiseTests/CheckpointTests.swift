@@ -73,7 +73,6 @@ import Testing
   ///
   /// The results of aa9174d5 itself are wrong for the last three, so the reference is a new search with today's build.
   @Test(
-    .needs(.slow),
     arguments: ["concurrency", "late requests", "watch", "one step", "counter", "effect in the reply", "connections"])
   func resumesASearchOfHandlersToTheResultOfANewSearch(model: String) async throws {
     let workspace = try Workspace()

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Nothing that a release has offered goes away. `Released/lists.py`, which has recorded the lists, compares them.
-@Suite(.timed, .needs(.python)) struct InterfaceTests {
+@Suite(.timed, .serialized, .needs(.python)) struct InterfaceTests {
   private func compare(_ kind: String, of releases: [Release], build: URL = Release.build) async throws -> Outcome {
     try await releases[0].shell(
       #"python3 -B ../../lists.py compare "$@""#, Workspace(),

@@ -49,7 +49,8 @@ struct StoredCheckpoint {
   }
 
   private func seal(of body: [UInt64]) -> [UInt64] {
-    var (first, second): (UInt64, UInt64) = (0, 0x6A09_E667_F3BC_C908)
+    var first: UInt64 = 0
+    var second: UInt64 = 0x6A09_E667_F3BC_C908
     for word in body {
       let product = ((first &+ 0x9E37_79B9_7F4A_7C15) ^ word).multipliedFullWidth(by: 0xD6E8_FEB8_6659_FD93)
       first = product.high ^ product.low

@@ -1,28 +1,32 @@
 import Foundation
 import TestSupport
 
-/// Runs the executable that was built together with these tests, or the one that `DISTCHECK_RANDOM_EXECUTABLE` names.
+/// Runs the executable in a temporary folder.
 struct Command {
-  let executable: URL
   private let workspace: Workspace
   var folder: URL { workspace.folder }
 
-  /// - Parameter executable: nil for the one that is named, or else the one beside the test bundle.
-  init(executable: URL? = nil) throws {
-    let named = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_EXECUTABLE"].map { URL(fileURLWithPath: $0) }
-    self.executable = executable ?? named ?? Executable.url
-    workspace = try Workspace()
-  }
+  init() throws { workspace = try Workspace() }
 
   /// After that time a process is killed. Beside the other tests, to compile some specifications takes minutes.
   static let mostSeconds = 600
 
+  /// Whether the cache that all tests share is left alone. Programs for new seeds would only fill it up, and the cached
+  /// analyses of a run with one seeded bug would hide the next bug.
+  private static let needsOwnCache: Bool = {
+    let names = ["DISTCHECK_RANDOM_SEED", "DISTCHECK_RANDOM_COUNT", "DISTCHECK_RANDOM_SECONDS"]
+    let others = ["DISTCHECK_RANDOM_SHRINK", "DISTCHECK_FAULT"]
+    return Scale.factor > 1 || (names + others).contains { ProcessInfo.processInfo.environment[$0] != nil }
+  }()
+
+  private var cache: URL {
+    Self.needsOwnCache ? folder.appending(path: "cache") : Executable.folder.appending(path: "test-cache")
+  }
+
   func run(_ arguments: [String]) async throws -> Outcome {
     try await Outcome.of(
-      executable, arguments, in: folder,
-      environment: [
-        "DISTCHECK_CACHE": folder.appending(path: "cache").path, "NO_COLOR": "1", "DISTCHECK_OPTIMIZE": "always",
-      ],
+      Executable.url, arguments, in: folder,
+      environment: ["DISTCHECK_CACHE": cache.path, "NO_COLOR": "1", "DISTCHECK_OPTIMIZE": "always"],
       limit: .seconds(Self.mostSeconds))
   }
 }

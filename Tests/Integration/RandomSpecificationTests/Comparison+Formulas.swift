@@ -8,7 +8,8 @@ extension Comparison {
   func formulaDifferences(_ batch: [(seed: Int, expected: Expected)], mayRefuse: Bool = true) async throws
     -> [Difference]
   {
-    let name = "formulas-\(batch.map { "\($0.seed)" }.joined(separator: "-")).swift"
+    // With the name that `differences` uses, both comparisons share their builds.
+    let name = "random-\(batch.map { "\($0.seed)" }.joined(separator: "-")).swift"
     let file = command.folder.appending(path: name)
     let sources = batch.map { Renderer($0.expected.specification).source() }
     try Data(("import DistCheck\n\n" + sources.joined(separator: "\n")).utf8).write(to: file)

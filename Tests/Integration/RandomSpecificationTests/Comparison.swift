@@ -18,11 +18,13 @@ struct Difference: CustomStringConvertible {
 struct Comparison {
   let command: Command
 
-  /// The ways to search that have to give the same result.
+  /// The ways to search that have to give the same result. The guard filter comes first, because one compilation then
+  /// yields both the program and its IR.
   static let runs =
     [
-      [], ["--storage", "full", "--threads", "1"], ["--storage", "compact", "--threads", "2", "--tables", "never"],
-      ["--sieve", "always"], ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
+      ["--sieve", "always"], [], ["--storage", "full", "--threads", "1"],
+      ["--storage", "compact", "--threads", "2", "--tables", "never"],
+      ["--strategy", "depth-first"], ["--strategy", "iterative-deepening"],
       ["--tables", "always", "--threads", "1"], ["--table-rows", "3", "--threads", "2"], ["--optimize", "never"],
       ["--table-rows", "1", "--threads", "1"], ["--table-rows", "2", "--threads", "3", "--direct-every", "2"],
     ]

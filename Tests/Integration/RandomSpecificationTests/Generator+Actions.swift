@@ -94,7 +94,8 @@ extension Generator {
     let maps = parts.filter { if case .map(_, let value) = $0.type { element(of: value) != nil } else { false } }
     if random.chance(0.4), let (place, type) = maps.randomElement(using: &random), case .map(let key, let value) = type
     {
-      let (owner, variable) = (variable(), variable())
+      let owner = self.variable()
+      let variable = self.variable()
       scope = scope.adding(owner, key).adding(variable, element(of: value)!)
       return .owned(owner, key, place.then(.key(key, .read(Place(root: owner)))), value, variable)
     }

@@ -167,7 +167,8 @@ struct Generator {
       specification.models.append(model)
     }
     if style.isCyclic && style.isSymmetric && !hasLoss {
-      (model.name, model.isSymmetric) = ("\(name) symmetric and fair", true)
+      model.name = "\(name) symmetric and fair"
+      model.isSymmetric = true
       model.fairness = RandomFairness(strength: specification.actions.count % 2 == 0 ? .weak : .strong, isEach: true)
       specification.models.append(model)
     }

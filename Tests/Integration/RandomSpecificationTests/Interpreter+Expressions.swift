@@ -99,7 +99,8 @@ extension Interpreter {
     case .isDisjoint: return .bool(!first.parts.contains { values[1].parts.contains($0) })
     case .isPrefix: return .bool(values[1].parts.starts(with: first.parts))
     case .agrees(let index):
-      let (a, b) = (first.parts, values[1].parts)
+      let a = first.parts
+      let b = values[1].parts
       return .bool(index <= a.count && index <= b.count && a.prefix(index) == b.prefix(index))
     case .keys:
       guard case .map(let key, _) = type else { preconditionFailure("\(type) is no map") }

@@ -102,7 +102,8 @@ struct Interpreter {
       let value = try evaluate(value, environment)
       try update(place, &environment) { _ in value }
     case .swap(let first, let second):
-      let (a, b) = (try read(first, environment), try read(second, environment))
+      let a = try read(first, environment)
+      let b = try read(second, environment)
       try update(first, &environment) { _ in b }
       try update(second, &environment) { _ in a }
     case .declare(let variable, let value, _, _):

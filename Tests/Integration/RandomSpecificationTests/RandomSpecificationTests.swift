@@ -7,14 +7,13 @@ import Testing
 ///
 /// Variables of the environment say what is run:
 /// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. Without it, the test takes the seeds that
-///   notice the faults of `Tests/Scripts/Mutation/seed-faults` (three of them outside CI), and more at a higher
-///   `Scale`;
+///   notice the faults of `Tests/Scripts/Mutation/seed-faults`, and more at a higher `Scale`;
 /// - `DISTCHECK_RANDOM_COUNT`: that many new specifications;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
 /// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
 ///   run then. `Tests/Scripts/Comparisons/shrink` sets it;
 /// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets it.
-@Suite(.timed) struct RandomSpecificationTests {
+@Suite(.timed, .serialized) struct RandomSpecificationTests {
   private static func variable(_ name: String) -> Int? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }
   }
@@ -27,16 +26,25 @@ import Testing
   private static let batchSize = 8
 
   /// Each notices a fault of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in that folder says which.
-  private static let tellingSeeds = [3, 4, 8, 10, 14, 34, 55, 66, 77, 152]
+  private static let tellingSeeds = [3, 4, 14, 34, 55, 66, 77, 152] + formulaSeeds
+
+  /// These are a batch of their own, so that both tests use the same builds.
+  private static let formulaSeeds: [Int] = [8, 10]
+
+  /// This test comes first, because `prove` keeps the IR that the next test needs too.
+  @Test(.needs(.z3), .disabled(if: isShrinking)) func formulasAgreeWithTheCompiledCode() async throws {
+    let batch = Self.formulaSeeds.map { (seed: $0, expected: Expected(seed: $0)) }
+    let differences = try await Comparison(command: Command()).formulaDifferences(batch, mayRefuse: false)
+    #expect(differences.isEmpty)
+  }
 
   @Test(.disabled(if: isShrinking)) func randomSpecificationsAreExploredRightly() async throws {
     let first = Self.variable("SEED") ?? 1
     let seconds = Self.variable("SECONDS")
     let others = (first...).lazy.filter { !Self.tellingSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
-    let telling = Scale.isSmall ? Array(Self.tellingSeeds.prefix(3)) : Self.tellingSeeds
     let seeds =
       seconds.map { Seeds(first..., time: .seconds($0)) }
-      ?? Seeds(Self.variable("COUNT").map { Array(first..<first + $0) } ?? telling + others, time: nil)
+      ?? Seeds(Self.variable("COUNT").map { Array(first..<first + $0) } ?? Self.tellingSeeds + others, time: nil)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<2 {
         group.addTask {
@@ -61,12 +69,6 @@ import Testing
     let count = await seeds.count
     print("random specifications: \(count) seeds from \(first) on")
     #expect(count > 0)
-  }
-
-  @Test(.needs(.z3), .disabled(if: isShrinking)) func formulasAgreeWithTheCompiledCode() async throws {
-    let batch = [8, 10].map { (seed: $0, expected: Expected(seed: $0)) }
-    let differences = try await Comparison(command: Command()).formulaDifferences(batch, mayRefuse: false)
-    #expect(differences.isEmpty)
   }
 
   @Test(.enabled(if: isShrinking)) func shrunk() async throws {

@@ -80,10 +80,12 @@ extension Renderer {
     func lines(_ header: String, _ variables: [String]) -> [String] {
       let names = (["s"] + variables).joined(separator: ", ")
       let binding = action.binding
-      var (finding, result) = (binding.map { ", finding: \(type(wrapped($0.type))).self" } ?? "", "")
+      var finding = binding.map { ", finding: \(type(wrapped($0.type))).self" } ?? ""
+      var result = ""
       // What is received can be taken apart without it.
       if let binding, header.hasPrefix(", receiving: "), binding.variable.number % 2 == 0 {
-        (finding, result) = ("", " -> \(type(binding.type))")
+        finding = ""
+        result = " -> \(type(binding.type))"
       }
       let found = binding.map { ", \($0.variable.name)" } ?? ""
       return [

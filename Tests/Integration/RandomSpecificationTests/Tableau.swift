@@ -45,8 +45,9 @@ struct Tableau {
     case .eventually(let f): return .until(.constant(true), node(f))
     case .until(let f, let g): return .until(node(f), node(g))
     case .weakUntil(let f, let g):
-      let (f, g) = (node(f), node(g))
-      return .release(g, .or(f, g))
+      let left = node(f)
+      let right = node(g)
+      return .release(right, .or(left, right))
     case .release(let f, let g): return .release(node(f), node(g))
     case .leadsTo(let f, let g):
       return .release(.constant(false), .or(.not(node(f)), .until(.constant(true), node(g))))

@@ -10,7 +10,8 @@ struct Conversation {
     func sometimes(_ probability: Double, _ text: String) -> String { random.chance(probability) ? text : "" }
     func rarely(_ usual: String, or others: String...) -> String { random.chance(0.7) ? usual : random.pick(others) }
     func condition() -> String {
-      let (n, value) = (random.int(0...1), random.int(0...2))
+      let n = random.int(0...1)
+      let value = random.int(0...2)
       return random.weighted([
         (6, "s.result[\(n)] == \(value)"), (3, "s.term[\(n)] == \(value)"),
         (3, "s.phase[\(n)] == .\(random.pick(["idle", "waiting", "done"]))"), (2, "s.winners[\(value)].count == 2"),

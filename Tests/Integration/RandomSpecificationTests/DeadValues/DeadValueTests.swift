@@ -13,18 +13,19 @@ import Testing
   }
 
   /// These notice faults of `Tests/Scripts/Mutation/seed-faults`; `first-tests.toml` in that folder says which.
-  private static let tellingSeeds = Scale.isSmall ? [34] : [1, 3, 5, 14, 22, 34, 39]
+  private static let tellingSeeds = [1, 3, 5, 14, 22, 34, 39]
 
   @Test func aReducedSearchAgreesWithThePlainOne() async throws {
     let chosen = Self.variable("SEED").map { Array($0..<$0 + (Self.variable("COUNT") ?? 1)) }
     let all = chosen ?? Self.tellingSeeds + (100..<100 + 10 * (Scale.factor - 1))
-    let (seeds, count) = (Seeds(all, time: nil), all.count)
+    let seeds = Seeds(all, time: nil)
+    let count = all.count
     async let one = Self.compare(seeds)
     async let other = Self.compare(seeds)
     let counts = Dictionary(try await (one + other).map { ($0, 1) }, uniquingKeysWith: +)
     print("dead values: \(count) seeds; \(counts.map { "\($1) \($0)" }.sorted().joined(separator: ", "))")
     let events = ["dead-fields", "dead-messages", "holds", "replayed", "fewer states"]
-    let required = chosen != nil && count < 20 ? [] : events.prefix(Scale.isSmall ? 1 : .max)
+    let required: [String] = chosen != nil && count < 20 ? [] : events
     #expect(required.allSatisfy { counts[$0] != nil }, "\(counts)")
   }
 
@@ -43,9 +44,13 @@ import Testing
         #expect(answers.count == file.ranges(of: "Model(").count, "seeds \(batch): \(outcome.errors)")
         return answers
       }
-      let plain = try await search([])
+
+      // The reduced search comes first, because one compilation then yields both the program and its IR.
       let threads = "\(1 + batch[0] / 10 % 2)"
-      for (model, given) in try await search(["--reduce", "--analyze-first", "--threads", threads]) {
+      let reduced = try await search(["--reduce", "--analyze-first", "--threads", threads])
+      let plain = try await search([])
+
+      for (model, given) in reduced {
         let right = try #require(plain[model])
         let seed = try #require(Int(model.filter(\.isNumber)))
         let text = try #require(texts[seed])

@@ -47,7 +47,8 @@ import Testing
     if trial.graph.interpreter.mistakes.isCertain { return ["mistake"] }
     let source = Programs.Renderer.file(of: [trial])
     var found = Set(pieces.filter(source.contains))
-    let (graph, judge) = (trial.graph, Programs.Judge(trial: trial))
+    let graph = trial.graph
+    let judge = Programs.Judge(trial: trial)
     for model in trial.models where !model.isSymmetric {
       let name = model.checksDeadlock ? "deadlock" : model.property.name.filter(\.isLetter)
       found.insert("\(name) \(judge.expectation(model).isViolated ? "fails" : "holds")")

@@ -50,7 +50,8 @@ extension Programs.Interpreter {
     for delivery in deliveries(\.replies[call.service], service.channel, start)
     where isAwaited(delivery.message) && (delivery.fault == nil || call.accepting == .toAnyCall || !call.deduplicates) {
       var evaluation = delivery.evaluation
-      let (target, value) = (delivery.message.target, delivery.message.values[0])
+      let target = delivery.message.target
+      let value = delivery.message.values[0]
       if call.into == Programs.Local.votes {
         evaluation.reading(Programs.Local.votes)
         evaluation.process.votes[target] = value
@@ -92,7 +93,8 @@ extension Programs.Interpreter {
 
   /// Whether a reply can still come. It follows calls through `depth` servers.
   private func canGetReply(_ call: Programs.Call, _ thread: Int, _ caller: Evaluation, depth: Int) -> Bool {
-    let (state, current) = (caller.state, caller.process.threads[thread])
+    let state = caller.state
+    let current = caller.process.threads[thread]
     func isAwaited(_ message: Message) -> Bool {
       message.link.starts(with: [caller.role, caller.identity, thread, call.service])
         && message.number == current.awaited
@@ -169,7 +171,8 @@ extension Programs.Interpreter {
   }
 
   func requests(of service: Int, offeredTo start: Evaluation) -> [Delivery] {
-    let (all, channel) = (start.state.requests[service], design.services[service].channel)
+    let all = start.state.requests[service]
+    let channel = design.services[service].channel
     guard let first = all.first else { return [] }
     let targets = targets(of: first, start.state)
     func holdsBack(_ request: Message) -> Bool {

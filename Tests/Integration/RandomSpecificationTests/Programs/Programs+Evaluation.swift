@@ -27,7 +27,11 @@ extension Programs {
     private var hasReturned = false
 
     init(_ design: Design, _ state: State, role: Int = 0, identity: Int = 0) {
-      (self.design, before, self.state, self.role, self.identity) = (design, state, state, role, identity)
+      self.design = design
+      before = state
+      self.state = state
+      self.role = role
+      self.identity = identity
     }
 
     /// The process, for reading one of its locals.
@@ -119,7 +123,8 @@ extension Programs {
     private mutating func assertionsHold(_ name: String) -> Bool {
       for (role, processes) in state.processes.enumerated() {
         for (identity, process) in processes.enumerated() {
-          (self.role, self.identity) = (role, identity)
+          self.role = role
+          self.identity = identity
           for index in process.threads.indices {
             thread = index
             for (step, _) in process.threads[index].stack.offers where step.name == name {
@@ -199,7 +204,9 @@ extension Programs {
       case .appoint: state.owner = value(.current)
       case .put(let key, let term): write(value(term) % 2 + 1, to: key)
       case .compact: state.compact(keeping: 0)
-      case .leave(let kind, let returns): (jump, hasReturned) = (kind, returns)
+      case .leave(let kind, let returns):
+        jump = kind
+        hasReturned = returns
       }
     }
   }

@@ -213,7 +213,8 @@ extension Programs {
     }
 
     private mutating func writeProperties() {
-      (isProperty, arguments) = (true, 0)
+      isProperty = true
+      arguments = 0
       var everything = Condition.always
       for (index, role) in design.roles.enumerated() {
         for local in role.locals.indices {

@@ -83,7 +83,10 @@ extension Programs.Generator {
     call.quorum = random.pick([.all, .majority, .majority, .count(1), .count(random.int(0...size))])
     call.deduplicates = !chance(0.25, for: .secondReply)
     if case .count(0) = call.quorum {
-      (call.attempts, call.accepting, call.reconnects, call.reply) = (nil, .toLastAttempt, false, [])
+      call.attempts = nil
+      call.accepting = .toLastAttempt
+      call.reconnects = false
+      call.reply = []
     } else if hasVotes && call.service == 0 && service.hasReply && random.chance(0.6) {
       call.into = Programs.Local.votes
       if random.chance(0.4) { call.quorum = .condition(.less(.constant(0), .votes(below: random.int(1...2)))) }

@@ -95,7 +95,8 @@ extension Programs.Generator {
   }
 
   mutating func effects(arguments: Int, mayReturn: Bool = true) -> [Effect] {
-    (self.arguments, hasAdvanced) = (arguments, false)
+    self.arguments = arguments
+    hasAdvanced = false
     defer { self.arguments = 0 }
     var effects = (0..<(random.chance(design.services.isEmpty ? 0.5 : 0.2) ? 2 : 1)).map { _ in effect() }
     while context.mayJump && random.chance(context.isInLoop ? 0.25 : 0.08) {

@@ -52,7 +52,8 @@ extension Programs {
 
     /// Whether a step makes a counter smaller than another one was.
     func lowers(_ cell: Cell, below other: Cell, from node: Int, by step: Step) -> Bool {
-      var (before, after) = (Evaluation(design, states[node]), Evaluation(design, step.state))
+      var before = Evaluation(design, states[node])
+      var after = Evaluation(design, step.state)
       return after.value(cell) < before.value(other)
     }
 

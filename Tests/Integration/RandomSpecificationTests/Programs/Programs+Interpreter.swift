@@ -36,7 +36,10 @@ extension Programs {
     var jumps: Set<Jump> = []
     private var found: [Step] = []
 
-    init(_ design: Design) { (self.design, mistakes) = (design, Mistakes(design)) }
+    init(_ design: Design) {
+      self.design = design
+      mistakes = Mistakes(design)
+    }
 
     var initial: State {
       var evaluation = Evaluation(design, State(shared: design.shared.map(\.initial)))
@@ -51,7 +54,8 @@ extension Programs {
         let process = Process(locals: role.locals.map(\.initial), threads: role.routines.map { _ in Thread() })
         evaluation.state.processes.append(Array(repeating: process, count: design.size(of: role.family)))
         for identity in 0..<design.size(of: role.family) {
-          (evaluation.role, evaluation.identity) = (index, identity)
+          evaluation.role = index
+          evaluation.identity = identity
           if let given = role.given { evaluation.run([.assign(.local(0), given)]) }
           start(&evaluation)
         }

@@ -23,7 +23,8 @@ extension Programs {
           if edge.step.fault == nil && changes { moves[agent, default: []].insert(target) }
         }
       }
-      (self.graph, self.representatives) = (graph, representatives)
+      self.graph = graph
+      self.representatives = representatives
     }
 
     private func successors(_ node: Int) -> [Int] { graph.edges[node].map { representatives[$0.target] } }

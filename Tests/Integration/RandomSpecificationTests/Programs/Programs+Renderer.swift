@@ -75,7 +75,8 @@ extension Programs {
       let role = design.roles[index]
       var known = Set(role.statements.filter(\.beginsHandler).map(\.name))
       return role.statements.filter { $0.isProcedure && known.insert($0.name).inserted }.flatMap { procedure in
-        let (name, body) = (procedure.name!, block(procedure.blocks[0], index))
+        let name = procedure.name!
+        let body = block(procedure.blocks[0], index)
         guard design.seed % 2 == 0 else {
           return braced("func \(name)() -> Steps", braced("Steps(\"\(name)\", of: \\State.\(role.name))", body))
         }
@@ -181,7 +182,9 @@ extension Programs {
     }
 
     private func action(_ action: Action) -> String {
-      let (name, body, one) = ("\"\(action.name)\"", action.body, code.with("k.value"))
+      let name = "\"\(action.name)\""
+      let body = action.body
+      let one = code.with("k.value")
       let scope = design.isFairToEachCaller ? ".eachCaller" : action.isFairToEachTarget ? ".each(0)" : ""
       let fairness = action.fairness == .none ? "" : ", fairness: .\(action.fairness)\(scope)"
       switch action.kind {

@@ -6,7 +6,8 @@ extension Programs.Code {
   }
 
   func declaration(_ service: Programs.Service) -> String {
-    let (capacity, transport) = (service.channel.capacity, service.channel.transport.source)
+    let capacity = service.channel.capacity
+    let transport = service.channel.transport.source
     let types = [service.hasRequest, service.hasReply].map { $0 ? "Small" : "Void" }.joined(separator: ", ")
     let stale = design.features.contains(.staleReads) ? ", staleReads: true" : ""
     let value =

@@ -120,15 +120,23 @@ extension Programs {
 
     private func census(_ role: Role, _ question: Question, usesSets: Bool) -> String {
       let process = role.family == .single ? "s.\(role.name).process" : "s.\(role.name)[i]"
-      let (test, count): (String, String?)
+      let test: String
+      let count: String?
       switch question {
-      case .isAt(let name): (test, count) = ("\(process).isAt(\"\(name)\")", "count(at: \"\(name)\")")
-      case .isDone: (test, count) = ("\(process).isDone", "done.count")
-      case .hasCrashed: (test, count) = ("\(process).hasCrashed", "crashed.count")
+      case .isAt(let name):
+        test = "\(process).isAt(\"\(name)\")"
+        count = "count(at: \"\(name)\")"
+      case .isDone:
+        test = "\(process).isDone"
+        count = "done.count"
+      case .hasCrashed:
+        test = "\(process).hasCrashed"
+        count = "crashed.count"
       case .has(let index, let value):
         let local = role.locals[index]
         let reading = local.sort.reading("\(process).\(local.name)")
-        (test, count) = (local.sort.isCounter ? "\(reading) == Counter()" : "same(\(reading), \(value))", nil)
+        test = local.sort.isCounter ? "\(reading) == Counter()" : "same(\(reading), \(value))"
+        count = nil
       }
       if usesSets, let count { return "few(s.\(role.name).\(count))" }
       return role.family == .single ? "bit(\(test))" : "few(\(role.family.rawValue).all.count(where: { i in \(test) }))"

@@ -194,7 +194,8 @@ extension Programs.Design {
 
   /// The counters of a state and `Counter()`, in their order.
   func counters(in state: State) -> [Int] {
-    var (copy, found) = (state, Set([0]))
+    var copy = state
+    var found = Set([0])
     mapCounters(in: &copy) { found.insert($0).memberAfterInsert }
     return found.sorted()
   }

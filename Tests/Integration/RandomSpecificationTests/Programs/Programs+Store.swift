@@ -58,7 +58,9 @@ extension Programs.State {
 /// The store of keys. Its replies are value, success and version.
 extension Programs.Interpreter {
   func addStore(_ action: Int, _ start: Evaluation) {
-    let (name, service, entries) = (design.actions[action].name, design.services.count - 1, start.state.entries)
+    let name = design.actions[action].name
+    let service = design.services.count - 1
+    let entries = start.state.entries
     for delivery in deliveries(\.requests[service], design.services[service].channel, start) {
       var evaluation = delivery.evaluation
       let request = delivery.message

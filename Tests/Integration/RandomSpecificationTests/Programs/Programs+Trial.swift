@@ -54,7 +54,8 @@ extension Programs {
     }
 
     private func room(for service: Int, in state: State) -> Int {
-      let (requests, replies) = (state.requests[service].count, state.replies[service].count)
+      let requests = state.requests[service].count
+      let replies = state.replies[service].count
       let held = state.threads.count { $0.held?.service == service }
       var targets = 0
       for thread in state.threads where thread.stack.next?.call?.service == service {

@@ -175,7 +175,9 @@ extension Programs {
     var blocks: [[Instruction]]
 
     init(_ kind: Kind, name: String? = nil, _ blocks: [[Instruction]] = []) {
-      (self.kind, self.name, self.blocks) = (kind, name, blocks)
+      self.kind = kind
+      self.name = name
+      self.blocks = blocks
     }
 
     var server: Server? { if case .answer(let server) = kind { server } else { nil } }

@@ -29,7 +29,6 @@ import Testing
     if let first = variable("SEED").flatMap({ Int($0) }) {
       return Array(first..<first + (variable("COUNT").flatMap { Int($0) } ?? 1))
     }
-    if Scale.isSmall { return [fixedSeeds[0]] }
     let more = 10 * (Scale.factor - 1)
     return fixedSeeds + (1...more + fixedSeeds.count).filter { !fixedSeeds.contains($0) }.prefix(more)
   }

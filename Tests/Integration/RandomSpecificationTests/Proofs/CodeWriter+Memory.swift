@@ -40,13 +40,17 @@ extension CodeWriter {
 
   /// A write to a copy, which must not show in the original.
   mutating func copyOnWrite(_ depth: Int) -> String {
-    let (old, index, new) = (literal(count: 2, depth: depth), residue(stateNumber(), 2), newName("copy"))
+    let old = literal(count: 2, depth: depth)
+    let index = residue(stateNumber(), 2)
+    let new = newName("copy")
     statements += ["var \(new) = \(old)", "\(new)[\(index)] += \(random.pick([1, 2, 4]))"]
     return "\(old)[\(index)] + \(new)[\(index)]"
   }
 
   mutating func pointerIntoEitherArray() -> String {
-    let (first, second, index) = (literal(count: 2), literal(count: 3), residue(stateNumber(), 2))
+    let first = literal(count: 2)
+    let second = literal(count: 3)
+    let index = residue(stateNumber(), 2)
     let read = "(\(condition(0)) ? p : q)[\(index)]"
     return "\(first).withUnsafeBufferPointer { p in \(second).withUnsafeBufferPointer { q in \(read) } }"
   }
@@ -58,7 +62,9 @@ extension CodeWriter {
 
   /// A variable that a closure changes.
   mutating func capturedVariable(_ depth: Int) -> String {
-    let (start, total, add) = (number(depth), newName("total"), newName("add"))
+    let start = number(depth)
+    let total = newName("total")
+    let add = newName("add")
     statements += ["var \(total) = \(start)", "let \(add) = { (x: Int) in \(total) += x }"]
     let calls = ["\(add)(\(stateNumber()))", "if \(condition(0)) { \(add)(\(total)) }"]
     statements += calls
@@ -67,8 +73,10 @@ extension CodeWriter {
 
   /// A copy of a map that must survive a change of the original. `distcheck` removes copies that it takes for needless.
   mutating func copyBeforeChange() -> String {
-    let (value, slot) = (stateNumber(), bind("Slot", "Slot(\(residue(stateNumber(), 8)))"))
-    let (map, before) = (newName("map"), newName("before"))
+    let value = stateNumber()
+    let slot = bind("Slot", "Slot(\(residue(stateNumber(), 8)))")
+    let map = newName("map")
+    let before = newName("before")
     statements.append("var \(map) = Slot.Map<Int>(\(value))")
     statements += block(
       "@inline(never) func \(before)(_ i: Slot, _ change: () -> Void) -> Int {",

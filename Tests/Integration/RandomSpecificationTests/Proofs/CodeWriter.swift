@@ -22,9 +22,15 @@ struct CodeWriter {
 
   /// The statements that `write` collects, and then the statement that it returns.
   mutating func body(hasNode: Bool = false, _ write: (inout CodeWriter) -> String) -> [String] {
-    let outer = (statements, self.hasNode)
-    defer { (statements, self.hasNode) = outer }
-    (statements, self.hasNode) = ([], hasNode)
+    let outerStatements = statements
+    let outerHasNode = self.hasNode
+    defer {
+      statements = outerStatements
+      self.hasNode = outerHasNode
+    }
+
+    statements = []
+    self.hasNode = hasNode
     let last = write(&self)
     return statements + [last]
   }
@@ -86,7 +92,8 @@ struct CodeWriter {
     case .reduce: expression = "\(list(inner)).reduce(\(stateNumber()))\(random.pick([" { $0 + $1 }", " { $1 - $0 }"]))"
     case .arrayExtreme: expression = "\(list(inner)).\(random.pick(["min()", "max()", "first", "last"])) ?? -1"
     case .element:
-      let (list, index) = (list(inner), residue(stateNumber(), 3))
+      let list = self.list(inner)
+      let index = residue(stateNumber(), 3)
       expression = "\(index) < \(list).count ? \(list)[\(index)] : -1"
     case .copyOnWrite: expression = copyOnWrite(inner)
     case .pointer: expression = pointerIntoEitherArray()

@@ -4,7 +4,8 @@ extension ProofComparison {
   /// `--fewest-faults` finds what a search under each budget finds, alone and within a budget of the command line.
   mutating func compareFewestFaults(of specification: ProofSpecification) async throws {
     guard specification.faultInvariant != nil else { return }
-    let (model, limit) = (specification.model(.faults), ProofSpecification.faultLimit)
+    let model = specification.model(.faults)
+    let limit = ProofSpecification.faultLimit
     let breaking = ProofSpecification.budgets.filter { plain[specification.model($0)]?.verdict == "violated" }
     for budget in [nil, "crash=1", "crash=1,loss=any"] {
       let options = ["--fewest-faults", "\(limit)"] + (budget.map { ["--faults", $0] } ?? [])

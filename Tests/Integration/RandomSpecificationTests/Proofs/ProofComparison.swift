@@ -44,6 +44,11 @@ struct ProofComparison {
   static func findings(_ batch: [ProofSpecification], _ command: Command, isThorough: Bool) async throws -> Findings {
     var comparison = ProofComparison(command: command, isThorough: isThorough)
     try comparison.write(batch, .first, to: firstFile)
+
+    // This command is refused, but only after one compilation has yielded both the program and its IR. A search would
+    // keep only the program.
+    _ = try await command.run(["prove", firstFile, "--property", "no such property"])
+
     let (answers, outcome) = try await comparison.search(batch.flatMap(\.searchedModels))
     comparison.plain = answers
     if answers.isEmpty && batch.count > 1 {
@@ -124,7 +129,8 @@ struct ProofComparison {
     }
     for specification in specifications {
       let model = specification.model(.opposites)
-      let (right, given) = (answers[model].map(essence) ?? Self.summary(of: outcome), plain[model].map(essence) ?? "")
+      let right = answers[model].map(essence) ?? Self.summary(of: outcome)
+      let given = plain[model].map(essence) ?? ""
       if right != given {
         differs(specification, model, "--optimize never", "builds differ", "\(right); optimised: \(given)")
       }

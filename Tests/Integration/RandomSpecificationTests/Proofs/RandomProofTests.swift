@@ -24,13 +24,14 @@ import Testing
   private static let batchSize = 4
 
   @Test(.needs(.z3)) func commandsAgreeWithThePlainSearch() async throws {
-    let (first, seconds) = (Self.variable("SEED").flatMap { Int($0) }, Self.variable("SECONDS").flatMap { Int($0) })
+    let first = Self.variable("SEED").flatMap { Int($0) }
+    let seconds = Self.variable("SECONDS").flatMap { Int($0) }
     let wanted = Self.variable("COUNT").flatMap { Int($0) } ?? 1
     let isChosen = first != nil || seconds != nil
     let others = (1...).lazy.filter { !Self.fixedSeeds.contains($0) }.prefix(Self.batchSize * (Scale.factor - 1))
     let seeds =
       seconds.map { Seeds((first ?? 1)..., time: .seconds($0)) }
-      ?? Seeds(first.map { Array($0..<$0 + wanted) } ?? (Scale.isSmall ? [39] : Self.fixedSeeds + others), time: nil)
+      ?? Seeds(first.map { Array($0..<$0 + wanted) } ?? Self.fixedSeeds + others, time: nil)
     let isThorough = isChosen || Scale.factor > 1
     async let one = Self.compare(seeds, isThorough: isThorough)
     async let other = Self.compare(seeds, isThorough: isThorough)
@@ -43,9 +44,7 @@ import Testing
     #expect(count > 0)
     // A few seeds that somebody has chosen need not have everything.
     var required: [ProofComparison.Event] = []
-    if !isChosen && Scale.isSmall {
-      required.append(.proved)
-    } else if !isChosen || count >= 100 {
+    if !isChosen || count >= 100 {
       required += [.proved, .refuted, .refused, .reduced, .reducedWithSymmetry, .brokenByFaults, .same, .changed]
     }
     if count >= 100 { required.append(.reducedToFewer) }

@@ -82,7 +82,8 @@ extension StatePart {
   }
 
   private static func byte(_ random: inout RandomSource) -> StatePart {
-    let (first, second) = (random.int(0...9), random.int(128...255))
+    let first = random.int(0...9)
+    let second = random.int(128...255)
     return StatePart(
       fields: ["var byte: UInt8 = \(first)"],
       actions: [Action(condition: "s.byte == \(first)", effect: "s.byte &+= \(second - first)")],

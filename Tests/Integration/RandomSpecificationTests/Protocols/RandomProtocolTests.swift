@@ -17,9 +17,7 @@ import Testing
   }
 
   /// Few seeds that have all features between them. A change to a generator changes what a seed means.
-  /// The small form has a transport under symmetry, and a late cycle.
-  private static let fixedSeeds =
-    Scale.isSmall ? [4, 5] : [1, 4, 5, 12, 21, 24, 29, 53, 59, 62, 63, 67, 82, 85, 97, 100, 350]
+  private static let fixedSeeds = [1, 4, 5, 12, 21, 24, 29, 53, 59, 62, 63, 67, 82, 85, 97, 100, 350]
 
   /// How many specifications are compiled together.
   private static let batchSize = 10
@@ -88,7 +86,7 @@ import Testing
       #expect(counts.served * 10 >= counts.all * 9)
       #expect(counts.both * 2 >= counts.all)
     }
-    if isFixed && !Scale.isSmall { #expect(missing.isEmpty, "tables have served in no model with \(missing.sorted())") }
+    if isFixed { #expect(missing.isEmpty, "tables have served in no model with \(missing.sorted())") }
   }
 
   private func compare(_ seeds: [Int]) async throws -> [Candidate] {
