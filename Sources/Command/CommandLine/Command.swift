@@ -7,14 +7,14 @@ import Foundation
 struct Command: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "distcheck",
-    abstract: "Checks specifications of distributed protocols, and shows how to break them.",
+    abstract: "A model checker for distributed protocols, whose specifications are written in Swift.",
     discussion: """
-        distcheck new lock          writes a specification to start from
+        distcheck new lock          creates a starter specification
         distcheck lock.swift        checks all its models
         distcheck lock.swift --model "careless server" --lanes
-                                    draws the counterexample of one
+                                    draws one model's counterexample
 
-      "distcheck help language" prints the language on one page, "distcheck help topics" lists the other pages of the \
+      "distcheck help language" summarises the specification language, "distcheck help topics" lists the pages of the \
       manual, and "distcheck help exit-codes" says what each exit code means.
       """,
     version: Product.description,
@@ -120,7 +120,7 @@ enum Repetitions {
     for argument in arguments.prefix(while: { $0 != "--" }) where argument.hasPrefix("--") {
       let name = argument.prefix { $0 != "=" }
       if !lists.contains(name) && !seen.insert(name).inserted {
-        throw CommandError(.usage, "\(name): is given twice (see distcheck --help)")
+        throw CommandError(.usage, "\(name): can be given only once (see distcheck --help)")
       }
     }
   }

@@ -64,7 +64,7 @@ enum Manual {
     let topic = section?.page.lowercased() ?? wanted
     guard let file = try groups.flatMap(\.pages).first(where: { $0.topic.lowercased() == topic })?.file else {
       throw CommandError(
-        .usage, "help \(name): there is no such command or page; distcheck help topics lists the pages")
+        .usage, "help \(name): there is no such command or page; run distcheck help topics to list the pages")
     }
     let page = try text(of: file)
     guard let section, let start = page.range(of: "\n## \(section.heading)\n") else { return page }

@@ -19,6 +19,6 @@ enum OptionGroups {
         if let index = entries.firstIndex(where: { $0.name == name }) { text += entries.remove(at: index).text }
       }
     }
-    return text + "\nOTHERS:\n" + entries.map(\.text).joined()
+    return text + "\nOTHER OPTIONS:\n" + entries.map(\.text).joined()
   }
 }

@@ -16,7 +16,7 @@ package struct CommandError: Error {
     self.reason = reason ?? message
   }
 
-  package static var noReport: Self { Self(.internalError, "the compiled specification gave no report") }
+  package static var noReport: Self { Self(.internalError, "the compiled specification returned no report") }
 
   /// The error for a program that exits with code 127 before it has answered, as it does if the system cannot load it.
   package static func notLoaded(_ subject: String) -> Self {

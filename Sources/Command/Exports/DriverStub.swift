@@ -20,7 +20,8 @@ package enum DriverStub: String, CaseIterable, Sendable {
     // Java interprets Unicode escapes even inside comments.
     func comment(_ text: String) -> String { text.visible().replacing("\\u", with: "\\ u") }
     let values = ["specification": comment(specification.shellPath), "state": comment(examples["state"].description)]
-    var (text, repeated) = ("", "")
+    var text = ""
+    var repeated = ""
     for line in decoded(template).split(separator: "\n", omittingEmptySubsequences: false).dropLast() {
       guard !line.contains("{{action}}"), !line.contains("{{arguments}}") else {
         repeated += line + "\n"
@@ -30,7 +31,8 @@ package enum DriverStub: String, CaseIterable, Sendable {
         let arguments = action.value.isNull ? "[...]" : comment(action.value.description)
         text += filled(Array(repeated.utf8), ["action": JSON.string(action.key).description, "arguments": arguments])
       }
-      (text, repeated) = (text + filled(Array(line.utf8), values) + "\n", "")
+      text += filled(Array(line.utf8), values) + "\n"
+      repeated = ""
     }
     return text
   }

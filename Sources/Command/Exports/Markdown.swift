@@ -9,7 +9,8 @@ extension Run {
   public func markdown(limit: Int = .max) -> String {
     let head = "| model | result | states | time |\n|---|---|--:|--:|\n"
     // Reserve 60 bytes for the last line, which says how much was left out.
-    var (room, leftOut) = (limit - head.utf8.count - 60, 0)
+    var room = limit - head.utf8.count - 60
+    var leftOut = 0
     if room < 0 { return "" }
     func fitting(_ part: String) -> String {
       let fits = part.utf8.count <= room
@@ -22,7 +23,7 @@ extension Run {
     let skipped = gaps.map { fitting("\n\("\($0.file): \($0.sentence)".markdown)\n") }
     let properties = PropertyMatrix.all(of: self).map { fitting($0.markdown) }
     return properties.joined() + head + (rows + skipped + details).joined()
-      + (leftOut > 0 ? "\n\(leftOut) more left out, for want of room.\n" : "")
+      + (leftOut > 0 ? "\n\(leftOut) more left out, to fit the size limit.\n" : "")
   }
 
   private static func row(_ model: ModelRun) -> String {

@@ -14,7 +14,8 @@ extension ModelRun {
     verdict = Self.verdict(report.headline(.plain), of: report.model)
     remarks = [report.counts()] + report.quantityLines(.plain) + report.remarks(.plain)
     remarks += resumeCommand.map { ["continue with: \($0)"] } ?? []
-    (seconds, quantities) = (report.seconds + (report.markov?.seconds ?? 0), report.quantities)
+    seconds = report.seconds + (report.markov?.seconds ?? 0)
+    quantities = report.quantities
     states = report.distinctStates
 
     properties = report.properties.map {
@@ -139,7 +140,9 @@ extension ModelRun {
 
   /// The result of mutation testing.
   init(_ report: MutationReport, isStrict: Bool) {
-    (specification, model, verdict) = (report.specification, "mutants", report.summary(.plain))
+    specification = report.specification
+    model = "mutants"
+    verdict = report.summary(.plain)
     let outcome = DistCheckReporting.Status(of: report, isStrict: isStrict)
     status = outcome == .success ? .passed : outcome == .inconclusive ? .inconclusive : .failed
     for mutant in report.mutants {

@@ -31,7 +31,8 @@ package struct Plot {
     /// panel for its tail.
     var views: [Panel] {
       var complement = self
-      (complement.isComplement, complement.title) = (true, isDistribution ? "\(title): tail" : "1 - \(title)")
+      complement.isComplement = true
+      complement.title = isDistribution ? "\(title): tail" : "1 - \(title)"
       let all = curves.flatMap(\.points).map(\.value)
       if isDistribution { return [self, complement] }
       guard all.allSatisfy({ $0.least.lower >= 0 && $0.greatest.upper <= 1 }),
@@ -54,7 +55,8 @@ package struct Plot {
   }
 
   private var panels: [Panel] = []
-  private static let (width, height) = (440.0, 300.0)
+  private static let width = 440.0
+  private static let height = 300.0
   /// The Okabe-Ito palette, whose colours can be told apart with any kind of colour vision.
   private static let colors = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000000"]
 
@@ -87,7 +89,8 @@ package struct Plot {
           panels[panel].isDistribution = true
         }
         guard let value = quantity.value, let along else { continue }
-        let (panel, text) = (index(of: quantity.name, over: model.settings[along].name), model.settings[along].value)
+        let panel = index(of: quantity.name, over: model.settings[along].name)
+        let text = model.settings[along].value
         if number(text) == nil && !panels[panel].names.contains(text) { panels[panel].names.append(text) }
         panels[panel].add(
           number(text) ?? Double(panels[panel].names.firstIndex(of: text) ?? 0), value, to: label(without: along))
@@ -108,9 +111,11 @@ package struct Plot {
   package var svg: String {
     let columns = min(2, panels.count)
     let legend = 16 * Double(panels.map { $0.curves.count > 1 ? $0.curves.count : 0 }.max() ?? 0)
-    let (width, height) = (Self.width * Double(columns), (Self.height + legend) * Double((panels.count + 1) / 2))
+    let width = Self.width * Double(columns)
+    let height = (Self.height + legend) * Double((panels.count + 1) / 2)
     let groups = panels.enumerated().map { index, panel in
-      let (x, y) = (Self.width * Double(index % 2), (Self.height + legend) * Double(index / 2))
+      let x = Self.width * Double(index % 2)
+      let y = (Self.height + legend) * Double(index / 2)
       return "<g transform=\"translate(\(x) \(y))\">\n\(Self.elements(of: panel).joined(separator: "\n"))\n</g>"
     }
     let title = panels.map { "\($0.title) over \($0.axis)" }.joined(separator: "; ").escapedForXML()
@@ -149,7 +154,8 @@ package struct Plot {
     }
 
     for (index, curve) in panel.curves.enumerated() {
-      let (color, dashes) = (colors[index % colors.count], index < colors.count ? "" : " stroke-dasharray=\"5 3\"")
+      let color = colors[index % colors.count]
+      let dashes = index < colors.count ? "" : " stroke-dasharray=\"5 3\""
       let sorted = panel.bands(of: curve)
       func line(_ side: KeyPath<Band, Double>, _ indices: some Collection<Int>) -> [String] {
         indices.flatMap { index in
@@ -159,7 +165,8 @@ package struct Plot {
         }
       }
 
-      let (lower, upper) = (line(\.lower, sorted.indices), line(\.upper, sorted.indices))
+      let lower = line(\.lower, sorted.indices)
+      let upper = line(\.upper, sorted.indices)
       elements.append(
         "<polygon points=\"\((lower + upper.reversed()).joined(separator: " "))\" fill=\"\(color)\" opacity=\"0.15\"/>")
       for side: KeyPath<Band, Double> in lower == upper ? [\.lower] : [\.lower, \.upper] {
@@ -170,7 +177,8 @@ package struct Plot {
           )
         }
         for point in sorted where sorted.count <= 60 || !up.contains(point[keyPath: side]) {
-          let (y, fill) = (up[point[keyPath: side]], up.contains(point[keyPath: side]) ? color : "#fff")
+          let y = up[point[keyPath: side]]
+          let fill = up.contains(point[keyPath: side]) ? color : "#fff"
           elements.append(
             "<circle cx=\"\(across[point.x])\" cy=\"\(y)\" r=\"2.5\" fill=\"\(fill)\" stroke=\"\(color)\"/>")
         }

@@ -9,9 +9,11 @@ struct PlotAxis {
   /// The positions of ∞, and of 0 on a logarithmic axis. They are set apart from the scale, and have no grid line.
   private(set) var outliers: [(position: Double, label: String)] = []
   private let gap: Double
-  private let (start, end): (Double, Double)
+  private let start: Double
+  private let end: Double
   /// The values at both ends; for a logarithmic axis, their exponents.
-  private var (first, last): (Double, Double)
+  private var first: Double
+  private var last: Double
 
   /// - Parameter names: The labels for the numbers 0, 1, 2, …, if these numbers represent names.
   init(
@@ -19,18 +21,23 @@ struct PlotAxis {
     prefersLogarithm: Bool = false
   ) {
     let finite = numbers.filter { $0.isFinite && (!prefersLogarithm || $0 > 0) }
-    var (least, most) = (finite.min() ?? 0, finite.max() ?? 1)
-    (isLogarithmic, gap) = (least > 0 && (prefersLogarithm || most >= 1000 * least), end > start ? 24 : -24)
+    var least = finite.min() ?? 0
+    var most = finite.max() ?? 1
+    isLogarithmic = least > 0 && (prefersLogarithm || most >= 1000 * least)
+    gap = end > start ? 24 : -24
 
     let hasBottom = isLogarithmic ? numbers.contains { $0 <= 0 } : numbers.contains(-.infinity)
     if hasBottom { outliers.append((start, numbers.contains(-.infinity) ? "-∞" : "0")) }
     if numbers.contains(.infinity) { outliers.append((end, "∞")) }
-    (self.start, self.end) = (hasBottom ? start + gap : start, numbers.contains(.infinity) ? end - gap : end)
+    self.start = hasBottom ? start + gap : start
+    self.end = numbers.contains(.infinity) ? end - gap : end
 
     if isLogarithmic {
-      (least, most) = (log10(least), log10(most))
+      least = log10(least)
+      most = log10(most)
     } else if beginsAtZero || least == most {
-      (least, most) = (min(0, least), max(0, most))
+      least = min(0, least)
+      most = max(0, most)
     }
     if most - least < 1e-250 { most = least + 1 }
 
@@ -41,7 +48,8 @@ struct PlotAxis {
 
     let lowest = Int((least / step + 1e-6).rounded(.down))
     let counts = lowest...max(lowest + 1, Int((most / step - 1e-6).rounded(.up)))
-    (first, last) = (Double(counts.lowerBound) * step, Double(counts.upperBound) * step)
+    first = Double(counts.lowerBound) * step
+    last = Double(counts.upperBound) * step
     ticks = counts.map { count in
       let value = isLogarithmic ? pow(10, Double(count) * step) : Double(count) * step
       return (self[value], names.indices.contains(count) ? names[count] : decimal(value, digits: 6))

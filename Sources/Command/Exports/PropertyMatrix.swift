@@ -84,7 +84,7 @@ struct PropertyMatrix {
     }
     return """
       <h2>\(results.path.escapedForMarkup)</h2>
-      <div class="wide"><table><caption>Properties by models</caption>
+      <div class="wide"><table><caption>Properties by model</caption>
       <thead><tr><th scope="col">property</th><th scope="col">result</th>\(heads.joined())</tr></thead>
       <tbody>\(rows.joined(separator: "\n"))</tbody></table></div>
       <ul class="remarks">\(([Self.legend] + footnotes).map { "<li>\($0.escapedForMarkup)</li>" }.joined())</ul>

@@ -13,7 +13,8 @@ extension Run {
 
     var model = ModelRun(
       specification: report.specification, model: report.model, status: status, verdict: report.conclusion)
-    (model.remarks, model.seconds) = (report.remarks, report.seconds)
+    model.remarks = report.remarks
+    model.seconds = report.seconds
     if status != .passed {
       let rule = status == .failed ? "driver" : status == .inconclusive ? "inconclusive" : "not-checked"
       let details = report.finding.map { $0.comparison + $0.explanation } ?? []

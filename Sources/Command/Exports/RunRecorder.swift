@@ -31,7 +31,8 @@ public final class RunRecorder: Recorder {
       if let index {
         let earlier = run.models[index]
         run.models[index] = revised
-        (run.models[index].variation, run.models[index].result) = (earlier.variation, earlier.result)
+        run.models[index].variation = earlier.variation
+        run.models[index].result = earlier.result
         run.models[index].result?.report = report
       }
     case .listed, .beganSweep, .endedSweep, .verified, .outcomes, .proved, .agreement, .explained, .fallacies: break

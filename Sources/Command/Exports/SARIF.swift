@@ -101,7 +101,7 @@ private struct SARIFWriter {
     return .object([
       "id": .string(name), "shortDescription": description, "fullDescription": description,
       "help": message(
-        "Run distcheck on the file to see the whole report. \"distcheck help limits\" says what it means."),
+        "Run distcheck on the file to see the whole report. For an explanation, run \"distcheck help limits\"."),
     ])
   }
 
@@ -173,15 +173,15 @@ extension Finding {
   static func explanation(of rule: String) -> String {
     switch rule {
     case "hidden-deadlock": "The system can reach a state in which every enabled step changes nothing."
-    case "always": "An invariant is false in a state that can be reached."
-    case "step": "A step is taken that a property excludes."
+    case "always": "An invariant is false in a reachable state."
+    case "step": "A step violates a Step property."
     case "refinement": "A step is taken that the abstract specification does not allow."
-    case "sometimes": "No state that can be reached is as a property asks."
+    case "sometimes": "No reachable state satisfies a Sometimes property."
     case "possible": "From some state a goal can no longer be reached."
     case "temporal": "A fair behaviour violates a temporal property."
     case "deadlock": "In some state no action is enabled."
-    case "quantity": "A probability or an expected value is not what is claimed."
-    case "fault": "The specification fails while it runs."
+    case "quantity": "A probability or an expected value does not meet its claimed value or bound."
+    case "fault": "The specification has an evaluation error, such as an overflow."
     case "driver": "The code does not behave as the specification says."
     case "mutant": "No property notices a small change to the specification."
     case "expectation": "The result is not the one that the model expects."

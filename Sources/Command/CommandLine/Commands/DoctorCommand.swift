@@ -10,7 +10,8 @@ import Foundation
 /// `distcheck doctor` reports which of distcheck's required and optional dependencies this machine has.
 struct DoctorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "doctor", abstract: "Say what distcheck finds on this machine, and what each part is for.")
+    commandName: "doctor",
+    abstract: "Show which of the tools that distcheck uses are installed, and what each one is for.")
 
   /// The status of one dependency, with its line in the report.
   private enum Finding {
@@ -24,8 +25,8 @@ struct DoctorCommand: AsyncParsableCommand {
   func run() async throws {
     let findings: KeyValuePairs<String, Finding> = [
       "distcheck": executable, "compiler": await compiler(), "cache": cache,
-      "memory": .found("\(formatted(bytes: Bounds().memory)) for states, unless --memory says otherwise"),
-      "processors": .found("\(Machine.processors): threads of a search"),
+      "memory": .found("\(formatted(bytes: Bounds().memory)) for states; change this with --memory"),
+      "processors": .found("\(Machine.processors): the default number of search threads"),
       "optimizer": optimizer, "stages": try await stages(), "symbolizer": symbolizer, "Z3": solver,
       "Graphviz": await graphviz(), "MPI": await mpi(),
     ]
@@ -46,14 +47,14 @@ struct DoctorCommand: AsyncParsableCommand {
     let path = Bundle.main.executableURL?.resolvingSymlinksInPath().path ?? CommandLine.arguments[0]
     do {
       _ = try Toolchain.shared.get()
-      let advice = Product.isOptimized ? "" : ": built without optimisation; ./install makes it several times as fast"
+      let advice = Product.isOptimized ? "" : ": a debug build; run ./install for one that is several times faster"
       return .found("\(Product.description), \(path)\(advice)")
     } catch { return .broken(error.message) }
   }
 
   private func compiler() async -> Finding {
     guard let compiler = Toolchain.find("swiftc") else {
-      return .broken("swiftc is not on PATH: specifications need it")
+      return .broken("swiftc is not on PATH: it is needed to compile specifications")
     }
     guard let toolchain = try? Toolchain.shared.get() else { return .found(compiler.path) }
     if let mismatch = await toolchain.mismatch { return .broken(mismatch) }
@@ -66,7 +67,7 @@ struct DoctorCommand: AsyncParsableCommand {
       let path = try CacheFolder.path()
       try CacheFolder.prepare(path)
       let count = CacheFolder.entryCount(path)
-      return .found("\(path), \(grouped(count)) entries: keeps compiled specifications")
+      return .found("\(path), \(counted(count, "entry", "entries")): stores compiled specifications")
     } catch let error as CacheFolder.Unusable {
       return .absent("\(error.reason); each run compiles its specifications again")
     } catch {
@@ -77,10 +78,10 @@ struct DoctorCommand: AsyncParsableCommand {
 
   private var optimizer: Finding {
     guard let toolchain = try? Toolchain.shared.get(), let tool = toolchain.optimizer else {
-      let reason = Platform.hasMatchingLLVM ? "clang is not beside swiftc" : "used on Linux only"
-      return .absent("\(reason): searches have no tables, and can take several times as long")
+      let reason = Platform.hasMatchingLLVM ? "clang is not in the same folder as swiftc" : "used on Linux only"
+      return .absent("\(reason): searches have no transition cache, and can take several times as long")
     }
-    return .found("\(tool.path): for the stages inlining and tracing")
+    return .found("\(tool.path): for the inlining and tracing stages")
   }
 
   private func stages() async throws -> Finding {
@@ -94,7 +95,7 @@ struct DoctorCommand: AsyncParsableCommand {
     }
     let isTested = await trial.isTested
     if !isTested { trial.remember(failing) }
-    let compiler = isTested ? "this compiler is tested" : "this compiler is not tested"
+    let compiler = isTested ? "this compiler has been tested" : "this compiler has not been tested"
     let losses = CompilerStage.allCases.filter(failing.contains).map { "\($0) fails, so \($0.loss)" }
     return failing.isEmpty
       ? .found("a small model passes each stage; \(compiler)") : .absent((losses + [compiler]).joined(separator: "; "))
@@ -102,7 +103,8 @@ struct DoctorCommand: AsyncParsableCommand {
 
   private var symbolizer: Finding {
     guard let tool = (try? Toolchain.shared.get())?.companion("llvm-symbolizer") else {
-      return .absent("llvm-symbolizer is not beside swiftc: faults of a specification have no line")
+      return .absent(
+        "llvm-symbolizer is not in the same folder as swiftc: evaluation errors will not have an exact line number")
     }
     return .found("\(tool.path): finds the line where a specification fails")
   }
@@ -119,7 +121,7 @@ struct DoctorCommand: AsyncParsableCommand {
   private func mpi() async -> Finding {
     do {
       let choice = try await MPIChoice.find()
-      let way = choice.compiler.map { "through a shim that \($0) has built" } ?? "\(choice.library), the standard ABI"
+      let way = choice.compiler.map { "through a shim built by \($0)" } ?? "\(choice.library), the standard ABI"
       return .found("\(try MPILibrary(path: choice.library).version), \(way): for --distributed")
     } catch {
       let reason = (error as? CommandError)?.message ?? (error as? ClusterError)?.message ?? "\(error)"
@@ -131,7 +133,7 @@ struct DoctorCommand: AsyncParsableCommand {
     guard let version = SolverLibrary.version else {
       return .absent(
         SolverLibrary.problem
-          ?? "not found: distcheck prove needs it, --reduce leaves out more with it; \(Platform.installZ3)")
+          ?? "not found: distcheck prove needs it, and --reduce skips more states with it; \(Platform.installZ3)")
     }
     return .found("\(version): for distcheck prove and --reduce")
   }

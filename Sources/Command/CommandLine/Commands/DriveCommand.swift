@@ -9,41 +9,51 @@ import Foundation
 /// `distcheck drive` does model-based testing: a specification chooses steps, and real code takes them.
 struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "drive", abstract: "Test real code with the steps of a specification, and shrink what differs.",
+    commandName: "drive",
+    abstract: "Test your code against a specification (model-based testing), and shrink any failing run.",
     discussion: """
-      The driver is a small program around your code that answers each line of JSON with one (distcheck help drivers); --stub \
-      prints one to begin with. Exit code 0: the code agrees; 12: it differs, or the driver fails; 20: the work was cut short, or something was not checked; \
-      65: nothing was compared.
+      The driver is a small program that wraps your code, and answers each line of JSON with one line of JSON \
+      (distcheck help drivers). Use --stub to print a skeleton driver.
+
+      The exit code is 0 if your code agrees with the specification, 12 if it differs or the driver fails, 20 if the \
+      run was cut short or something was not checked, and 65 if nothing was compared.
       """)
 
   @OptionGroup var choice: ModelChoice
   @OptionGroup var environment: EnvironmentOptions
 
-  @Option(help: ArgumentHelp("Print a driver for this specification.", valueName: "language"))
+  @Option(
+    help: ArgumentHelp("Print a skeleton driver for this specification, in this language.", valueName: "language"))
   var stub: DriverStub?
 
   @Option(
     name: .customLong("log"),
-    help: ArgumentHelp("Read each reply as a line of a log, by this mapping.", valueName: "file"), completion: .file())
+    help: ArgumentHelp("Treat each reply as a log line, and interpret it with this log mapping.", valueName: "file"),
+    completion: .file())
   var mapping: String?
 
   @Option(
-    parsing: .singleValue, help: ArgumentHelp("The code takes this action by itself. Repeatable.", valueName: "action"))
+    parsing: .singleValue,
+    help: ArgumentHelp(
+      "An action that your code takes by itself, without being asked. Repeatable.", valueName: "action"))
   var hidden: [String] = []
 
-  @Option(help: "The most hidden steps before a step, and after it.")
+  @Option(help: "The maximum number of hidden steps before and after each requested step.")
   var hiddenSteps: Int = DriveOptions().hiddenSteps
 
   @Option(help: "The number of random walks. (default: 1,000, or as many as --timeout allows)")
   var walks: Int?
 
-  @Option(help: "The most steps of a walk.")
+  @Option(help: "The maximum number of steps in a walk.")
   var depth: Int = DriveOptions().depth
 
   @Option(
     name: .customLong("weight"), parsing: .singleValue,
     help: ArgumentHelp(
-      "The weight of an action in walks, as in Timeout=0.01. Each walk draws the others, from 1 down. Repeatable.",
+      """
+      Fix an action's weight in random walks, as in Timeout=0.01. Each walk gives the other actions random weights of \
+      at most 1. Repeatable.
+      """,
       valueName: "action=weight"),
     transform: { text in
       guard let sign = text.lastIndex(of: "="), let weight = Double(text[sign...].dropFirst()), 0...1e9 ~= weight else {
@@ -54,10 +64,11 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   var weights: [(String, Double)] = []
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
-  static let maxStatesHelp: String = "Make no tour of a model with more states than this. (default: 2,000,000)"
+  static let maxStatesHelp: String =
+    "Skip the tour of all transitions if the model has more states than this. (default: 2,000,000)"
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp: String = "End the work after this time: 90, 90s, 5m, 2h."
+  static let timeoutHelp: String = "The time limit, such as 90s, 5m or 2h."
 
   @OptionGroup var seed: SeedOption
 
@@ -65,16 +76,16 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   var drivers: Int = 1
 
   @Option(
-    help: "A driver that is silent for longer hangs. (default: 5s, and 30s for its first reply)",
+    help: "Report the driver as hanging if a reply takes longer than this. (default: 5s, and 30s for its first reply)",
     transform: { try TimeLimit($0, of: "--reply-timeout") })
   var replyTimeout: TimeLimit?
 
   @Option(
-    help: ArgumentHelp("Save a failure in this file. (default: a new file in this folder)", valueName: "file"),
+    help: ArgumentHelp("Save a failure in this file. (default: a new file in the current folder)", valueName: "file"),
     completion: .file())
   var save: String?
 
-  @Option(help: ArgumentHelp("Run only the saved failure in this file.", valueName: "file"), completion: .file())
+  @Option(help: ArgumentHelp("Replay the failure that is saved in this file.", valueName: "file"), completion: .file())
   var replay: String?
 
   @OptionGroup var json: JSONFlag
@@ -85,21 +96,23 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   func validate() throws {
     if command.isEmpty == (stub == nil) {
-      throw ValidationError("give either a driver behind --, as in -- python3 driver.py, or --stub")
+      throw ValidationError("give either a driver command after -- (as in -- python3 driver.py) or --stub")
     }
     for (name, value, range) in [
       ("--walks", walks ?? 0, 0...1_000_000_000), ("--depth", depth, 1...100_000), ("--drivers", drivers, 1...64),
       ("--hidden-steps", hiddenSteps, 1...1000),
     ] where !range.contains(value) {
-      throw ValidationError("\(name) \(value): must be in \(range)")
+      throw ValidationError(
+        "\(name) \(value): must be between \(grouped(range.lowerBound)) and \(grouped(range.upperBound))")
     }
 
     if mapping != nil, choice.model != nil || !hidden.isEmpty {
       throw ValidationError(
-        "--log: the mapping has the constants and the hidden actions; leave out --model and --hidden")
+        "--log: the mapping already sets the constants and the hidden actions; leave out --model and --hidden")
     }
     if replay != nil, walks != nil || seed.given != nil || drivers > 1 || save != nil || !weights.isEmpty {
-      throw ValidationError("--replay: runs only that file; leave out --walks, --weight, --seed, --drivers and --save")
+      throw ValidationError(
+        "--replay runs only the saved failure; leave out --walks, --weight, --seed, --drivers and --save")
     }
 
     let inputs = (command + [choice.path, mapping, replay]).compactMap {
@@ -114,7 +127,7 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     }
 
     if json.isSet, exports.takesOutput {
-      throw ValidationError("--json and --trace-format both want standard output; give --trace-to")
+      throw ValidationError("--json and --trace-format both write to standard output; add --trace-to FILE")
     }
   }
 
@@ -147,10 +160,11 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   private func request() throws -> Request.Driving {
     var options = DriveOptions(seed: seed.choose(), walks: walks)
-    (options.depth, options.maxStates, options.timeoutMilliseconds) = (
-      depth, maxStates.count ?? options.maxStates, timeout.limit?.milliseconds
-    )
-    (options.hidden, options.hiddenSteps) = (hidden, hiddenSteps)
+    options.depth = depth
+    options.maxStates = maxStates.count ?? options.maxStates
+    options.timeoutMilliseconds = timeout.limit?.milliseconds
+    options.hidden = hidden
+    options.hiddenSteps = hiddenSteps
     options.weights = Dictionary(weights) { _, last in last }
 
     if let replay {
@@ -160,14 +174,17 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
         var text = ""
         while let line = try input.next() {
           text += String(decoding: line, as: UTF8.self) + "\n"
-          guard text.utf8.count < 64 << 20 else { throw LogError("a saved run has at most 64 MB", file: replay) }
+          guard text.utf8.count < 64 << 20 else {
+            throw LogError("a saved run cannot be larger than 64 MB", file: replay)
+          }
         }
         options.replay = text
       } catch { throw CommandError(.notASpecification, error.description) }
     }
 
     var request = Request.Driving(command: command, options: options)
-    (request.drivers, request.replyMilliseconds) = (drivers, replyTimeout?.milliseconds)
+    request.drivers = drivers
+    request.replyMilliseconds = replyTimeout?.milliseconds
     return request
   }
 
@@ -181,9 +198,8 @@ struct DriveCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     let plain = try ModelRunner(file, optimization: .never)
     try file.addMapping(mapping)
     let runner = try ModelRunner(file, optimization: choice.compilation.optimization.value)
-    let (values, names) = (
-      try ConstantSetting.values(choice.constants.settings, command: "drive"), file.mapping?.sizeNames ?? []
-    )
+    let values = try ConstantSetting.values(choice.constants.settings, command: "drive")
+    let names = file.mapping?.sizeNames ?? []
 
     var sizes: [Int] = []
     for name in names {

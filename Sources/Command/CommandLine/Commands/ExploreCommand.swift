@@ -8,12 +8,12 @@ import DistCheckSystem
 struct ExploreCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "explore",
-    abstract: "Take the steps of a model by hand, in a browser or in the terminal, and see what each leads to.")
+    abstract: "Step through a model interactively, in a browser or in the terminal.")
 
   @OptionGroup var model: ModelChoice
   @OptionGroup var environment: EnvironmentOptions
 
-  @Option(help: ArgumentHelp("Begin at the end of the execution that a token stands for.", valueName: "token"))
+  @Option(help: ArgumentHelp("Start from the last state of the execution with this replay token.", valueName: "token"))
   var replay: String?
 
   @OptionGroup var start: StartOption
@@ -21,18 +21,19 @@ struct ExploreCommand: AsyncParsableCommand {
   @Flag(help: "Explore in the terminal.")
   var terminal = false
 
-  @Option(help: "The port of the page on this machine; 0 means a free one.")
+  @Option(help: "The local port to serve the page on. 0 picks a free port.")
   var port: UInt16 = 0
 
-  @Flag(help: "Print the address of the page, and open no browser.")
+  @Flag(help: "Print the page's address without opening a browser.")
   var noBrowser = false
 
   func validate() throws {
-    if replay != nil && start.name != nil { throw ValidationError("--replay and --from exclude each other") }
+    if replay != nil && start.name != nil { throw ValidationError("--replay and --from cannot be used together") }
   }
 
   func run() async throws {
-    var (model, replay) = (model, replay)
+    var model = model
+    var replay = replay
     if start.name != nil {
       let names = try await start.models(
         model.model.map { [$0] } ?? [], of: model.path, model.constants, model.compilation)

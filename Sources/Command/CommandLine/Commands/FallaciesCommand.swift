@@ -9,12 +9,14 @@ struct FallaciesCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "fallacies",
     abstract:
-      "Check a model under each of the eight fallacies of distributed computing, with as few faults as it takes.",
+      "Check a model under each of the eight fallacies of distributed computing, using as few faults as possible.",
     discussion: """
-      Each fallacy stands for some kinds of faults. These are the actions that the specification marks as such faults and, if the \
-      transport is a constant, a network that loses, duplicates and reorders messages. The report also names the fallacies that \
-      the specification does not model (distcheck help faults). Without --model, the first model that is expected to hold is \
-      checked. The exit code is 12 if something breaks, and 20 if a fallacy stays open.
+      Each fallacy corresponds to certain kinds of faults. The check uses the actions that the specification marks \
+      as such faults. If the transport is a constant, it also lets the network lose, duplicate and reorder messages. \
+      The report lists any fallacies that the specification does not model (distcheck help faults). Without --model, \
+      the first model that is expected to hold is checked.
+
+      The exit code is 12 if a fallacy breaks the protocol, and 20 if the result for a fallacy is inconclusive.
       """)
 
   @OptionGroup var choice: ModelChoice
@@ -23,16 +25,16 @@ struct FallaciesCommand: AsyncParsableCommand, TimeLimited {
   var mostFaults = 2
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Give each fallacy this much time: 90, 90s, 5m. (default: 1m)"
+  static let timeoutHelp = "The time limit for each fallacy, such as 90s or 5m. (default: 1m)"
   var limit: TimeLimit { timeout.limit ?? TimeLimit(seconds: 60, "1m") }
 
-  @Flag(help: "Leave out temporal properties and quantities.")
+  @Flag(help: "Skip temporal properties and quantities.")
   var safety = false
 
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
-    if !(1...64).contains(mostFaults) { throw ValidationError("--most-faults \(mostFaults): must be 1 to 64") }
+    if !(1...64).contains(mostFaults) { throw ValidationError("--most-faults \(mostFaults): must be between 1 and 64") }
   }
 
   func run() async throws {
@@ -68,7 +70,8 @@ private struct FallacyCheck {
     if let transport { subject.constants.append(Request.Constant(name: transport.name, text: transport.value)) }
 
     var check = Request.Check()
-    (check.fewestFaults, check.allowsUnknownFaults) = (options.mostFaults, true)
+    check.fewestFaults = options.mostFaults
+    check.allowsUnknownFaults = true
     check.options.checksLiveness = !options.safety
     check.timeoutMilliseconds = limit.milliseconds
     let events = try await chosen.ask(.check(subject, check), deadline: limit.deadline)
@@ -85,13 +88,13 @@ private struct FallacyCheck {
           report.counterexample?.token ?? ""))
     case .inconclusive: return .unknown(report.stopReason == .timeout ? "stopped after \(limit.text)" : report.finding)
     case .holds where !options.safety && report.quantities.contains { !$0.question.claims.isEmpty }:
-      return .unknown("quantities are not computed; --safety leaves them out")
+      return .unknown("quantities are not computed by this command; pass --safety to skip them")
     case .holds:
       if !faults.occurring.isEmpty {
         let actions = report.actions.filter { $0.fault.map { faults.occurring.contains(FaultKind($0)) } ?? false }
         let isCut = report.statesOutsideConstraint > 0 && actions.allSatisfy { $0.coverage.newStates == 0 }
         return !actions.isEmpty && isCut
-          ? .unknown("the state constraint leaves no room for such faults")
+          ? .unknown("the state constraint does not allow such faults")
           : .holds(faults: faults.occurring, isLimited: faults.budget.total < .max)
       }
       // Every service has a loss action, even if its transport loses nothing.

@@ -10,7 +10,7 @@ struct GraphCommand: AsyncParsableCommand {
     commandName: "graph",
     abstract: "Draw the reachable states of a small model, or how its actions depend on each other.",
     discussion: """
-      Prints text for Graphviz. With --output FILE.svg (or .png, .pdf) the program dot, of the package graphviz, draws it.
+      Prints the graph in Graphviz's DOT format. With --output FILE.svg (or .png, .pdf), Graphviz's dot draws it.
       """)
 
   @OptionGroup var choice: ModelChoice
@@ -18,11 +18,11 @@ struct GraphCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Draw states that agree in these fields as one: --by role,currentTerm.",
+      "Merge states that have the same values in these fields, as in --by role,currentTerm.",
       valueName: "fields"))
   var by: String?
 
-  @Flag(help: "Draw the actions instead: which others each one enables and disables.")
+  @Flag(help: "Draw which actions enable and disable each other, instead of the states.")
   var actions = false
 
   @Option(
@@ -35,9 +35,9 @@ struct GraphCommand: AsyncParsableCommand {
 
   func validate() throws {
     if let output, !Self.formats.contains(format) {
-      throw ValidationError("--output \(output): the name has to end in .dot, .svg, .png or .pdf")
+      throw ValidationError("--output \(output): the file name must end in .dot, .svg, .png or .pdf")
     }
-    if by != nil && actions { throw ValidationError("--by is about states: leave out --actions") }
+    if by != nil && actions { throw ValidationError("--by applies only to a graph of states: leave out --actions") }
   }
 
   func run() async throws {
@@ -46,7 +46,7 @@ struct GraphCommand: AsyncParsableCommand {
     drawing.fields = by?.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) } ?? []
     let events = try await chosen.ask(.draw(chosen.subject, drawing))
     guard case .drawn(let text)? = events.last else {
-      throw CommandError(.internalError, "the compiled specification gave no drawing")
+      throw CommandError(.internalError, "the compiled specification returned no graph")
     }
     guard let output else { return Terminal.put(text: text) }
     try writeOutput(await contents(text), to: output, of: "--output")
@@ -56,13 +56,13 @@ struct GraphCommand: AsyncParsableCommand {
     if format == "dot" { return Data(text.utf8) }
     let other = "write a .dot file: distcheck graph -o FILE.dot"
     guard Toolchain.find("dot") != nil else {
-      throw CommandError(.internalError, "the program dot is not on PATH; install graphviz, or \(other)")
+      throw CommandError(.internalError, "Graphviz's dot is not on PATH; install graphviz, or \(other)")
     }
 
     let result: ChildProcess.Result
     do { result = try await ChildProcess("dot", ["-T\(format)"], role: .disposable).run(input: Array(text.utf8)) } catch
     {
-      throw CommandError(.internalError, "the program dot cannot be run: \(error)")
+      throw CommandError(.internalError, "Graphviz's dot cannot be run: \(error)")
     }
     if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted while dot was drawing") }
 
@@ -70,7 +70,7 @@ struct GraphCommand: AsyncParsableCommand {
     guard result.isSuccess, !result.bytes.isEmpty else {
       throw CommandError(
         .internalError,
-        "the program dot has failed (\(result.ending))\(said.map { ": \($0)" } ?? ""); instead, \(other)")
+        "Graphviz's dot failed (\(result.ending))\(said.map { ": \($0)" } ?? ""); instead, \(other)")
     }
     if let said { Terminal.complain("dot says: \(said)") }
     return Data(result.bytes)

@@ -10,21 +10,23 @@ import Foundation
 struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "history",
-    abstract: "Say which consistency models the recorded history of a store satisfies, and why not others.",
+    abstract: "Check which consistency models a store's recorded history satisfies, and explain any violations.",
     discussion: """
-      Reads histories of Jepsen, Maelstrom, Knossos, Elle, Porcupine, etcd, dbcop, Plume and AWDIT, JSON and CSV (distcheck help histories); the \
-      content tells the format. Exit code 0: the models that you named hold, or you named none; 12: one of them is violated; \
-      20: there was no answer in time, the history shows nothing, or a reply was not checked; 65: it cannot be read, or leaves open how to read it; 75: the \
-      type of --object failed.
+      Reads histories from Jepsen, Maelstrom, Knossos, Elle, Porcupine, etcd, dbcop, Plume and AWDIT, as well as \
+      JSON and CSV (distcheck help histories). The format is detected from the content.
+
+      The exit code is 0 if the models that you named hold, or if you named none, and 12 if one of them is violated. \
+      It is 20 if time ran out, the history has nothing to check, or a reply was not checked. It is 65 if the \
+      history is unreadable or ambiguous, and 75 if the --object type failed.
       """)
 
-  @Argument(help: "Files, which may be compressed. Standard input for \"-\".", completion: .file())
+  @Argument(help: "The history files, which may be compressed. Use \"-\" for standard input.", completion: .file())
   var paths: [String]
 
   @Option(
     name: .customLong("model"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Check only this model, or that this anomaly is absent; can be given several times. (default: all models)",
+      "Check only this consistency model, or only for this anomaly. Repeatable. (default: all models)",
       valueName: "name"))
   var models: [String] = []
 
@@ -34,12 +36,15 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
 
   @Option(
     name: .customLong("svg"),
-    help: ArgumentHelp("Draw each violation, or the history if there is none, into this file.", valueName: "file"),
+    help: ArgumentHelp(
+      "Write an SVG diagram of each violation to this file, or of the history if there are no violations.",
+      valueName: "file"),
     completion: .file())
   var picture: String?
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Give up on a file after this time: 90, 90s, 5m, 2h. (default: 10s after it is read)"
+  static let timeoutHelp =
+    "The time limit for each file, such as 90s, 5m or 2h. (default: 10s, not counting the time to read the file)"
   private static let defaultLimit = Duration.seconds(10)
 
   @OptionGroup var memory: MemoryOption
@@ -48,10 +53,13 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     if let unknown = models.first(where: { ConsistencyModel(resolving: $0) == nil }) {
       let all = [Lattice.objects, .transactions, .workloads].flatMap(\.entries).map(\.model.name)
       throw ValidationError(
-        "--model \(unknown): is not one of \(all.joined(separator: ", ")), nor one of Elle's models or anomalies")
+        """
+        --model \(unknown): unknown model; use one of \(all.joined(separator: ", ")), or one of Elle's models or \
+        anomalies
+        """)
     }
-    if picture != nil && paths.count > 1 { throw ValidationError("--svg: draws one history; give one file") }
-    if paths.count(where: { $0 == "-" }) > 1 { throw ValidationError("-: standard input can be read once") }
+    if picture != nil && paths.count > 1 { throw ValidationError("--svg draws a single history; give only one file") }
+    if paths.count(where: { $0 == "-" }) > 1 { throw ValidationError("-: standard input can be read only once") }
   }
 
   func run() async throws {

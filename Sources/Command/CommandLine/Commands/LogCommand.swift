@@ -6,23 +6,26 @@ import DistCheckMessages
 struct LogCommand: AsyncParsableCommand, StateLimited {
   static let configuration = CommandConfiguration(
     commandName: "log",
-    abstract: "Write a random log of a specification, or sequences that take every transition of a small model.",
+    abstract:
+      "Generate a random log from a specification, or step sequences that cover every transition of a small model.",
     discussion: """
-      Each line is a step: {"action": …, "args": […], "changes": {…}}. "distcheck verify SPEC LOG" reads it, but no tour. With --mutate one \
-      thing is changed. The first line then says what, and whether the specification allows the changed log all the same.
+      Each line is a step: {"action": …, "args": […], "changes": {…}}. "distcheck verify SPEC LOG" can read the log, \
+      but not the output of --tour. With --mutate, the log has one random change. Its first line then describes the \
+      change, and says whether the specification still allows the log.
       """)
 
   @OptionGroup var choice: ModelChoice
 
-  @Option(help: "The number of steps, if the run does not end before.")
+  @Option(help: "The maximum number of steps in the log.")
   var length = 100
 
   @OptionGroup var seed: SeedOption
 
-  @Flag(help: "Change one thing in the log.")
+  @Flag(help: "Make one random change to the log.")
   var mutate = false
 
-  @Flag(help: "Write sequences that take every transition at least once; each begins with a line \"initial\".")
+  @Flag(
+    help: "Write step sequences that together cover every transition. Each sequence starts with an \"initial\" line.")
   var tour = false
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
@@ -31,9 +34,9 @@ struct LogCommand: AsyncParsableCommand, StateLimited {
   func validate() throws {
     if length < 1 { throw ValidationError("--length \(length): must be at least 1") }
     if length > 1_000_000 { throw ValidationError("--length \(length): must be at most 1,000,000") }
-    if tour && mutate { throw ValidationError("--tour and --mutate exclude each other") }
-    if tour && seed.given != nil { throw ValidationError("--tour has nothing random: leave out --seed") }
-    if maxStates.count != nil && !tour { throw ValidationError("--max-states is for --tour") }
+    if tour && mutate { throw ValidationError("--tour and --mutate cannot be used together") }
+    if tour && seed.given != nil { throw ValidationError("--tour is not random: leave out --seed") }
+    if maxStates.count != nil && !tour { throw ValidationError("--max-states needs --tour") }
   }
 
   func run() async throws {

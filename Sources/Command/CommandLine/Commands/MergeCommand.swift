@@ -7,13 +7,13 @@ import Foundation
 /// `distcheck merge` combines the shards of a job into one verdict.
 struct MergeCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "merge", abstract: "Join the results of all shards of a job into one verdict and report.",
+    commandName: "merge", abstract: "Combine the results of a job's shards into one verdict and one report.",
     discussion: """
-      The files hold what check, simulate or mutate has printed with --shard and --json. Shards that are missing, doubled, \
-      unfinished or of another job are refused (distcheck help LargeSearches).
+      Each file holds the output of check, simulate or mutate, run with --shard and --json. It is an error if a \
+      shard is missing, duplicated, unfinished or from another job (distcheck help LargeSearches).
       """)
 
-  @Argument(help: "The JSON of the shards.", completion: .file())
+  @Argument(help: "The files with the shards' JSON output.", completion: .file())
   var paths: [String]
 
   @OptionGroup var json: JSONFlag
@@ -29,7 +29,7 @@ struct MergeCommand: ParsableCommand {
   func validate() throws {
     if exports.takesOutput && json.isSet {
       throw ValidationError(
-        "--trace-format without --trace-to and --json exclude each other: both are for standard output")
+        "--trace-format without --trace-to and --json cannot be used together: both write to standard output")
     }
   }
 
@@ -49,10 +49,17 @@ struct MergeCommand: ParsableCommand {
     }
 
     if merged.job.command == .swarm && !json.isSet && !exports.takesOutput {
-      Terminal.print("each model had \(merged.count) lossy searches; the counts are those of the one that is shown")
+      Terminal.print(
+        """
+        each model had \(counted(merged.count, "lossy search", "lossy searches")); the counts are for the search that \
+        is shown, not totals
+        """)
     }
     if merged.otherStatus != .success {
-      Terminal.complain("a shard has not compared its verdicts with an unoptimized build; its own errors say why")
+      Terminal.complain(
+        """
+        a shard could not compare its verdicts with an unoptimised build; see that shard's error output for the reason
+        """)
     }
 
     ledger.write(collector.run, to: exports)
@@ -78,7 +85,7 @@ struct MergeCommand: ParsableCommand {
     // Windows PowerShell redirects output as UTF-16.
     let isUTF16 = data.starts(with: [0xFF, 0xFE]) || data.starts(with: [0xFE, 0xFF])
     guard let text = String(data: data, encoding: isUTF16 ? .utf16 : .utf8) else {
-      throw CommandError(.notASpecification, "\(path): is no text in UTF-8")
+      throw CommandError(.notASpecification, "\(path): is not UTF-8 text")
     }
     return text
   }

@@ -7,11 +7,11 @@ import DistCheckReporting
 struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   static let configuration = CommandConfiguration(
     commandName: "mutate",
-    abstract: "Change a specification in small ways, and list the changes that no property notices.",
+    abstract: "Make small changes to a specification (mutation testing), and list those that no property detects.",
     discussion: """
-      Conditions are left out or negated, comparisons and integers are off by one, statements are left out \
-      (distcheck help mutation). Without --model, each change is tried on the models that are expected to hold and have up to \
-      50,000 states.
+      Each change removes or negates a condition, makes a comparison or an integer off by one, or removes a \
+      statement (distcheck help mutation). Without --model, each change is tried on the models that are expected to \
+      hold and have up to 50,000 states.
       """)
 
   @Argument(help: "A specification file.", completion: .swiftFile)
@@ -19,18 +19,18 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
 
   @OptionGroup var models: ModelsOption
 
-  @Option(name: .customLong("line"), help: "Try only the changes that are listed with this line. Can be repeated.")
+  @Option(name: .customLong("line"), help: "Try only the changes on this line of the specification. Repeatable.")
   var lines: [Int] = []
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Try changes no longer than this: 90, 90s, 5m. (default: 10m)"
+  static let timeoutHelp = "The time limit for trying all changes, such as 90s or 5m. (default: 10m)"
   var limit: TimeLimit { timeout.limit ?? TimeLimit(seconds: 600, "10m") }
 
-  @Flag(help: "End with exit code 1 if no property notices some change.")
+  @Flag(help: "Exit with code 1 if any change goes undetected.")
   var strict = false
 
   @OptionGroup var shard: ShardOption<Self>
-  static let shardHelp = "Try only a share of the changes."
+  static let shardHelp = "Try only this shard's part of the changes."
 
   @OptionGroup var json: JSONFlag
 
@@ -86,7 +86,7 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   private func onLines(_ mutants: [Mutant], in tree: SyntaxTree) throws -> Set<Int> {
     let found = mutants.map { $0.reported(.untried, in: tree.text).line }
     if let line = lines.first(where: { !found.contains($0) }) {
-      throw CommandError(.usage, "--line \(line): nothing is changed in that line of \(path)")
+      throw CommandError(.usage, "--line \(line): there is nothing to mutate on that line of \(path)")
     }
     return Set(found.indices.filter { lines.isEmpty || lines.contains(found[$0]) }.map { $0 + 1 })
   }
@@ -97,11 +97,16 @@ struct MutateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     let named = try runner.choose(from: all, named: models.names, setsConstants: false)
     if !models.names.isEmpty, let other = named.first(where: { $0.expectation != "holds" }) {
       throw CommandError(
-        .usage, "--model \"\(other.name)\": is not expected to hold, and only such a model notices a change")
+        .usage,
+        """
+        --model "\(other.name)": this model is not expected to hold, so it cannot detect a mutation; choose a model \
+        that holds
+        """)
     }
     let holding = named.filter { $0.expectation == "holds" && (!$0.isNightly || !models.names.isEmpty) }
     if holding.isEmpty {
-      throw CommandError(.usage, "\(path): no model is expected to hold, and only such a model notices a change")
+      throw CommandError(
+        .usage, "\(path): no model is expected to hold, so none can detect a mutation; add a model that holds")
     }
     return holding
   }

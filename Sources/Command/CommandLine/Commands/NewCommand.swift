@@ -6,24 +6,33 @@ import Foundation
 /// `distcheck new` writes a starter specification to edit.
 struct NewCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "new", abstract: "Write a specification that runs, to start from.",
-    discussion: "Beside it goes compile_flags.txt, which gives completion in any editor with sourcekit-lsp.")
+    commandName: "new", abstract: "Create a working starter specification.",
+    discussion: """
+      This also writes compile_flags.txt in the same folder, which enables code completion in any editor that uses \
+      sourcekit-lsp.
+      """)
 
   @Argument(
-    help: "The name of the specification, or the path of its file: leader-lease, Specs/leader-lease.swift.",
+    help: "The name of the specification, or the path of its file, such as leader-lease or Specs/leader-lease.swift.",
     completion: .file())
   var name: String
 
   enum Style: String, ExpressibleByArgument, CaseIterable { case actions, program }
 
   @Option(
-    help: "Sequential programs that call a server, or guarded actions as in papers. (default: program)"
+    help: """
+      The style of the specification: sequential programs that call a server, or guarded actions as in research \
+      papers. (default: program)
+      """
   )
   var style: Style?
 
   @Option(
     help: ArgumentHelp(
-      "Begin with a copy from the catalogue, which \"distcheck help specs\" lists: raft.", valueName: "name"),
+      """
+      Start from a copy of a specification in the catalogue, such as raft. "distcheck help specs" lists them all.
+      """,
+      valueName: "name"),
     completion: .catalogue)
   var from: String?
 
@@ -38,7 +47,7 @@ struct NewCommand: ParsableCommand {
 
   func validate() throws {
     if name.isEmpty { throw ValidationError("new: the name is empty") }
-    if style != nil && from != nil { throw ValidationError("--style and --from exclude each other") }
+    if style != nil && from != nil { throw ValidationError("--style and --from cannot be used together") }
   }
 
   func run() throws {
@@ -52,7 +61,7 @@ struct NewCommand: ParsableCommand {
     for directive in files[0].text.matches(of: SpecificationFile.directive) {
       let other = String((path.lastIndex(of: "/").map { path[...$0] } ?? "") + directive.path)
       if other == path {
-        throw CommandError(.usage, "\(path): is the name of a file that \(from ?? "") needs; choose another")
+        throw CommandError(.usage, "\(path): \(from ?? "") needs another file with this name; choose a different name")
       }
       let text = try Self.catalogued(String(directive.path)).joinedSource
       if (try? String(contentsOfFile: other, encoding: .utf8)) != text { files.append((other, text)) }
@@ -60,7 +69,7 @@ struct NewCommand: ParsableCommand {
 
     // A dangling symbolic link also counts as an existing file.
     if let file = files.first(where: { (try? FileManager.default.attributesOfItem(atPath: $0.path)) != nil }) {
-      throw CommandError(.usage, "\(file.path): exists already; nothing was changed")
+      throw CommandError(.usage, "\(file.path): already exists; nothing was changed")
     }
 
     for file in files {
@@ -71,7 +80,7 @@ struct NewCommand: ParsableCommand {
 
     writeEditorFlags(in: url.deletingLastPathComponent())
     let others = files.count > 1 ? ", with \(files.dropFirst().map(\.path).joined(separator: " and "))" : ""
-    Terminal.print("\(path) is written\(others); check it with: distcheck \(path.shellPath)")
+    Terminal.print("created \(path)\(others); check it with: distcheck \(path.shellPath)")
   }
 
   /// The source without its expected state counts, which the first edit would invalidate.
@@ -88,8 +97,8 @@ struct NewCommand: ParsableCommand {
     let all = try Installation.names(in: "Specs", suffix: ".swift")
     guard all.contains(name) else {
       let alike = all.filter { $0.contains(name.lowercased()) }
-      let advice =
-        alike.isEmpty ? "distcheck help specs lists what it has" : "it has \(alike.prefix(10).joined(separator: ", "))"
+      let names = alike.prefix(10).joined(separator: ", ")
+      let advice = alike.isEmpty ? "run distcheck help specs for a list" : "similar names: \(names)"
       throw CommandError(.usage, "--from \(given): is not in the catalogue; \(advice)")
     }
     return try SpecificationFile(path: Installation.shared("Specs").appending(path: "\(name).swift").path)
@@ -102,11 +111,11 @@ struct NewCommand: ParsableCommand {
     let type = words.map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
     guard let first = type.first, first.isLetter, type.allSatisfy({ $0.isASCII }) else {
       throw CommandError(
-        .usage, "\(name): a specification's name begins with a letter and has letters, digits and dashes")
+        .usage, "\(name): a specification's name must start with a letter, and contain only letters, digits and dashes")
     }
     if from == nil && Self.taken.contains(type) {
       throw CommandError(
-        .usage, "\(name): \(type) is a name of Swift or of distcheck; choose another, such as my-\(name)")
+        .usage, "\(name): \(type) is already used by Swift or distcheck; choose another name, such as my-\(name)")
     }
     return type
   }
@@ -124,14 +133,19 @@ struct NewCommand: ParsableCommand {
         let old = (try? String(contentsOf: file, encoding: .utf8))?.split(separator: "\n").map(String.init) ?? []
         guard old.suffix(common.count) == common[...] else {
           return Terminal.complain(
-            "\(file.relativePath): exists already and stays as it is; an editor needs these lines in it: "
-              + flags.joined(separator: " "))
+            """
+            \(file.relativePath): already exists and was left unchanged; for editor support, add these flags, one per \
+            line: \(flags.joined(separator: " "))
+            """)
         }
       }
       try Data((flags.joined(separator: "\n") + "\n").utf8).write(to: file, options: .atomic)
     } catch {
       Terminal.complain(
-        "\(file.relativePath), which editors need, is not written: \((error as? CommandError)?.message ?? systemReason(error))"
+        """
+        \(file.relativePath), which editors need, could not be written: \
+        \((error as? CommandError)?.message ?? systemReason(error))
+        """
       )
     }
   }

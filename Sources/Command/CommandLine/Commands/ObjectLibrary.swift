@@ -43,7 +43,8 @@ final class ObjectLibrary: ExternalObject {
     else {
       throw CommandError(.internalError, "\(path): cannot be loaded: \(dlerror().map { String(cString: $0) } ?? "")")
     }
-    (self.name, self.path) = (name, path)
+    self.name = name
+    self.path = path
     addOperation = unsafeBitCast(add, to: Add.self)
     self.forget = unsafeBitCast(forget, to: Forget.self)
     self.step = unsafeBitCast(step, to: Step.self)
@@ -53,7 +54,8 @@ final class ObjectLibrary: ExternalObject {
 
   /// Prepares for a new history. This must be called on the thread that checks the history.
   func beginHistory(_ file: String, limit: Duration) {
-    (history, lines) = (file, [])
+    history = file
+    lines = []
     deadline.withLock { $0 = .now + limit }
     catchTraps()
     forget(true)
@@ -74,7 +76,7 @@ final class ObjectLibrary: ExternalObject {
   func state(after operation: Int, in state: Int) -> Int? {
     let after = working(on: operation) { step(operation, state) }
     if after == -2 {
-      end(.evaluationError, "changed its state, though isReadOnly says that it does not,", operation)
+      end(.evaluationError, "changed its state, although isReadOnly is true,", operation)
     }
     return after < 0 ? nil : after
   }
@@ -89,7 +91,7 @@ final class ObjectLibrary: ExternalObject {
   // MARK: Code that fails
 
   private func end(_ status: Status, _ what: String, _ operation: Int) -> Never {
-    let place = operation < 0 ? "" : " at the operation of \(history):\(lines[operation])"
+    let place = operation < 0 ? "" : " in the operation at \(history):\(lines[operation])"
     Terminal.complain("\(path): \(name) \(what)\(place)")
     _exit(Int32(status.rawValue))
   }
@@ -101,7 +103,8 @@ final class ObjectLibrary: ExternalObject {
     while true {
       Thread.sleep(forTimeInterval: 1)
       let isOver = Interrupts.count > 0 || deadline.withLock { $0.map { .now >= $0 } ?? false }
-      let (operation, count) = (running.load(ordering: .acquiring), calls.load(ordering: .relaxed))
+      let operation = running.load(ordering: .acquiring)
+      let count = calls.load(ordering: .relaxed)
       if isOver, operation >= 0, count == last { end(.inconclusive, "does not return", operation) }
       last = count
     }
@@ -111,7 +114,8 @@ final class ObjectLibrary: ExternalObject {
     // An alternate stack lets the handler run after a stack overflow.
     let size = 1 << 18
     var stack = stack_t()
-    (stack.ss_sp, stack.ss_size) = (UnsafeMutableRawPointer.allocate(byteCount: size, alignment: 16), size)
+    stack.ss_sp = UnsafeMutableRawPointer.allocate(byteCount: size, alignment: 16)
+    stack.ss_size = size
     sigaltstack(&stack, nil)
     for number in [SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT] {
       signal(number) { number in
@@ -119,7 +123,8 @@ final class ObjectLibrary: ExternalObject {
           operation >= 0
         else { return _ = signal(number, SIG_DFL) }
         library.end(
-          .evaluationError, "failed (an overflow, an index out of range, a precondition or the like)", operation)
+          .evaluationError,
+          "crashed (for example with an overflow, an index out of range or a failed precondition)", operation)
       }
       var action = sigaction()
       sigaction(number, nil, &action)

@@ -7,10 +7,11 @@ import DistCheckReporting
 struct OutcomesCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "outcomes",
-    abstract: "Say which goals can still be reached from each state of a model, and which steps settle that.",
+    abstract: "Show which goals can still be reached from each state of a model, and which steps decide the outcome.",
     discussion: """
-      Goals are the Sometimes and Eventually properties of the model. For consensus, the goals "decides 0" and "decides 1" give \
-      the valence of each state. If the state has a network, the report also says how many messages each goal takes.
+      The goals are the model's Sometimes and Eventually properties. For a consensus protocol, the goals "decides 0" \
+      and "decides 1" show whether each state is bivalent or univalent. If the state has a network, the report also \
+      says how many messages it takes to reach each goal.
       """)
 
   @OptionGroup var choice: ModelChoice
@@ -18,21 +19,21 @@ struct OutcomesCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   @Option(
     name: .customLong("goal"), parsing: .singleValue,
-    help: "A Sometimes or Eventually property; several can be given. (default: all)")
+    help: "The Sometimes or Eventually property to use as a goal. Repeatable. (default: all)")
   var goals: [String] = []
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
   static let maxStatesHelp = "Give up if there are more states than this."
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Give up after this time: 90, 90s, 5m, 2h."
+  static let timeoutHelp = "The time limit, such as 90s, 5m or 2h."
 
   @OptionGroup var json: JSONFlag
 
   @OptionGroup var full: FullFlag
 
   func validate() throws {
-    if json.isSet && full.isSet { throw ValidationError("--json has whole states already: leave out --full") }
+    if json.isSet && full.isSet { throw ValidationError("--json already includes whole states: leave out --full") }
   }
 
   func run() async throws {

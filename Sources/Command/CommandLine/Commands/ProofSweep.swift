@@ -39,7 +39,7 @@ struct ProofSweep {
       return labels.isEmpty ? nil : "\(verdict.rawValue) for \(labels.joined(separator: "; "))"
     }
     lines += inferences.map {
-      "the invariants that were found for \($0.labels[0]) are enough for \($0.labels.joined(separator: "; "))"
+      "the invariants found for \($0.labels[0]) are enough for \($0.labels.joined(separator: "; "))"
     }
     return lines + ["nothing is claimed for other values"]
   }

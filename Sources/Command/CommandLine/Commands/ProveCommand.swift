@@ -10,65 +10,77 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     commandName: "prove",
     abstract: "Prove the invariants of a model for any number of steps.",
     discussion: """
-      Each action is compiled to a formula, and the solver Z3 says whether a step of it can make an Always false. If so, \
-      distcheck looks for the invariants that are missing, or for a run that violates the property. You can also write \
-      invariants that help as Inductive("…") { s in … } (distcheck help proofs). With a range, as in -D nodes=3...8, what \
-      was found for one size is tried at the next. Needs the library of Z3: apt-get install libz3-4.
+      Each action is compiled to a formula, and the Z3 solver checks whether one of its steps can make an Always \
+      property false. If so, distcheck looks for the missing invariants, or for a run that violates the property. \
+      You can also write helper invariants yourself, as Inductive("…") { s in … } (distcheck help proofs). With a \
+      range, as in -D nodes=3...8, the invariants found for one size are tried at the next. This command needs the \
+      Z3 library: apt-get install libz3-4.
       """)
 
   @OptionGroup var choice: ModelChoice
 
-  @Option(help: "Prove only this property, with the help of the Inductive ones.")
+  @Option(help: "Prove only this property, with the help of the Inductive properties.")
   var property: String?
 
   @Option(
     help: ArgumentHelp(
-      "Assume the invariants in this many states in a row (k-induction). Some can be proved over two steps, but not over one.",
+      """
+      Assume that the invariants hold in this many consecutive states (k-induction). Some invariants can be proved \
+      with k=2, but not with k=1.
+      """,
       valueName: "k"))
   var bound = 1
 
   @Option(
     name: .customLong("smt"),
-    help: ArgumentHelp("Write the questions to this file, in SMT-LIB, to ask another solver.", valueName: "file"),
+    help: ArgumentHelp(
+      "Write the SMT queries to this file in SMT-LIB format, for use with another solver.", valueName: "file"),
     completion: .file())
   var queriesFile: String?
 
   @Option(
     name: .customLong("self-check"),
     help: ArgumentHelp(
-      "Do not prove anything, but compare formulas and compiled code, in this many reached states and as many random ones.",
+      """
+      Instead of proving anything, compare the formulas with the compiled code, in this many reachable states and as \
+      many random ones.
+      """,
       valueName: "states"))
   var comparedStates: Int?
 
   @Flag(name: .customLong("no-inference"), help: "Do not look for missing invariants.")
   var skipsInference = false
 
-  @Flag(name: .customLong("any-size"), help: "Prove the invariants for all values of the size parameters.")
+  @Flag(
+    name: .customLong("any-size"),
+    help: "Prove the invariants for all values of the size parameters (parameterised verification).")
   var isForAnySize: Bool = false
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp =
-    "Give up on a model after this time: 90, 90s, 5m, 2h. (default: none, but a minute to look for invariants; 3m with --any-size)"
+  static let timeoutHelp = """
+    The time limit for each model, such as 90s, 5m or 2h. (default: 3m with --any-size; otherwise none, except that \
+    the search for invariants stops after 1m)
+    """
 
   @OptionGroup var json: JSONFlag
 
   @OptionGroup var full: FullFlag
 
   func validate() throws {
-    guard (1...20).contains(bound) else { throw ValidationError("--bound \(bound): 1 to 20 states") }
+    guard (1...20).contains(bound) else { throw ValidationError("--bound \(bound): must be between 1 and 20") }
     if let comparedStates, comparedStates < 1 {
-      throw ValidationError("--self-check \(comparedStates): at least 1 state")
+      throw ValidationError("--self-check \(comparedStates): must be at least 1")
     }
     if isForAnySize, bound > 1 || comparedStates != nil {
-      throw ValidationError("--any-size: leave out --bound and --self-check")
+      throw ValidationError("--any-size cannot be used with --bound or --self-check")
     }
-    if json.isSet && full.isSet { throw ValidationError("--json has whole states already: leave out --full") }
+    if json.isSet && full.isSet { throw ValidationError("--json already includes whole states: leave out --full") }
   }
 
   func run() async throws {
     let combinations = ConstantSetting.combinations(try ConstantSetting.all(choice.constants.settings))
     if combinations.count > 1, queriesFile != nil {
-      throw CommandError(.usage, "--smt: writes the questions of one proof; give each constant one value")
+      throw CommandError(.usage, "--smt writes the SMT queries of a single proof; give each constant one value")
     }
     var options = TextRecorder.Options()
     options.isFull = full.isSet
@@ -121,8 +133,11 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
   {
     let chosen = try await choice.compile(for: "prove", prefersHolding: true, optimization: .always).chosen
     var proving = Request.Proving(code: try await chosen.code())
-    (proving.property, proving.bound, proving.comparedStates) = (property, bound, comparedStates)
-    (proving.infers, proving.knownLemmas) = (!skipsInference, sweep.lemmas)
+    proving.property = property
+    proving.bound = bound
+    proving.comparedStates = comparedStates
+    proving.infers = !skipsInference
+    proving.knownLemmas = sweep.lemmas
     proving.questions = queriesFile.map { URL(filePath: $0).path }
     proving.timeoutMilliseconds = timeout.limit?.milliseconds
 

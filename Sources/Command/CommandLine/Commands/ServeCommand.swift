@@ -8,10 +8,12 @@ struct ServeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "serve",
     abstract:
-      "Answer requests about a run of a specification: JSON-RPC 2.0 on standard input and output, one message a line.",
+      "Let another program step through a specification, using JSON-RPC 2.0 on standard input and output.",
     discussion: """
-      Methods: begin; enabled, the steps that are possible; take, with an event as "distcheck log" writes it; observe, whether \
-      an event fits; would, what an event would lead to; state; explain, why the last event did not fit.
+      Each message is one line. Use the method "begin" to start a run, "enabled" to list the possible steps, and \
+      "take" to take a step, given as an event in the format of "distcheck log". "observe" says whether an event \
+      fits, "would" shows what an event would lead to, "state" returns the current state, and "explain" says why the \
+      last event did not fit.
       """)
 
   @OptionGroup var choice: ModelChoice

@@ -58,7 +58,8 @@ final class Comparisons: @unchecked Sendable {
   func begin(_ compiled: CompiledModel) -> Entry? {
     let comparison = OptimizerCheck(compiled: compiled)
     guard !comparison.wasDone, subjects.insert(comparison.identity).inserted else { return nil }
-    let (entry, before) = (Entry(), entries.last)
+    let entry = Entry()
+    let before = entries.last
     entries.append(entry)
     entry.task = Task {
       await before?.wait()

@@ -23,7 +23,7 @@ struct OptimizerCheck: Sendable {
   private static let milliseconds = 200
   /// A time in seconds. If the optimised code takes longer than this, a timeout of the unoptimised build does not prove
   /// a difference.
-  private static let atOnce = 0.02
+  private static let negligibleSeconds = 0.02
 
   // MARK: What was compared before
 
@@ -44,11 +44,11 @@ struct OptimizerCheck: Sendable {
     if found == nil { found = try await blocks(other, .timed(milliseconds: Self.milliseconds)) }
     guard let right = found else {
       // The search reports a model that fails in both builds.
-      guard try await blocks(program, .blocks(states: 0)) == nil else { return failsAtOnce("an unoptimized") }
+      guard try await blocks(program, .blocks(states: 0)) == nil else { return failsBeforeFirstStep("an unoptimised") }
       return nil
     }
     guard let left = try await blocks(program, .blocks(states: right.states)) else {
-      return failsAtOnce("the optimized")
+      return failsBeforeFirstStep("the optimised")
     }
 
     if let difference = try await difference(left, right, other) { return difference }
@@ -56,34 +56,37 @@ struct OptimizerCheck: Sendable {
     return nil
   }
 
-  private func failsAtOnce(_ build: String) -> String { "the model fails before its first step in \(build) build only" }
+  private func failsBeforeFirstStep(_ build: String) -> String {
+    "the model fails before its first step, but only in \(build) build"
+  }
 
   private typealias Blocks = Builds.Blocks
   private typealias Details = Event.Comparison.Details
 
   private func difference(_ left: Blocks, _ right: Blocks, _ other: URL) async throws -> String? {
     if let block = Array(zip(left.hashes, right.hashes)).firstIndex(where: { $0 != $1 }) {
-      if block == 0 { return "the initial states are not the same in an unoptimized build" }
+      if block == 0 { return "the initial states are different in an unoptimised build" }
       return try await difference(inBlock: block - 1, other)
     }
     if let part = left.endless, left.states < right.states {
       return try await describe(state: left.states, part: part, other)
     }
     guard let part = right.endless, let details = try await details(program, state: right.states, part: part),
-      let seconds = details.seconds, seconds < Self.atOnce
+      let seconds = details.seconds, seconds < Self.negligibleSeconds
     else { return nil }
     return describe(details, nil)
   }
 
   private func difference(inBlock block: Int, _ other: URL) async throws -> String? {
-    let (left, right) = (try await states(program, ofBlock: block), try await states(other, ofBlock: block))
+    let left = try await states(program, ofBlock: block)
+    let right = try await states(other, ofBlock: block)
     for (index, (hashes, others)) in zip(left, right).enumerated() where hashes != others {
       let differing = zip(hashes, others).enumerated().filter { $1.0 != $1.1 }.map(\.offset)
       // The second-to-last part is the state constraint. Blame it first, because a state outside it has no actions.
       let part = differing.contains(hashes.count - 2) ? hashes.count - 2 : differing[0]
       return try await describe(state: block * ComparisonBlock.size + index, part: part, other)
     }
-    return "some state is not the same in an unoptimized build; or it is not deterministic"
+    return "either some state is different in an unoptimised build, or the specification is not deterministic"
   }
 
   private func describe(state: Int, part: Int, _ other: URL) async throws -> String {
@@ -94,18 +97,19 @@ struct OptimizerCheck: Sendable {
   /// - Parameter unoptimized: Nil if the evaluation does not finish in the unoptimised build.
   private func describe(_ optimized: Details?, _ unoptimized: Details?) -> String {
     let details = optimized ?? unoptimized
-    let (left, right) = (Self.results(optimized), Self.results(unoptimized))
+    let left = Self.results(optimized)
+    let right = Self.results(unoptimized)
     let first = (0..<max(left.count, right.count)).first { index in
       index >= left.count || index >= right.count || left[index] != right[index]
     }
     func text(_ results: [String], _ build: Details?) -> String {
-      guard build?.seconds != nil else { return "does not come to its end" }
-      guard let first else { return "the same, as far as it is shown" }
+      guard build?.seconds != nil else { return "does not terminate" }
+      guard let first else { return "no visible difference" }
       return first < results.count ? results[first] : "nothing more"
     }
-    return "\(details?.place ?? "") is not the same in an unoptimized build "
+    return "\(details?.place ?? "") behaves differently in an unoptimised build "
       + "(depth \(details?.depth ?? 0), \(details?.state ?? "")): "
-      + "optimized: \(text(left, optimized)); unoptimized: \(text(right, unoptimized))"
+      + "optimised: \(text(left, optimized)); unoptimised: \(text(right, unoptimized))"
   }
 
   private static func results(_ details: Details?) -> [String] {
@@ -124,16 +128,16 @@ struct OptimizerCheck: Sendable {
     let names = actions + properties + ["the state constraint", "mayStop"]
     for (level, (sums, others)) in zip(report.sums, unoptimized.sums).enumerated() where sums != others {
       let part = zip(zip(sums, others), names).first { $0.0.0 != $0.0.1 }?.1 ?? "something"
-      return "\(part) is not the same in an unoptimized build, in some state at depth \(max(1, level)); "
-        + "or it is not deterministic"
+      return "\(part) behaves differently in an unoptimised build, in some state at depth \(max(1, level)), "
+        + "or is not deterministic"
     }
 
     if report.verdict != unoptimized.verdict {
-      return "an unoptimized build has another verdict: \(unoptimized.verdict.rawValue)"
+      return "an unoptimised build gives a different verdict: \(unoptimized.verdict.rawValue)"
     }
     let agree =
       report.distinctStates == unoptimized.distinctStates && report.generatedStates == unoptimized.generatedStates
-    return agree ? nil : "an unoptimized build has other states"
+    return agree ? nil : "an unoptimised build reaches different states"
   }
 
   // MARK: Requests to a build
@@ -165,7 +169,7 @@ struct OptimizerCheck: Sendable {
     guard answer.ending == .done else {
       throw CommandError(
         .internalError,
-        "\(compiled.title): the comparison with an unoptimized build took too long; --no-self-check leaves it out")
+        "\(compiled.title): the comparison with an unoptimised build took too long; pass --no-self-check to skip it")
     }
     return answer.events.compactMap { if case .compared(let comparison) = $0 { comparison } else { nil } }
   }

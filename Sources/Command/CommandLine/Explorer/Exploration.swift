@@ -45,7 +45,7 @@ struct Exploration: Sendable {
     let limit = searches ? .milliseconds(request.timeoutMilliseconds) + Self.patience : Self.patience
     let events = try await chosen.ask(.explore(chosen.subject, request), deadline: .init(limit: limit, grace: .zero))
     guard case .explored(let report)? = events.last else {
-      throw CommandError(.internalError, "the compiled specification gave no answer")
+      throw CommandError(.internalError, "the compiled specification returned no answer")
     }
     return report
   }
@@ -59,7 +59,8 @@ struct Exploration: Sendable {
     request.abridgesTraces = true
     let events = try await chosen.ask(.check(chosen.subject, request), deadline: .init(limit: .seconds(60)))
     guard let report = events.report else { throw CommandError.noReport }
-    let unsolved = report.quantities.isEmpty ? [] : ["quantities are not computed here; distcheck check computes them"]
+    let unsolved =
+      report.quantities.isEmpty ? [] : ["quantities are not computed here; run distcheck check to compute them"]
     return (
       [report.headline(.plain), report.counts()] + report.remarks(.plain) + unsolved, report.counterexample?.token
     )

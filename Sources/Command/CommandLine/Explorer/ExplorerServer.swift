@@ -56,7 +56,7 @@ struct ExplorerServer: Sendable {
     guard name == "127.0.0.1" || name == "localhost", origin == nil || origin == "http://\(host)",
       request.path == "/\(secret)" || request.path.hasPrefix("/\(secret)/")
     else {
-      return response(.forbidden, "text/plain", "distcheck explore has printed the whole address of its page.")
+      return response(.forbidden, "text/plain", "Open the full address that distcheck explore printed.")
     }
 
     let path = request.path.dropFirst(secret.count + 2)
@@ -122,7 +122,7 @@ struct ExplorerServer: Sendable {
       request.property = question["property"].string
       request.condition = question["condition"].string
       return answer(try await exploration.look(request), exploration)
-    default: throw CommandError(.usage, "there is no question \"\(name)\"")
+    default: throw CommandError(.usage, "unknown request \"\(name)\"")
     }
   }
 

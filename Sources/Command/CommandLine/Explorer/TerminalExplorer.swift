@@ -12,20 +12,20 @@ struct TerminalExplorer {
   init(_ exploration: Exploration) { self.exploration = exploration }
 
   private static let help = [
-    "NUMBER     take this step",
-    "b          go one step back",
-    "r [COUNT]  take random steps",
-    "f NAME     go on to a state that violates this property, or satisfies what it seeks",
-    "f CONDITION  go on to a state in which it is true, such as: phase[n0] == .busy || votes.count > 1",
-    "p          say which properties are true in this state",
-    "c          check the model, and go to the end of its counterexample",
-    "w          say what would let each action happen that is not enabled",
-    "w NAME     say why this action is not enabled, or this property is false",
-    "s          show the whole state",
-    "t          show all steps so far",
-    "i [NUMBER] begin again, in this initial state",
-    "m          show the command that comes back to this state",
-    "q          quit",
+    "NUMBER       take this step",
+    "b            go back one step",
+    "r [COUNT]    take random steps",
+    "f NAME       find a later state that violates this property, or that reaches this goal",
+    "f CONDITION  find a later state that meets a condition, such as: phase[n0] == .busy || votes.count > 1",
+    "p            show which properties are true in this state",
+    "c            check the model, and go to the end of its counterexample",
+    "w            show what each disabled action needs in order to be enabled",
+    "w NAME       explain why this action is not enabled, or why this property is false",
+    "s            show the whole state",
+    "t            show all steps so far",
+    "i [NUMBER]   restart from this initial state",
+    "m            show the command that returns to this state",
+    "q            quit",
   ]
 
   mutating func run(from token: String?) async throws {
@@ -41,32 +41,32 @@ struct TerminalExplorer {
       guard let command = words.first else { continue }
       if command == "q" { return }
       do {
-        try await obey(String(command), words.count > 1 ? String(words[1]) : "")
+        try await execute(String(command), words.count > 1 ? String(words[1]) : "")
       } catch let error as CommandError { Terminal.print(style.red(error.message)) }
     }
   }
 
-  private mutating func obey(_ command: String, _ argument: String) async throws {
+  private mutating func execute(_ command: String, _ argument: String) async throws {
     let current = history.last!
     var request = Request.Exploring(token: current.trace.token)
     if let number = Int(command) {
       guard number >= 1, number <= current.steps.count else { return Terminal.print("there is no step \(number)") }
       request.token = current.steps[number - 1].token
-      return try await go(request)
+      return try await advance(request)
     }
 
     switch command {
     case "b":
-      if history.count == 1 { return Terminal.print("this is where it began") }
+      if history.count == 1 { return Terminal.print("there is no earlier step to go back to") }
       history.removeLast()
       showState()
       showSteps()
     case "r":
       request.randomSteps = Int(argument) ?? 1
-      try await go(request)
+      try await advance(request)
     case "f":
       if current.properties.contains(argument) { request.property = argument } else { request.condition = argument }
-      try await go(request)
+      try await advance(request)
     case "w" where argument.isEmpty:
       for name in current.disabled {
         Terminal.print(current.conditions[name].map { "\(name) could happen if \($0)" } ?? "\(name): see w \(name)")
@@ -92,17 +92,17 @@ struct TerminalExplorer {
       let number = Int(argument) ?? 1
       request.token = nil
       request.initial = number - 1
-      try await go(request)
+      try await advance(request)
     case "m": Terminal.print(exploration.replayCommand(current.trace.token))
     default: for line in Self.help { Terminal.print("  \(line)") }
     }
   }
 
-  private mutating func go(_ request: Request.Exploring) async throws {
+  private mutating func advance(_ request: Request.Exploring) async throws {
     let report = try await exploration.look(request)
     switch report.search {
-    case .impossible: return Terminal.print("no state after this one is such, within the bounds of the model")
-    case .undecided: return Terminal.print("none was found in time")
+    case .impossible: return Terminal.print("no state after this one matches, within the bounds of the model")
+    case .undecided: return Terminal.print("no matching state was found within the time limit")
     case .found, nil: break
     }
 
@@ -115,7 +115,7 @@ struct TerminalExplorer {
     }
     if let failure = report.failure { Terminal.print(style.red("the specification fails: \(failure)")) }
     if !report.isWithinConstraint {
-      Terminal.print(style.yellow("outside the state constraint: no search goes on from here"))
+      Terminal.print(style.yellow("outside the state constraint: a search would stop here"))
     }
 
     showSteps()

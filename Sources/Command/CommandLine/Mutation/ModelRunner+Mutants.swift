@@ -12,7 +12,8 @@ extension ModelRunner {
     while true {
       let source = MutatedSource(named, mutants)
       let mutated = try file.with(source: String(decoding: source.text, as: UTF8.self))
-      let (builds, build) = (try Builds(of: mutated), Build(kind == .optimized ? .mutated : kind))
+      let builds = try Builds(of: mutated)
+      let build = Build(kind == .optimized ? .mutated : kind)
       let wrong = builds.isCached(build) ? [] : try await refused(source, mutated)
       // Compile quietly, because warnings would refer to code that the user has not written.
       if wrong.isEmpty { return (try await builds.program(build, .quiet), mutants) }

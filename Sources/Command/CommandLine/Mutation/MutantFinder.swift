@@ -38,7 +38,10 @@ struct MutantFinder {
     }
   }
 
-  private init(tree: SyntaxTree) { (self.tree, named) = (tree, NamedParameters(tree)) }
+  private init(tree: SyntaxTree) {
+    self.tree = tree
+    named = NamedParameters(tree)
+  }
 
   // MARK: Functions
 
@@ -70,7 +73,8 @@ struct MutantFinder {
   ///   - scope: The action or function that the node is in.
   ///   - isCode: Whether the node runs at each step. Code that only declares actions is not mutated.
   private mutating func visit(_ node: JSON, in scope: String, isCode: Bool) {
-    var (scope, isCode) = (scope, isCode)
+    var scope = scope
+    var isCode = isCode
     let outer = uninitialized
     defer { uninitialized = outer }
     if node.kind == "brace_stmt" { uninitialized.formUnion(declaredWithoutValue(in: node)) }
@@ -157,7 +161,8 @@ struct MutantFinder {
   private func text(_ node: JSON, with symbol: String) -> Text? {
     guard let range = tree.range(node), let old = self.symbol(node), let offset = node["fn"]["range"]["start"].integer
     else { return nil }
-    let (left, right) = (text(range.lowerBound..<offset), text(offset + old.utf8.count..<range.upperBound))
+    let left = text(range.lowerBound..<offset)
+    let right = text(offset + old.utf8.count..<range.upperBound)
     return Text(written: left.written + symbol + right.written, compiled: left.compiled + symbol + right.compiled)
   }
 

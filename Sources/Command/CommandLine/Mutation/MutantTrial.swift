@@ -28,7 +28,9 @@ struct MutantTrial {
   init(
     _ models: [ModelRunner.Model], isChosen: Bool, _ runner: ModelRunner, _ program: URL, limit: Duration
   ) async throws {
-    (self.runner, self.program, end) = (runner, program, ContinuousClock.now + limit)
+    self.runner = runner
+    self.program = program
+    end = ContinuousClock.now + limit
     for model in models {
       let report = try await search(model, 0, isChosen ? Budget() : .unasked)
       if isOver { throw CommandError(.inconclusive, "\(runner.file.path): stopped before any change was tried") }
@@ -36,7 +38,7 @@ struct MutantTrial {
       guard report.verdict == .holds else {
         throw CommandError(
           Status(of: report),
-          "\(runner.file.path): \(model.name): \(report.finding), as it is written; correct that first")
+          "\(runner.file.path): \(model.name): \(report.finding) without any mutation; fix that first")
       }
       self.models.append((model, report))
     }
@@ -47,7 +49,8 @@ struct MutantTrial {
   private var isOver: Bool { Interrupts.count > 0 || ContinuousClock.now >= end }
 
   func outcome(of mutant: Int) async throws -> MutationReport.Outcome {
-    var (differences, isUnfinished): ([MutationReport.Difference], Bool) = ([], false)
+    var differences: [MutationReport.Difference] = []
+    var isUnfinished = false
     for (model, original) in models {
       if isOver { return .untried }
       do {

@@ -41,7 +41,8 @@ struct MutatedSource {
   static let nearMajority = "isMajorityWithOneMore"
 
   private mutating func write(_ range: Range<Int>, _ sites: ArraySlice<Site>) {
-    var (offset, rest) = (range.lowerBound, sites)
+    var offset = range.lowerBound
+    var rest = sites
     while let site = rest.popFirst() {
       let inner = rest.prefix { $0.range.upperBound <= site.range.upperBound }
       rest = rest.dropFirst(inner.count)
@@ -89,13 +90,19 @@ private struct Frame {
   init(_ shape: Mutant.Shape) {
     switch shape {
     case .condition:
-      (start, original, end) = ("({ () -> Bool in ", "return (", ") }())")
+      start = "({ () -> Bool in "
+      original = "return ("
+      end = ") }())"
       version = { "if \($0) { return (\($1)) }; " }
     case .value:
-      (start, original, end) = ("(", "(", "))")
+      start = "("
+      original = "("
+      end = "))"
       version = { "\($0) ? (\($1)) : " }
     case .statement:
-      (start, original, end) = ("if ", "true { ", " }")
+      start = "if "
+      original = "true { "
+      end = " }"
       version = { condition, _ in "!\(condition), " }
     }
   }

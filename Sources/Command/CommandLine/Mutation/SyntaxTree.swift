@@ -18,7 +18,7 @@ struct SyntaxTree {
       let json = JSON(parsing: String(decoding: data, as: UTF8.self))
     else {
       throw CommandError(
-        .internalError, "\(file.path): the compiler does not say what is in it: \(result.errors.prefix(200))")
+        .internalError, "\(file.path): the compiler could not produce its syntax tree: \(result.errors.prefix(200))")
     }
     root = json
   }

@@ -6,7 +6,10 @@ struct CompilationOptions: ParsableArguments {
   @Option(
     name: .customLong("with"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Compile this Swift file together with the specification, like a line \"// distcheck: with FILE\" in it.",
+      """
+      Compile this Swift file together with the specification, as if the specification had the line \
+      "// distcheck: with FILE".
+      """,
       valueName: "file"), completion: .file())
   var companions: [String] = []
 
@@ -17,7 +20,10 @@ struct OptimizationOption: ParsableArguments {
   @Option(
     name: .customLong("optimize"),
     help: ArgumentHelp(
-      "When to compile the specification with optimisation. With auto, a check does so only for models that the unoptimised build does not finish first. (default: DISTCHECK_OPTIMIZE, else auto)",
+      """
+      When to compile the specification with optimisation. With auto, the optimised build is used only for models that \
+      the unoptimised build does not finish first. (default: $DISTCHECK_OPTIMIZE, or auto)
+      """,
       valueName: "when"))
   var given: Optimization?
 

@@ -7,38 +7,42 @@ import Foundation
 /// The options that export results to files, shared by every command that runs models.
 struct ExportOptions: ParsableArguments {
   @Option(
-    help: ArgumentHelp("Write a page with verdicts, coverage and traces to step through.", valueName: "file"),
+    help: ArgumentHelp(
+      "Write an HTML report with verdicts, coverage and traces that you can step through.", valueName: "file"),
     completion: .file())
   var html: String?
 
   @Option(
-    help: ArgumentHelp("Draw the quantities of a sweep, and distributions, as SVG.", valueName: "file"),
+    help: ArgumentHelp("Plot distributions, and the quantities of a sweep, in an SVG file.", valueName: "file"),
     completion: .file())
   var plot: String?
 
   @Option(
-    help: ArgumentHelp("Write the results as JUnit's XML, which CI systems read.", valueName: "file"),
+    help: ArgumentHelp("Write the results as JUnit XML, for CI systems.", valueName: "file"),
     completion: .file())
   var junit: String?
 
   @Option(
-    help: ArgumentHelp("Write what is wrong as SARIF, for code scanning and editors.", valueName: "file"),
+    help: ArgumentHelp("Write the problems found as SARIF, for code scanning and editors.", valueName: "file"),
     completion: .file())
   var sarif: String?
 
   @Option(
-    help: ArgumentHelp("Write a table of the results, and what is wrong, in Markdown.", valueName: "file"),
+    help: ArgumentHelp("Write the results and the problems found as Markdown.", valueName: "file"),
     completion: .file())
   var markdown: String?
 
   @Option(
-    help: ArgumentHelp("Write what is wrong as GitLab's report on code quality.", valueName: "file"),
+    help: ArgumentHelp("Write the problems found as a GitLab Code Quality report.", valueName: "file"),
     completion: .file())
   var codeQuality: String?
 
   @Option(
     help: ArgumentHelp(
-      "Write the counterexample as text, json, itf, itf-py, mermaid, plantuml, shiviz, dot, markdown or scenario: alone on standard output, or to the file of --trace-to.",
+      """
+      Write the counterexample as text, json, itf, itf-py, mermaid, plantuml, shiviz, dot, markdown or scenario. It \
+      goes to the --trace-to file, or else replaces the report on standard output.
+      """,
       valueName: "format"))
   var traceFormat: TraceFormat?
 
@@ -50,7 +54,7 @@ struct ExportOptions: ParsableArguments {
   @Flag(help: "Show traces as sequence diagrams: what each process does, and messages as arrows.")
   var lanes = false
 
-  @Flag(help: "Write what is wrong to standard error in the form of compilers, FILE:LINE: error: …, for editors.")
+  @Flag(help: "Print the problems found to standard error like a compiler does (FILE:LINE: error: …), for editors.")
   var problems = false
 
   /// The output file of each option that was given.
@@ -66,9 +70,9 @@ struct ExportOptions: ParsableArguments {
   func validate() throws {
     for (index, file) in files.enumerated() {
       let name = "\(file.option) \(file.path)"
-      if file.path.isEmpty { throw ValidationError("\(file.option): names no file") }
+      if file.path.isEmpty { throw ValidationError("\(file.option): the file name is empty") }
       if let other = files[..<index].first(where: { $0.path == file.path }) {
-        throw ValidationError("\(name): is the file of \(other.option) already")
+        throw ValidationError("\(name): \(other.option) already writes to this file")
       }
       if let obstacle = Self.obstacle(to: file.path) { throw ValidationError("\(name): \(obstacle)") }
     }
@@ -76,9 +80,10 @@ struct ExportOptions: ParsableArguments {
 
   static func obstacle(to path: String) -> String? {
     var status = stat()
-    if stat(path, &status) == 0 { return status.st_mode & S_IFMT == S_IFREG ? nil : "is no file" }
+    if stat(path, &status) == 0 { return status.st_mode & S_IFMT == S_IFREG ? nil : "is not a regular file" }
     let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
-    return stat(folder, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR ? nil : "there is no folder \(folder)"
+    let isFolder = stat(folder, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+    return isFolder ? nil : "the folder \(folder) does not exist"
   }
 
   /// The export options as settings, for checking conflicts with other options.
@@ -147,7 +152,10 @@ struct ExportOptions: ParsableArguments {
     if plot != nil, case let drawing = Plot(run) {
       if drawing.isEmpty {
         Terminal.complain(
-          "--plot: there is nothing to draw; it takes a Distribution, or a quantity and a sweep such as -D loss=0,0.1")
+          """
+          --plot: there is nothing to draw; a plot needs a Distribution, or a quantity and a sweep such as \
+          -D loss=0,0.1
+          """)
         statuses.append(.usage)
       } else {
         contents.append((.plot, plot, { drawing.svg }))

@@ -5,7 +5,10 @@ import DistCheckHistories
 struct HistoryReadingOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "The type of the store's objects, if the operations do not tell it: \(Self.types.joined(separator: ", ")).",
+      """
+      The type of the store's objects, if it cannot be inferred from the operations: \
+      \(Self.types.joined(separator: ", ")).
+      """,
       valueName: "type"))
   var type: String?
 
@@ -16,39 +19,45 @@ struct HistoryReadingOptions: ParsableArguments {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The value with which registers, counters or accounts begin, in JSON or EDN.", valueName: "value"))
+      "The initial value of registers, counters or accounts, in JSON or EDN.", valueName: "value"))
   var initial: String?
 
-  @Option(help: ArgumentHelp("Whether each value is a pair of a key and a value: pairs or none.", valueName: "kind"))
+  @Option(help: ArgumentHelp("Whether each value is a key-value pair: pairs or none.", valueName: "kind"))
   var keys: String?
 
   @Option(
     name: .customLong("field"), parsing: .singleValue,
     help: ArgumentHelp(
-      "The file's name for one of \(Self.fieldNames), as in process=client; \"none\" if it has no such field.",
+      """
+      The name that the file uses for one of the fields \(Self.fieldNames), as in process=client. Use "none" if the \
+      file has no such field.
+      """,
       valueName: "field=name"))
   var fields: [String] = []
 
   @Option(
     name: .customLong("function"), parsing: .singleValue,
-    help: ArgumentHelp("What a function of the file does, as in upsert=write.", valueName: "name=function"))
+    help: ArgumentHelp(
+      "Map a function name in the file to a known function, as in upsert=write.", valueName: "name=function"))
   var functions: [String] = []
 
   @Option(
     name: .customLong("ignore"), parsing: .singleValue,
-    help: ArgumentHelp("Leave out the events of this function or process, or this field of replies.", valueName: "name")
+    help: ArgumentHelp(
+      "Ignore the events of this function or process, or ignore this field in replies.", valueName: "name")
   )
   var ignored: [String] = []
 
   @Option(
     name: .customLong("ignore-reply"), parsing: .singleValue,
     help: ArgumentHelp(
-      "The replies to this function only acknowledge it.", valueName: "function"))
+      "Treat the replies to this function as plain acknowledgements, and ignore their values.", valueName: "function"))
   var acknowledged: [String] = []
 
   @Option(
     name: .customLong("error"), parsing: .singleValue,
-    help: ArgumentHelp("What an error with this text in it means: \(Self.meanings).", valueName: "text=meaning"),
+    help: ArgumentHelp(
+      "What an error message that contains this text means: \(Self.meanings).", valueName: "text=meaning"),
     transform: { text in
       guard let sign = text.lastIndex(of: "="), let meaning = ErrorMeaning(rawValue: String(text[sign...].dropFirst()))
       else { throw ValidationError("write TEXT=MEANING, where MEANING is one of \(Self.meanings)") }
@@ -56,7 +65,7 @@ struct HistoryReadingOptions: ParsableArguments {
     })
   var errors: [(String, ErrorMeaning)] = []
 
-  @Flag(help: "The bank lets its accounts be overdrawn.")
+  @Flag(help: "In a bank history, allow accounts to be overdrawn.")
   var negativeBalances = false
 
   private static let types =
@@ -69,17 +78,18 @@ struct HistoryReadingOptions: ParsableArguments {
       throw ValidationError("--type \(type): is not one of \(Self.types.joined(separator: ", "))")
     }
     if object != nil, type != nil || initial != nil {
-      throw ValidationError("--object: its file has the type and the initial state; leave out --type and --initial")
+      throw ValidationError("--object already defines the type and the initial state; leave out --type and --initial")
     }
     if let keys, ReadingOptions.Keys(rawValue: keys) == nil {
-      throw ValidationError("--keys \(keys): write pairs or none; a field with the key is --field key=NAME")
+      throw ValidationError(
+        "--keys \(keys): write pairs or none; to name the field that holds the key, use --field key=NAME")
     }
 
     for text in fields where Self.halves(text).flatMap({ ReadingOptions.Field(rawValue: $0.left) }) == nil {
       throw ValidationError("--field \(text): write FIELD=NAME, where FIELD is one of \(Self.fieldNames)")
     }
     for name in acknowledged where !ReadingOptions.functionNames.contains(name) {
-      throw ValidationError("--ignore-reply \(name): is no function, such as add or remove")
+      throw ValidationError("--ignore-reply \(name): unknown function; name one such as add or remove")
     }
 
     let known = ReadingOptions.functionNames
@@ -92,12 +102,14 @@ struct HistoryReadingOptions: ParsableArguments {
   var options: ReadingOptions {
     var options = ReadingOptions(type: type.flatMap { RecordedHistory.ObjectType(rawValue: $0) })
     options.workload = object == nil ? type.flatMap { RecordedHistory.Workload(rawValue: $0) } : .object
-    (options.initial, options.keys) = (initial, keys.flatMap { ReadingOptions.Keys(rawValue: $0) })
+    options.initial = initial
+    options.keys = keys.flatMap { ReadingOptions.Keys(rawValue: $0) }
     for (field, name) in fields.compactMap(Self.halves) {
       options.fields[ReadingOptions.Field(rawValue: field)!] = name
     }
     for (name, function) in functions.compactMap(Self.halves) { options.functions[name] = function }
-    (options.ignored, options.allowsNegativeBalances) = (Set(ignored.map { Self.name($0[...]) }), negativeBalances)
+    options.ignored = Set(ignored.map { Self.name($0[...]) })
+    options.allowsNegativeBalances = negativeBalances
     options.acknowledged = Set(acknowledged)
     options.errors = errors.map { ($0, $1) }
     return options

@@ -29,14 +29,14 @@ struct MaxStatesOption<Command: StateLimited>: ParsableArguments {
 struct ThreadsOption: ParsableArguments {
   @Option(
     name: .customLong("threads"),
-    help: ArgumentHelp("Work with this many threads. (default: one for each processor)", valueName: "threads"))
+    help: ArgumentHelp("The number of threads to use. (default: one for each processor)", valueName: "threads"))
   var count: Int?
 }
 
 struct DistributedFlag: ParsableArguments {
   @Flag(
     name: .customLong("distributed"),
-    help: "Search together with the other processes that mpirun or srun has started, one for each machine.")
+    help: "Share the search with the other processes that mpirun or srun has started, one per machine.")
   var isSet = false
 }
 
@@ -44,7 +44,7 @@ struct MemoryOption: ParsableArguments {
   @Option(
     name: .customLong("memory"),
     help: ArgumentHelp(
-      "Use no more memory than this for states: 512M, 4G. (default: three quarters of the machine's)",
+      "The memory limit for states, such as 512M or 4G. (default: three quarters of the machine's memory)",
       valueName: "memory"), transform: { try MemorySize($0) })
   var size: MemorySize?
 }
@@ -53,7 +53,7 @@ struct SeedOption: ParsableArguments {
   @Option(
     name: .customLong("seed"),
     help: ArgumentHelp(
-      "The seed of the random numbers: the same seed gives the same result. (default: another one each time)",
+      "The random seed. The same seed gives the same result. (default: a new seed for each run)",
       valueName: "seed"))
   var given: Int?
 

@@ -7,7 +7,7 @@ struct ModelsOption: ParsableArguments {
   @Option(
     name: .customLong("model"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Only the model with this name; its counterexample is shown even if it is expected. Repeatable.",
+      "Run only the model with this name, and show its counterexample even if that is expected. Repeatable.",
       valueName: "model"), completion: .models)
   var names: [String] = []
 }
@@ -16,7 +16,11 @@ struct ConstantsOption: ParsableArguments {
   @Option(
     name: .customShort("D"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Set a size or a constant of the model named by --model, else of the first one: -D servers=5. \"check\" and \"prove\" also take a range or a list, and run the model once for each value: -D servers=3...6, -D remembers=false...true, -D servers=3,5.",
+      """
+      Set a size or a constant, as in -D servers=5. This applies to the model named by --model, or else to the first \
+      model. "check" and "prove" also take a range or a list, and run the model once for each value: -D servers=3...6, \
+      -D remembers=false...true, -D servers=3,5.
+      """,
       valueName: "name=value"))
   var settings: [String] = []
 }
@@ -25,7 +29,10 @@ struct ConstantsOption: ParsableArguments {
 struct EnvironmentOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "The most faults that may happen, whatever the model says: none, 2 (of any kind), or crash=1,loss=any (any number of losses, and no other kinds).",
+      """
+      Override the model's fault budget. For example: none, 2 (two faults of any kind), or crash=1,loss=any (one \
+      crash, any number of losses, and no other faults).
+      """,
       valueName: "budget"))
   var faults: String?
 
@@ -40,7 +47,8 @@ struct StartOption: ParsableArguments {
   @Option(
     name: .customLong("from"),
     help: ArgumentHelp(
-      "Begin at the end of a scenario, or of the execution that a token stands for.", valueName: "scenario or token"))
+      "Start from the last state of a scenario, or of the execution with this replay token.",
+      valueName: "scenario or token"))
   var name: String?
 
   /// The models to run. These are the named models if there are any, and otherwise the scenario itself or the model
@@ -58,8 +66,9 @@ struct StartOption: ParsableArguments {
     if let model = await runner.model(of: name, among: all.filter { $0.isScenario != true } + all, values) {
       return [model]
     }
-    let known =
-      scenarios.isEmpty ? "it has no scenarios" : "there are \(scenarios.map { "\"\($0)\"" }.joined(separator: ", "))"
+
+    let quotedNames = scenarios.map { "\"\($0)\"" }.joined(separator: ", ")
+    let known = scenarios.isEmpty ? "it has no scenarios" : "its scenarios are \(quotedNames)"
     throw CommandError(.usage, "--from \(name): neither a scenario nor a token of \(path); \(known)")
   }
 }
@@ -69,7 +78,7 @@ struct ModelChoice: ParsableArguments {
   @Argument(help: "A specification file.", completion: .swiftFile)
   var path: String
 
-  @Option(name: .customLong("model"), help: "The model with this name. (default: the first)", completion: .models)
+  @Option(name: .customLong("model"), help: "The name of the model to use. (default: the first)", completion: .models)
   var model: String?
 
   @OptionGroup var constants: ConstantsOption

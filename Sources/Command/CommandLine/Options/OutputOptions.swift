@@ -1,14 +1,14 @@
 import ArgumentParser
 
 struct JSONFlag: ParsableArguments {
-  @Flag(name: .customLong("json"), help: "Print one JSON object for each result, each on a line of its own.")
+  @Flag(name: .customLong("json"), help: "Print each result as a JSON object, one per line.")
   var isSet = false
 }
 
 struct VerboseFlag: ParsableArguments {
   @Flag(
     name: .customLong("verbose"),
-    help: "Report on each model by itself, with its counts and all remarks, instead of a summary.")
+    help: "Print a full report for each model, with its counts and all remarks, instead of a summary.")
   var isSet = false
 }
 
@@ -28,7 +28,7 @@ struct ShowOption: ParsableArguments {
   @Option(
     name: .customLong("show"), parsing: .singleValue,
     help: ArgumentHelp(
-      "Show only this one of the values that the specification declares with Show, in traces. Repeatable.",
+      "In traces, show only the Show value with this name. Repeatable.",
       valueName: "name"))
   var names: [String] = []
 }

@@ -12,14 +12,17 @@ struct ShardOption<Command: Shardable>: ParsableArguments {
   @Option(
     name: .customLong("shard"),
     help: ArgumentHelp(
-      "\(Command.shardHelp) \"distcheck merge\" joins the JSON of all shards.", valueName: "number/count"),
+      "\(Command.shardHelp) Combine the shards' JSON output with \"distcheck merge\".", valueName: "number/count"),
     transform: { text in
       let numbers = text.split(separator: "/", omittingEmptySubsequences: false).map { Int($0) }
       guard numbers.count == 2, let number = numbers[0], let count = numbers[1],
         let shard = Shard(number: number, count: count)
       else {
         throw ValidationError(
-          "--shard \(text): must be like 3/64, from 1/64 to 64/64, with at most \(grouped(Shard.mostShards)) shards")
+          """
+          --shard \(text): write NUMBER/COUNT, such as 3/64, with NUMBER between 1 and COUNT, and at most \
+          \(grouped(Shard.mostShards)) shards
+          """)
       }
       return shard
     })

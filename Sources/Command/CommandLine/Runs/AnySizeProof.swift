@@ -10,7 +10,8 @@ import Foundation
 final class AnySizeProof {
   private let command: ProveCommand
   private var chosen: CompiledModel
-  private let (start, deadline): (ContinuousClock.Instant, ContinuousClock.Instant)
+  private let start: ContinuousClock.Instant
+  private let deadline: ContinuousClock.Instant
   private var input: GenericSystem.Input?
   private var system: GenericSystem!
   private var summary: AnySizeReport = AnySizeReport()
@@ -29,7 +30,8 @@ final class AnySizeProof {
   private var rejected: [String] = []
 
   init(_ command: ProveCommand) async throws {
-    (self.command, start) = (command, .now)
+    self.command = command
+    start = .now
     chosen = try await command.choice.compile(for: "prove --any-size", prefersHolding: true, optimization: .never)
       .chosen
     deadline = .now + (command.timeout.limit?.duration ?? .seconds(180))
@@ -69,7 +71,8 @@ final class AnySizeProof {
         try take(first, violated)
         report = try await decide()
         for name in system.givenNumbers.sorted() {
-          report.notes.append("\(name) keeps this model's value at every size; only a default can follow the sizes")
+          report.notes.append(
+            "\(name) keeps this model's value at every size; only a constant's default value can depend on the sizes")
         }
       } catch let refusal as Refusal {
         guard let violated else {
@@ -83,7 +86,7 @@ final class AnySizeProof {
       report.notes += first.notes.filter { !report.notes.contains($0) }
     } catch let error as Disagreement {
       throw CommandError(
-        .internalError, "the formulas are not what the compiled code does, so nothing is proved: \(error.subject)")
+        .internalError, "the formulas disagree with the compiled code, so nothing is proved: \(error.subject)")
     } catch let error as SolverError {
       throw CommandError(.internalError, "nothing is proved: \(error.message)")
     }
@@ -92,7 +95,8 @@ final class AnySizeProof {
     report.listPropertiesLeftOut(among: system.map { $0.leftOut + $0.claims.map(\.name) } ?? report.leftOut)
     summary.searched = exhausted.map(label).sorted()
     summary.compared = compared.map(label).sorted()
-    (report.anySize, report.seconds) = (summary, (.now - start) / .seconds(1))
+    report.anySize = summary
+    report.seconds = (.now - start) / .seconds(1)
     return report
   }
 
@@ -113,7 +117,7 @@ final class AnySizeProof {
     let pinned = try system.pinnedConstants.map { name in
       guard written[name].members.isEmpty else {
         throw CommandError(
-          .inconclusive, "\(chosen.title): no proof for all sizes: give the parts of \(name) as constants of their own")
+          .inconclusive, "\(chosen.title): no proof for all sizes: declare each part of \(name) as a separate constant")
       }
       return (name: name, value: written[name].string ?? written[name].description)
     }
@@ -124,12 +128,16 @@ final class AnySizeProof {
   private func decide() async throws -> ProofReport {
     let goals = system.claims.filter { $0.kind == .property }
     guard !goals.isEmpty else {
-      throw CommandError(.usage, "\(chosen.title): there is nothing to prove for all sizes: no Always and no Step")
+      throw CommandError(
+        .usage, "\(chosen.title): there is nothing to prove for all sizes; add an Always or Step property")
     }
     guard !system.openSizes.isEmpty else {
       throw CommandError(
         .usage,
-        "\(chosen.title): it has no size to leave open; write struct \(chosen.model.specification)<let nodes: Int>, and ID<Nodes, nodes>"
+        """
+        \(chosen.title): the specification has no size parameter; declare one, as in struct \
+        \(chosen.model.specification)<let nodes: Int>, and use it in ID<Nodes, nodes>
+        """
       )
     }
 
@@ -137,8 +145,11 @@ final class AnySizeProof {
       throw CommandError(.internalError, SolverLibrary.absence)
     }
 
-    (summary.openSizes, summary.conditions, summary.leftOut) = (system.openSizes, system.conditions, system.leftOut)
-    (summary.fixed, summary.derived) = (system.fixedConstants + system.fixedTypes, system.derivedConstants)
+    summary.openSizes = system.openSizes
+    summary.conditions = system.conditions
+    summary.leftOut = system.leftOut
+    summary.fixed = system.fixedConstants + system.fixedTypes
+    summary.derived = system.derivedConstants
 
     if chosen.model.expectation != "holds" { try await searchLonger() }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
@@ -211,9 +222,11 @@ final class AnySizeProof {
 
     if let last = rejected.last {
       summary.obstacles.append(
-        "\(counted(rejected.count, "inferred lemma")) could not be kept for all sizes, last \(last)")
+        "\(counted(rejected.count, "inferred lemma")) could not be proved for all sizes; the last one was \(last)")
     }
-    if isStopped() { summary.obstacles.append(Interrupts.count > 0 ? "interrupted" : "the time is up; see --timeout") }
+    if isStopped() {
+      summary.obstacles.append(Interrupts.count > 0 ? "interrupted" : "timed out; use a longer --timeout")
+    }
     return fixedReport ?? report(goals, .unanswered, induction)
   }
 
@@ -236,7 +249,7 @@ final class AnySizeProof {
       file, ["-emit-silgen", "-Xllvm", "-sil-print-debuginfo", "-o", "-"])
     guard result.isSuccess else {
       throw CommandError(
-        .inconclusive, "\(file.path): the compiler gives no SIL: \(result.errors.prefix { $0 != "\n" })")
+        .inconclusive, "\(file.path): the compiler could not produce SIL: \(result.errors.prefix { $0 != "\n" })")
     }
     return result.output
   }
@@ -267,7 +280,8 @@ final class AnySizeProof {
   ) {
     var request = given
     let limit = min(max(.seconds(1), deadline - .now), (deadline - start) / 2)
-    (request.property, request.timeoutMilliseconds) = (command.property, Int(limit / .milliseconds(1)))
+    request.property = command.property
+    request.timeoutMilliseconds = Int(limit / .milliseconds(1))
 
     let settings = model.values.map { ", \($0.name)=\($0.value)" }.joined()
     var lines: [JSON] = []
@@ -334,9 +348,10 @@ final class AnySizeProof {
     }
 
     var request = Request.Proving(code: code)
-    (request.infers, request.knownLemmas, request.rejectedLemmas, request.hasRing) = (
-      !command.skipsInference, lemmas.map(\.name), rejected, system.hasRing
-    )
+    request.infers = !command.skipsInference
+    request.knownLemmas = lemmas.map(\.name)
+    request.rejectedLemmas = rejected
+    request.hasRing = system.hasRing
     if system.hasCapacities, request.infers {
       var quick = request
       quick.onlySuggests = true
@@ -391,8 +406,8 @@ final class AnySizeProof {
     let lower = system.openSizes.flatMap { system.lowering($0, in: known) }
     let skipped = lower.filter { !searched.contains(openPart(of: $0)) }.map(label)
     summary.obstacles = [
-      "it breaks at \(label(known))"
-        + (lower.isEmpty || !skipped.isEmpty ? "" : "; short searches find nothing with a lower value")
+      "it is violated at \(label(known))"
+        + (lower.isEmpty || !skipped.isEmpty ? "" : "; short searches found no violation at smaller sizes")
     ]
     if !skipped.isEmpty {
       let more = skipped.count > 4 ? ["\(skipped.count - 4) more"] : []
@@ -418,9 +433,10 @@ final class AnySizeProof {
   private func text(_ gap: GenericInduction.Gap) -> String {
     let claim = gap.claim.kind == .inferred ? "the lemma \(gap.claim.name)" : "\"\(gap.claim.name)\""
     guard let sizes = gap.sizes else {
-      return "no answer for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
+      return
+        "Z3 could not decide for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
         + (gap.isBeyondAxioms
-          ? ": no small size breaks it, but the axioms do not show it; write a lemma that needs less counting"
+          ? ": no small size violates it, but the axioms cannot prove it; write a lemma that relies less on counting"
           : "")
     }
     return "at \(label(sizes)), "
@@ -443,17 +459,22 @@ final class AnySizeProof {
     guard !validations.isEmpty else {
       throw CommandError(
         .inconclusive,
-        "\(chosen.title): no size is small enough to compare formulas and compiled code; make its ranges size parameters"
+        """
+        \(chosen.title): no size is small enough to compare the formulas with the compiled code; turn the \
+        specification's ranges into size parameters
+        """
       )
     }
 
-    var (result, (idle, failing)) = (first, try induction.examineActions(given: first.proved, validations))
+    var result = first
+    var (idle, failing) = try induction.examineActions(given: first.proved, validations)
     // A lemma that no property needs may still show that an action has no evaluation error.
     if !failing.isEmpty, result.proved.count(where: { $0.kind != .inferred }) < system.claims.count,
       case let wider = try prove(induction, until: deadline, allWritten: true),
       !wider.gaps.contains(where: { $0.claim.kind == .property })
     {
-      (result, (idle, failing)) = (wider, try induction.examineActions(given: wider.proved, validations))
+      result = wider
+      (idle, failing) = try induction.examineActions(given: wider.proved, validations)
     }
 
     show("evaluating the queries")
@@ -464,30 +485,34 @@ final class AnySizeProof {
     summary.conditions += partial.map { "if \"\($0)\" is declared" }
     summary.excludesSizes = try hasStates == false || !partial.isEmpty || induction.excludesSizes()
     summary.limits = try induction.limitsOfSizes()
-    guard !isStopped() else { throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was tested") }
+    guard !isStopped() else {
+      throw CommandError(.inconclusive, "\(chosen.title): stopped while the proof was being validated")
+    }
 
     var report = report(result.proved, .proved, induction)
-    (report.found, report.idleActions, report.failures) = (
-      result.proved.filter { $0.kind == .inferred }.map(\.name), idle, failing
-    )
-    (summary.isProved, summary.axioms, summary.obstacles) = (true, result.axioms, [])
+    report.found = result.proved.filter { $0.kind == .inferred }.map(\.name)
+    report.idleActions = idle
+    report.failures = failing
+    summary.isProved = true
+    summary.axioms = result.axioms
+    summary.obstacles = []
     summary.conditions += system.assumptions.map { "if \"\($0)\"" }
     summary.leftOut += system.claims.map(\.name).filter { !result.proved.map(\.name).contains($0) }
 
     if !summary.limits.isEmpty {
       report.notes.append(
-        "the assumptions, constants, types and initial states leave only \(summary.limits.joined(separator: ", "))")
+        "the assumptions, constants, types and initial states allow only \(summary.limits.joined(separator: ", "))")
     }
 
     for sizes in induction.validation.sizes {
       if induction.validation.incomplete.contains(sizes) {
-        report.notes.append("some queries to Z3 are too large to be evaluated at \(label(sizes))")
+        report.notes.append("some SMT queries are too large to be evaluated at \(label(sizes))")
       } else {
         summary.evaluated.append(label(sizes))
       }
     }
 
-    if system.hasCapacities { report.notes.append("networks and sets of values have no capacity in this proof") }
+    if system.hasCapacities { report.notes.append("networks and sets of values have unlimited capacity in this proof") }
     if system.hasConstraint { report.notes.append("no step is taken from a state outside the constraint") }
     return report
   }

@@ -21,7 +21,7 @@ struct ConstantSetting: Sendable {
     name = parts[0]
     values = []
     for item in parts[1].split(separator: ",", omittingEmptySubsequences: false) {
-      guard !item.isEmpty else { throw CommandError(.usage, "-D \(text): a value of the list is missing") }
+      guard !item.isEmpty else { throw CommandError(.usage, "-D \(text): the list has an empty value") }
       values += try Self.values(String(item), of: text)
       guard values.count <= Self.mostValues else { throw Self.tooMany(text) }
     }
@@ -40,14 +40,14 @@ struct ConstantSetting: Sendable {
   }
 
   private static func tooMany(_ text: String) -> CommandError {
-    CommandError(.usage, "-D \(text): a sweep has at most \(grouped(mostValues)) values")
+    CommandError(.usage, "-D \(text): a sweep can have at most \(grouped(mostValues)) values")
   }
 
   /// One value for each constant, for a command that does not support sweeps.
   static func values(_ texts: [String], command: String) throws(CommandError) -> ConstantValues {
     let settings = try all(texts)
     for setting in settings where setting.values.count > 1 {
-      throw CommandError(.usage, "-D \(setting.name): \(command) takes one value; ranges are for checking")
+      throw CommandError(.usage, "-D \(setting.name): \(command) takes a single value, not a range or a list")
     }
     return combinations(settings)[0]
   }
@@ -65,7 +65,8 @@ struct ConstantSetting: Sendable {
     for setting in settings {
       combinations *= setting.values.count
       guard combinations <= mostCombinations else {
-        throw CommandError(.usage, "-D \(setting.name): a sweep has at most \(grouped(mostCombinations)) combinations")
+        throw CommandError(
+          .usage, "-D \(setting.name): a sweep can have at most \(grouped(mostCombinations)) combinations")
       }
     }
     return settings

@@ -43,7 +43,8 @@ final class EarlyVerdicts: Sendable {
   private static let hopelessTime = Duration.milliseconds(2_500)
 
   init(_ runner: ModelRunner, patience: Patience, manner: Builds.Manner, solver: QuantitySolver) {
-    (self.runner, self.solver) = (runner, solver)
+    self.runner = runner
+    self.solver = solver
     self.patience = patience
     self.manner = manner
     (findings, sender) = AsyncStream.makeStream()

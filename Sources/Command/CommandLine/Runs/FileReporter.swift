@@ -92,7 +92,7 @@ final class FileReporter {
     for case let summary as SummaryRecorder in recorders { summary.endFile() }
     for (_, models) in errors where models.count > 1 {
       let names = models.dropFirst().map { "\"\($0)\"" }.joined(separator: ", ")
-      Terminal.complain("\(entry.name): the same error in \(models.count == 2 ? "model" : "models") \(names)")
+      Terminal.complain("\(entry.name): the same error occurs in \(models.count == 2 ? "model" : "models") \(names)")
     }
   }
 

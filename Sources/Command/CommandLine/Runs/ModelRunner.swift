@@ -24,7 +24,8 @@ struct ModelRunner: Sendable {
   ) throws(CommandError) {
     builds = try Builds(of: file)
     kind = optimization == .never ? .unoptimized : .optimized
-    (self.faults, self.start) = (faults, start)
+    self.faults = faults
+    self.start = start
     self.shownValues = shownValues
   }
 
@@ -74,7 +75,7 @@ struct ModelRunner: Sendable {
   func choose(from all: [Model], named names: [String], setsConstants: Bool) throws -> [Model] {
     for name in names where !all.contains(where: { $0.name == name }) {
       let others = all.map { "\"\($0.name)\"" }.joined(separator: ", ")
-      throw CommandError(.usage, "\(file.path): no model \"\(name)\"; there are \(others)")
+      throw CommandError(.usage, "\(file.path): there is no model named \"\(name)\"; the models are \(others)")
     }
     if !names.isEmpty { return all.filter { names.contains($0.name) } }
     return setsConstants ? [all[0]] : all
@@ -130,7 +131,8 @@ struct ModelRunner: Sendable {
     case .outOfTime(during: .models):
       if case .sizes = task {
         throw CommandError(
-          .inconclusive, "\(subject): stopped while the log was read for its sizes; -D gives them at once")
+          .inconclusive,
+          "\(subject): stopped while reading the log to find the sizes; set them with -D to skip this step")
       }
       throw CommandError(.inconclusive, "\(subject): stopped while the list of models was being computed")
     case .outOfTime(during: .start):

@@ -128,10 +128,12 @@ final class RankProcess: @unchecked Sendable {
       Membership.stage.withLock { $0 = .awaited }
     } else if !isJoined {
       return await lost(
-        CommandError(.internalError, "MPI cannot be started (\(status.text)); the launcher may be of another MPI"))
+        CommandError(
+          .internalError,
+          "MPI cannot be started (\(status.text)); the launcher may belong to a different MPI implementation"))
     }
-    let hint = status == .signaled(SIGKILL) ? ", perhaps for want of memory" : ""
-    return await lost(CommandError(.internalError, "its search has ended with \(status.text)\(hint)"))
+    let hint = status == .signaled(SIGKILL) ? ", possibly because it ran out of memory" : ""
+    return await lost(CommandError(.internalError, "its search process ended with \(status.text)\(hint)"))
   }
 
   /// Returns the error for a failure that no other rank knows about, and unmutes this rank so that it reports the

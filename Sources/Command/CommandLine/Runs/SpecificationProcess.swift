@@ -75,7 +75,7 @@ struct SpecificationProcess: Sendable {
   private func ending(_ answer: Transcript, _ status: SystemProcess.Termination) throws(CommandError) -> Ending {
     if answer.isForeign {
       throw CommandError(
-        .evaluationError, "\(subject): the specification writes to a descriptor that is not its own")
+        .evaluationError, "\(subject): the specification writes to a file descriptor that it does not own")
     }
     if answer.isDone { return .done }
     if answer.isOutOfTime || answer.isUnending { return .outOfTime(during: answer.phase) }
@@ -87,12 +87,16 @@ struct SpecificationProcess: Sendable {
       throw CommandError(.evaluationError, "\(subject): the specification ended its own process (exit code \(code))")
     case .signaled(let signal) where [SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT, SIGSYS].contains(signal):
       throw CommandError(
-        .internalError, "\(subject): the compiled specification died of signal \(signal); this is a fault of distcheck")
+        .internalError,
+        "\(subject): the compiled specification crashed with signal \(signal); this is a bug in distcheck")
     case .signaled(let signal):
-      let reason = signal == SIGKILL ? ", or the system, for want of memory" : ""
+      let reason = signal == SIGKILL ? " or the system, which may have run out of memory" : ""
       throw CommandError(
         .evaluationError,
-        "\(subject): the process of the specification was ended by signal \(signal): by the specification itself\(reason)"
+        """
+        \(subject): the specification's process was killed by signal \(signal), sent by the specification \
+        itself\(reason)
+        """
       )
     }
   }

@@ -19,7 +19,7 @@ package enum CacheFolder {
     if let home = environment["HOME"], home.hasPrefix("/") {
       return URL(fileURLWithPath: home).appending(path: ".cache/distcheck").path
     }
-    throw Unusable(reason: "there is no place for compiled specifications")
+    throw Unusable(reason: "there is no folder for caching compiled specifications")
   }
 
   /// Creates the folder if it does not exist, with access for this user only.
@@ -28,7 +28,7 @@ package enum CacheFolder {
   ///   the folder, or if the folder contains unrelated files and no cache entry.
   package static func prepare(_ path: String) throws {
     // The compiler cannot handle line breaks in file names.
-    if path.contains(where: \.isNewline) { throw Unusable(path, "its name has a line break") }
+    if path.contains(where: \.isNewline) { throw Unusable(path, "its name contains a line break") }
 
     make(path)
     var status = stat()
@@ -37,7 +37,7 @@ package enum CacheFolder {
     }
 
     guard stat(path, &status) == 0 else { throw Unusable(path, String(cString: strerror(errno))) }
-    guard status.st_mode & S_IFMT == S_IFDIR else { throw Unusable(path, "is no folder") }
+    guard status.st_mode & S_IFMT == S_IFDIR else { throw Unusable(path, "it is not a folder") }
     var link = stat()
     guard lstat(path, &link) == 0 else { throw Unusable(path, String(cString: strerror(errno))) }
     for status in [link, status] where !isTrusted(status) {
@@ -45,18 +45,18 @@ package enum CacheFolder {
       throw CommandError(
         .usage,
         "\(path): belongs to user \(status.st_uid) and has mode \(mode), so others could put programs there; "
-          + "DISTCHECK_CACHE names a folder of your own, of mode 700")
+          + "set DISTCHECK_CACHE to a folder that you own, with mode 700")
     }
 
-    if runsNoPrograms(path) { throw Unusable(path, "it is on a file system that runs no programs") }
+    if runsNoPrograms(path) { throw Unusable(path, "its file system is mounted with noexec") }
     guard let names = try? FileManager.default.contentsOfDirectory(atPath: path) else {
       throw Unusable(path, String(cString: strerror(EACCES)))
     }
     if let foreign = names.sorted().first(where: { !isOurs($0) }), !names.contains(where: { isEntry($0, in: path) }) {
       throw CommandError(
         .usage,
-        "\(path): holds \(foreign), so it is no cache of compiled specifications; "
-          + "DISTCHECK_CACHE names a folder for them alone, empty or new")
+        "\(path): contains \(foreign), so it is not a distcheck cache; "
+          + "set DISTCHECK_CACHE to a new or empty folder")
     }
   }
 
@@ -114,6 +114,6 @@ package enum CacheFolder {
 
 extension CacheFolder.Unusable {
   fileprivate init(_ path: String, _ reason: String) {
-    self.reason = "\(path): no place for compiled specifications: \(reason)"
+    self.reason = "\(path): cannot cache compiled specifications here: \(reason)"
   }
 }

@@ -33,9 +33,9 @@ struct Answer: Sendable {
     solver = loaded.solver
     solver.effort = effort
     if loaded.hasExtremeWeight {
-      refusal = "one step has a weight below 1e-45; spread its draws over several steps"
+      refusal = "one step has a weight below 1e-45; spread its random choices over several steps"
     } else if loaded.allMarks.contains(.instantaneous) && question.bound != nil {
-      refusal = "a bound on time or a quantile needs a rate on every action"
+      refusal = "a time bound or a quantile needs a rate on every action"
     } else if loaded.allMarks.contains(.idle) && question.kind == .sum && question.bound == nil && labels.goal == nil {
       refusal = "a run may or may not stop where only faults are enabled; give the sum a goal"
     } else {
@@ -46,13 +46,19 @@ struct Answer: Sendable {
   private static func reason(_ refusal: Solver.Refusal) -> String {
     switch refusal {
     case .impossibleCondition: "its condition is never reached"
-    case .undefinedRatio: "a run can go on for ever while no time passes or `per:` earns nothing, or `per:` is negative"
+    case .undefinedRatio:
+      "either `per:` is negative, or a run can continue forever while no time passes or `per:` adds nothing"
     case .mixedSigns:
-      "its reward has both signs, which needs a finite sum and a model without choices; ask for each sign by itself"
+      """
+      its reward can be both positive and negative, which needs a finite sum and a model without choices; compute the \
+      positive and negative parts separately
+      """
     case .lossesBesideMisses: "its reward can be negative, and only some schedulers are sure to reach its goal"
-    case .choicesInContinuousTime: "a bound on time needs a rate on every action"
-    case .conditionalLosses: "a mean with `given:` cannot have negative parts; ask for each sign by itself"
-    case .uncertainGoal: "its goal is not reached with probability 1, so there may be no state to take the value of"
+    case .choicesInContinuousTime: "a time bound needs a rate on every action"
+    case .conditionalLosses:
+      "a mean with `given:` cannot have negative parts; compute the positive and negative parts separately"
+    case .uncertainGoal:
+      "its goal is not reached with probability 1, so there may be no state in which to read the value"
     }
   }
 

@@ -34,14 +34,14 @@ extension Quantity {
     let isNarrow = all.allSatisfy { $0.isNarrow(2 * effort.precision) }
     let isWidened = answers.contains(where: \.isWidened)
     if all.contains(where: \.isInfinite), greatest.isOnlyDelayed {
-      notes.append(
-        "without a bound, since a fair scheduler comes to the goal, but may put that off as long as it likes")
+      notes.append("unbounded, since a fair scheduler reaches the goal, but can delay that arbitrarily long")
     } else if all.contains(where: \.isInfinite) {
       notes.append(
         reasonForInfinity(isForAll: all.allSatisfy(\.isInfinite), isConditional: least.labels.condition != nil))
     }
     if isWidened && loaded.allMarks.contains(.outside) {
-      notes.append("runs can leave the state constraint, so the interval covers whatever follows there")
+      notes.append(
+        "runs can leave the state constraint, so the interval allows for anything that could happen after that")
     }
 
     // A scheduler that avoids the unexplored states might do better by entering them.
@@ -49,19 +49,19 @@ extension Quantity {
       question.mayBeNegative && (isWidened || least.isCut && hasChoices && question.bound == nil)
       && all.contains { $0.lower > -.infinity }
     if assumesSign {
-      notes.append("the lower end assumes that nothing is negative in the states that were not explored")
+      notes.append("the lower bound assumes that no value is negative in the unexplored states")
     }
 
     if let limit, !isNarrow {
       notes.append("\(limit); this is the interval so far")
     } else if answers.contains(where: \.isBoundedByCondition) {
-      notes.append("only bounds, since schedulers can change the probability of the condition")
+      notes.append("only bounds are known, since schedulers can change the probability of the condition")
     } else if !isWidened, effort.exactWork > 0, all.contains(where: { $0.exact == nil && !$0.isInfinite }),
       !loaded.isContinuous || question.bound == nil
     {
       notes.append("an interval, since the exact fraction takes too much work; --exact lifts that limit")
     } else if !isWidened && !isNarrow {
-      notes.append("rounding leaves the interval wider than was wanted")
+      notes.append("the interval is wider than requested, because of rounding errors")
     }
 
     let certain = assumesSign ? all.map { Enclosure(lower: -.infinity, upper: $0.upper) } : all
@@ -69,7 +69,7 @@ extension Quantity {
     if judged.contains(false) {
       verdict = .violated
     } else if judged.contains(nil) {
-      notes.append("the interval does not decide what is claimed")
+      notes.append("the interval is too wide to decide the claim")
     } else if isNarrow || limit == nil || !judged.isEmpty {
       verdict = .holds
     }
@@ -80,15 +80,15 @@ extension Quantity {
     if hasChoices {
       who = isForAll && question.schedulers != [.greatest] ? " under every scheduler" : " under some scheduler"
     }
-    if question.kind == .quantile { return "infinite, since the goal does not get that probability in any time\(who)" }
+    if question.kind == .quantile { return "infinite, since the goal is never reached with that probability\(who)" }
 
     let ending =
       switch (isConditional, assumesFairness) {
-      case (true, true): ", or may put that off as long as it likes"
+      case (true, true): ", or may delay that arbitrarily long"
       case (true, false): ""
-      case (false, _): "; `given:` can leave such runs out"
+      case (false, _): "; use `given:` to exclude such runs"
       }
-    return "infinite, since a run may never come to the goal\(who)" + ending
+    return "infinite, since a run may never reach the goal\(who)" + ending
   }
 }
 

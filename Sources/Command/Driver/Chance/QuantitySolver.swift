@@ -80,7 +80,7 @@ package struct QuantitySolver: Sendable {
   package func withoutQuantities(_ given: Report) -> Report {
     let decision = given.facts.plan.first { $0.feature == SearchFeature.quantities.title }
     guard let reason = decision?.reason else { return given }
-    return Self.unsolved(given, because: "\(reason); --safety leaves them out")
+    return Self.unsolved(given, because: "\(reason); pass --safety to skip them")
   }
 
   /// The report with all its quantities inconclusive.
@@ -179,7 +179,7 @@ package struct QuantitySolver: Sendable {
         let reachesGoal = isProbability ? !isTooLow && value.upper > 0 : !value.isInfinite
         guard let (numbers, omitted) = answer.schedule(reachesGoal: reachesGoal) else {
           if isAsked && scheduler == quantity.question.schedulers[0] {
-            quantities[index].notes.append("no scheduler or path is kept for this kind of quantity")
+            quantities[index].notes.append("schedulers and paths are not available for this kind of quantity")
           }
           continue
         }
@@ -209,10 +209,11 @@ package struct QuantitySolver: Sendable {
     for index in quantities.indices where quantities[index].schedules.contains(where: { !$0.paths.isEmpty }) {
       if report.reductions.contains("symmetry") {
         quantities[index].notes.append(
-          "the probability of a path includes those that differ from it only in identities")
+          "the probability of a path includes all the paths that differ from it only by swapping identities")
       }
       if report.markov?.isContinuous == true && quantities[index].question.bound != nil {
-        quantities[index].notes.append("the probability of a path is that of its steps, however long they take")
+        quantities[index].notes.append(
+          "the probability of a path depends only on its steps, and ignores how long they take")
       }
     }
   }

@@ -32,7 +32,7 @@ package struct MPIChoice: Sendable {
 
     if (try? MPILibrary(path: standardName)) != nil { return MPIChoice(library: standardName) }
     guard let compiler = Toolchain.find("mpicc") else {
-      throw CommandError(.internalError, "no MPI: there is neither \(standardName) nor mpicc; \(Platform.installMPI)")
+      throw CommandError(.internalError, "no MPI: found neither \(standardName) nor mpicc; \(Platform.installMPI)")
     }
     return try await shim(compiler)
   }
@@ -52,8 +52,8 @@ package struct MPIChoice: Sendable {
     if Interrupts.count > 0 { throw CommandError(.inconclusive, "interrupted") }
     guard result?.isSuccess ?? false else {
       let lines = result?.errors.split(separator: "\n") ?? []
-      let reason = lines.first { $0.contains("error") } ?? lines.first ?? "it has failed"
-      throw CommandError(.internalError, "\(compiler.path) cannot build a program for MPI: \(reason)")
+      let reason = lines.first { $0.contains("error") } ?? lines.first ?? "it failed without an error message"
+      throw CommandError(.internalError, "\(compiler.path) cannot build an MPI program: \(reason)")
     }
     return MPIChoice(library: try cache.add(work, inputs: inputs).path, compiler: compiler.path)
   }

@@ -38,7 +38,7 @@ package enum Membership {
     if stage.withLock({ $0 == .awaited }) && code != 0 && Launch.current.size != 1 && Interrupts.count == 0,
       let choice = try? await MPIChoice.find()
     {
-      let failure = ClusterError(Terminal.firstComplaint ?? "it has failed", code: Int(code))
+      let failure = ClusterError(Terminal.firstComplaint ?? "it failed without an error message", code: Int(code))
       do {
         _ = try Communicator.join(
           library: choice.library, Introduction(failure: failure), isInterrupted: { Interrupts.count > 0 },

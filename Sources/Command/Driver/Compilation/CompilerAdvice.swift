@@ -1,6 +1,7 @@
 /// Advice for compiler errors that are hard to understand without knowing the library.
 enum CompilerAdvice {
-  private static let readOnly = "guards and properties only read; what changes the state stands behind then:"
+  private static let readOnly =
+    "guards and properties can only read the state; move this change into an action's then: closure"
 
   /// A placeholder for the name of the field that the error is about.
   private static let field: String = "FIELD"
@@ -9,82 +10,111 @@ enum CompilerAdvice {
   /// Sendable.
   private static var rules: KeyValuePairs<Regex<Substring>, String> {
     [
-      /missing argument for parameter 'then' in call|this guard has no effect behind it/:
-        "an action has a guard and an effect: Action(…) { s in … } then: { s in … }",
+      /missing argument for parameter 'then' in call|this guard is not followed by an effect/:
+        "an action with a guard also needs an effect: Action(…) { s in … } then: { s in … }",
       /value of type '\w*KeyPath<.*, Store<.*' to expected argument type '.*WatchedStore</:
         "a Watch needs a store that keeps its changes: WatchedStore<Key, keys, Value, capacity, history>",
       /value of type '\w*KeyPath<.*, (?:Watched)?Store<.*' to expected argument type '.*(?:Service|Method)</:
-        "a program calls the method api of a store: write to: \\.\(field).api",
+        "to call a store, use its api method: write to: \\.\(field).api",
       /generic type '(?:Method|Service)' specialized with too few/:
-        "\(field) needs a capacity: Method<Target, capacity, Request, Reply>, or Service<Caller, capacity, Request, Reply>",
+        """
+        \(field) needs a capacity: Method<Target, capacity, Request, Reply>, or Service<Caller, capacity, Request, \
+        Reply>
+        """,
       /generic type '(?:Watched)?Store' specialized with too few/:
-        "\(field) needs its sizes: Store<Key, keys, Value, capacity>, or WatchedStore<Key, keys, Value, capacity, history>",
+        """
+        \(field) needs its sizes: Store<Key, keys, Value, capacity>, or WatchedStore<Key, keys, Value, capacity, \
+        history>
+        """,
       /generic type '(?:Network|Log|Queue|Bag|ValueSet)' specialized with too few/:
         "\(field) needs a capacity before the type of its elements: <4, Element>",
       /pack expansion requires that ''/:
-        "the parameters of the closures have no types: name them after the action, for: Client.self",
+        "the types of the closures' parameters are unknown; list them after the action's name, as in for: Client.self",
       /contextual closure type '\(Me<.*-> Bool' expects 1 argument/:
-        "a condition without a name sees only the locals, { me in … }; to read the shared state is a step, and needs a "
+        "an unnamed condition can read only the locals, { me in … }; reading the shared state is a step, so it needs a "
         + "name: If(\"check\", { s, me in … })",
       /contextual closure type '\(.*\bMe<.*' expects \d+ arguments?, but/:
-        "a closure of a program has the state and the process, { s, me in … }, and then what the line chooses or receives",
+        """
+        a closure in a program takes the state and the process, { s, me in … }, followed by any value that the line \
+        chooses or receives
+        """,
       /cannot find '(?:s|me)' in scope/:
-        "s and me exist only in the closures of statements: put the code into Line(\"…\") { s, me in … }, and branch with "
-        + "If({ me in … }) { … }",
+        """
+        s and me exist only in the closures of statements: put the code into Line("…") { s, me in … }, and branch with \
+        If({ me in … }) { … }
+        """,
       /this statement is not part of a program/:
-        "a statement stands in a Role, outside the closures of lines; a function of several statements returns "
+        "a statement must be inside a Role, and outside any line's closure; a function with several statements returns "
         + "Steps(\"name\", of: \\State.field) { … } as Steps, or Procedure(\"name\") { … } as a Statement",
       /to expected argument type 'Statement</:
-        "a program consists of statements: put code into Line(\"…\") { s, me in … }, and Action and Serve beside the Role",
+        """
+        a program consists of statements: put code into Line("…") { s, me in … }, and put Action and Serve outside the \
+        Role
+        """,
       /cannot convert value of type 'Cursor<|value of type 'Cursor<.*' has no member|assign value of type 'Cursor</:
-        "the current element of a ForEach is the value of its cursor: me.peer.value",
+        "to get the current element of a ForEach, read its cursor's value, as in me.peer.value",
       /consecutive statements on a line/:
-        "if a further closure begins here, its label needs a colon: } else: {, } then: {",
+        "if another closure begins here, its label needs a colon: } else: {, } then: {",
       /control flow statement cannot be used with result builder 'ProgramBuilder/:
         "a program loops with While({ me in … }) { … } or Loop { … }, and leaves a loop with Break() or Continue()",
       /explicit 'return' statement in the body of result builder 'ProgramBuilder/:
-        "the statements of a program are Return(), Break() and Continue()",
+        "in a program, use the statements Return(), Break() and Continue() instead of Swift's keywords",
       /has no dynamic member '\w+' using key path/:
-        "me has id and the fields of the locals; the shared state is s, and methods are those of me.locals",
+        "me has only id and the fields of the locals; use s for the shared state, and me.locals to call a method",
       /through dynamic lookup property: subscript is get-only/:
-        "only its own program changes the locals of a process, through me; what others change goes into the state",
+        """
+        a process's locals can be changed only by its own program, through me; move any field that others change into \
+        the shared state
+        """,
       /does not conform to protocol 'Variables'/:
         "write struct Locals: Variables, and give each field a default",
       /does not conform to protocol 'Specification'/:
-        "a specification has State, actions and initial; write struct State: Variables if the defaults of the fields are the "
-        + "initial state, and give each constant a default",
+        """
+        a specification needs State, actions and initial; write struct State: Variables if the fields' defaults are \
+        the initial state, and give each constant a default
+        """,
       /to expected argument type 'WritableKeyPath<.*Processes</:
         "a role names the field of the state that holds its processes: Role(\\.writer) { … }",
       /operator function '[!=]=' on '\w+' requires that|binary operator '[!=]=' cannot be applied to two '|'[!=]=' cannot be synthesized|requires that '.*' conform to 'Equatable'/:
         "to compare your own struct or enum, declare it Equatable: struct Record: Equatable { … }",
       /overlapping accesses to 's'/:
-        "this closure runs while a part of s is being changed; save what it needs of s in a let before it",
+        "this closure runs while a part of s is being changed; copy the values that it needs from s into a let first",
       /contextual closure type '\((?:borrowing|inout) .*'\)? expects \d+ arguments?, but \d+ w/:
-        "guard and effect have the state, then a parameter for each type after for: and for what each: or receiving: "
-        + "chooses; the effect has one more for what the guard finds, if that returns an optional",
+        """
+        the guard and the effect take the state, then one parameter for each type after for: and for the value that \
+        each: or receiving: chooses; if the guard returns an optional, the effect also takes the unwrapped value
+        """,
       /cannot convert value of type '\(\)' to closure result type 'Bool'/:
-        "guards and properties say what is true: == compares, = assigns",
+        "a guard or a property must return a Bool; note that == compares, but = assigns",
       /cannot convert value of type '(?:Int|Double|Bounded<.*>)' to .* type 'Fraction'/:
-        "weights, rates, rewards and times are fractions: declare var p: Fraction = 0.1, or write Fraction(n) or Fraction(1, n)",
+        """
+        weights, rates, rewards and times are fractions: declare var p: Fraction = 0.1, or write Fraction(n) or \
+        Fraction(1, n)
+        """,
       /: '\w+' is a 'let' constant/: readOnly,
       /'\w+' is borrowed and cannot be consumed/:
-        "a helper whose closures use the state takes it as `_ s: State`, or is a method of State",
+        "if a helper's closures use the state, declare its parameter as `_ s: State`, or make it a method of State",
       /requires that '.*' conform to 'Finite'|does not conform to protocol 'Finite'/:
-        "parameters, keys and elements of a Subset are finite: Bounded<0, 9>, Bool, an Enumeration, an ID",
+        "parameters, keys and Subset elements need a finite type, such as Bounded<0, 9>, Bool, an Enumeration or an ID",
       /cannot be used on instance of nested type '.*State'/:
-        "constants of the specification are out of reach in State; make it a method of the specification that takes "
+        "State cannot read the specification's constants; move this code to a method of the specification that takes "
         + "`_ s: State`",
       /has non-bitwise-copyable type/:
-        "a state has no arrays, strings, dictionaries or classes: take Log, Queue, ValueSet, Bag, Map or Subset",
+        "a state cannot contain arrays, strings, dictionaries or classes; use Log, Queue, ValueSet, Bag, Map or Subset",
       /cannot assign value of type 'Int' to type 'Bounded</:
-        "say that it is one, Bounded(number); where the number is out of range, that is an error of this line",
+        "convert the Int with Bounded(number); a number that is out of range is then reported as an error on this line",
       /closure passed to parameter of type 'KeyPath<.*' that does not accept a closure/:
-        "each: and receiving: name a stored property of the state, \\.network; for a part that belongs to one identity "
-        + "there is for: Server.self, each: { s, i in s.inbox[i] }",
+        """
+        each: and receiving: take a key path to a stored property of the state, such as \\.network; for a part that \
+        belongs to one identity, write for: Server.self, each: { s, i in s.inbox[i] }
+        """,
       /declared closure result '.*' is incompatible with contextual type 'Bool'/:
-        "a guard that finds something out returns an optional, and the effect has a parameter for what it finds",
+        """
+        to pass a value from the guard to the effect, return an optional from the guard, and add a parameter for it to \
+        the effect
+        """,
       /cannot conform to 'BinaryInteger'/:
-        "what stands in angle brackets is a number or the name of a size; a sum is a size of its own, "
+        "angle brackets take a number or a size parameter, not an expression; add a separate size parameter, as in "
         + "struct Lock<let clients: Int, let room: Int>",
       /\(Formula<State>, Formula<State>\) -> Formula<State>/:
         "until, weakUntil and release are functions: until(f, g)",

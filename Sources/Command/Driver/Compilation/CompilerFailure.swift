@@ -26,10 +26,10 @@ struct CompilerFailure {
   func message(keptIn cache: SpecificationCache, for file: SpecificationFile) -> String {
     let name = "\(CacheFolder.logPrefix)\(Checksum.name(of: file.url.standardizedFileURL.path)).txt"
     let log = cache.folder.appending(path: name)
-    let message = "the Swift compiler failed on it (\(cause))"
+    let message = "the Swift compiler crashed on this file (\(cause))"
     do {
       try Data(output.utf8).write(to: log)
-      return "\(message); what it said is in \(log.path)"
-    } catch { return "\(message); what it said could not be kept: \(systemReason(error))" }
+      return "\(message); its output is in \(log.path)"
+    } catch { return "\(message); its output could not be saved: \(systemReason(error))" }
   }
 }

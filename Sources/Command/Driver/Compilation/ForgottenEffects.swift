@@ -1,7 +1,7 @@
 /// Finds actions and lines whose only closure is a guard. Since guards are optional, Swift treats that closure as the
 /// effect, and only warns that its result is unused. The action would then always be enabled, and do nothing.
 enum ForgottenEffects {
-  static let message = "this guard has no effect behind it"
+  static let message = "this guard is not followed by an effect"
 
   /// The compiler's output, with each such warning as an error.
   ///

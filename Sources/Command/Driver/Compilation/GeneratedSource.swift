@@ -157,7 +157,9 @@ enum GeneratedSource {
     """
 
   static func earlierOperatorsNotice(for file: SpecificationFile) -> String {
-    "\(file.path): compiled with the earlier operators, by which a Bounded plus or minus an Int is a Bounded; "
-      + "to update it, write Bounded(i - 1) for i - 1 where a Bounded is needed"
+    """
+    \(file.path): compiled with the earlier operators, with which a Bounded plus or minus an Int is a Bounded; to \
+    update the file, write Bounded(i - 1) instead of i - 1 where a Bounded is needed
+    """
   }
 }

@@ -22,7 +22,7 @@ package struct SourceFile: Sendable {
       throw CommandError(.notASpecification, "\(path): is not a Swift file: its name does not end in .swift")
     }
     if URL(fileURLWithPath: path).path.contains(where: \.isNewline) {
-      throw CommandError(.usage, "\(path): its path has a line break, which the compiler does not take")
+      throw CommandError(.usage, "\(path): its path contains a line break, which the compiler cannot handle")
     }
 
     var isFolder: ObjCBool = false

@@ -210,7 +210,7 @@ struct SpecificationCompiler: Sendable {
       }
       let reason =
         diagnostics.contains("error:")
-        ? "" : "; a specification is a struct at the top level of its file, and not private"
+        ? "" : "; a specification must be a struct at the top level of its file, and must not be private"
       throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
     }
 
@@ -238,7 +238,7 @@ struct SpecificationCompiler: Sendable {
   }
 
   private var interruption: CommandError {
-    CommandError(.inconclusive, "\(file.path): interrupted while it was compiled")
+    CommandError(.inconclusive, "\(file.path): interrupted during compilation")
   }
 
   /// Runs the compiler, or another tool of the build.

@@ -56,12 +56,13 @@ package struct SpecificationFile: Sendable {
 
   /// A file with the type against which histories are checked.
   package init(objectAt path: String) throws(CommandError) {
-    (file, specifications) = (try SourceFile(path: path), [])
+    file = try SourceFile(path: path)
+    specifications = []
     let found = try Self.declarations(of: "RecordedObject", in: file)
     guard found.count == 1, found[0].sizeNames.isEmpty else {
       throw CommandError(
         .notASpecification,
-        "\(path): needs exactly one struct without generic parameters that is declared as \"struct Name: RecordedObject\""
+        "\(path): must contain exactly one \"struct Name: RecordedObject\", without generic parameters"
       )
     }
     object = found[0]
@@ -75,16 +76,19 @@ package struct SpecificationFile: Sendable {
     var continuations: [SourceFile] = []
     let folder = source.path.lastIndex(of: "/").map { source.path[...$0] } ?? ""
     let lines = source.source.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+
     for (index, line) in lines.enumerated() where line.hasPrefix("// distcheck: ") || line.has("continued in") {
       let directive = line.wholeMatch(of: Self.directive)?.output
       guard directive?.kind == "continued in" || source.path == path && line.hasPrefix("// distcheck: ") else {
         continue
       }
+
       let place = "\(source.path):\(index + 1)"
       guard let directive else {
         throw CommandError(
           .notASpecification, "\(place): write // distcheck: with FILE.swift, or continued in FILE.swift")
       }
+
       do {
         let added = try add(String(directive.path.hasPrefix("/") ? directive.path : folder + directive.path))
         if directive.kind != "with" { continuations += added }
@@ -118,7 +122,7 @@ package struct SpecificationFile: Sendable {
     }
     guard found.count == 1 else {
       let names = found.map(\.name).joined(separator: ", ")
-      throw CommandError(.notASpecification, "\(path): has several mappings: \(names); write each in a file of its own")
+      throw CommandError(.notASpecification, "\(path): has several mappings: \(names); put each in a separate file")
     }
     mapping = first
   }
@@ -127,12 +131,12 @@ package struct SpecificationFile: Sendable {
   @discardableResult private mutating func add(_ path: String) throws(CommandError) -> [SourceFile] {
     let other = try SourceFile(path: path)
     if sources.contains(where: { $0.url.standardizedFileURL.path == other.url.standardizedFileURL.path }) {
-      throw CommandError(.usage, "\(path): is compiled already; leave it out")
+      throw CommandError(.usage, "\(path): is already being compiled with the specification; leave it out")
     }
     // The compiler tells what is private by the name of the file.
     if let same = sources.first(where: { $0.name == other.name }) {
       throw CommandError(
-        .usage, "\(path): \(same.path) has the same name, and files that are compiled together need their own")
+        .usage, "\(path): \(same.path) has the same name, but files that are compiled together need different names")
     }
     companions.append(other)
     return try [other] + addFiles(namedIn: other)
@@ -183,7 +187,7 @@ package struct SpecificationFile: Sendable {
   }
 
   private static let noSpecification =
-    "is not a specification: no struct in it is declared as one, \"struct Name: Specification\""
+    "is not a specification: it does not declare a \"struct Name: Specification\""
 
   /// The structs of a source that conform to a protocol of the library.
   private static func declarations(of kind: StaticString, in file: SourceFile) throws(CommandError) -> [Declaration] {
@@ -233,7 +237,8 @@ package struct SpecificationFile: Sendable {
   private static func conforms(
     to conformance: StaticString, _ scanner: inout SourceScanner, _ token: inout SourceScanner.Token?
   ) -> Bool {
-    var (conforms, isQualified) = (false, false)
+    var conforms = false
+    var isQualified = false
     token = scanner.next()
     while let current = token, !scanner.isWord(current, "struct") {
       token = scanner.next()

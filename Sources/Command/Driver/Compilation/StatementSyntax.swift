@@ -11,17 +11,19 @@ struct StatementSyntax {
 
   /// How to write each of the library's statements that take closures. `Action` and `Serve` count only within a program.
   static let forms = [
-    "Action": #"Action beside the Role, or Line("name") { s, me in effect } in it"#,
+    "Action": #"Action outside the Role, or Line("name") { s, me in effect } inside it"#,
     "Answer":
       #"Answer("name", \.method) { s, me, request in reply }; a service has { s, me, caller, request in reply }"#,
     "Assert": #"Assert("name") { s, me in condition }"#,
     "Await": #"Await("name") { s, me in condition }"#,
     "Branch": "Branch { statements }",
     "Call": #"Call("name", to: \.method, at:, attempts:, accepting:, reconnects:, into: \.local) { s, me in request } "#
-      + "reply: { s, me, reply in … } timeout: { s, me in … }, or a part of that; a service has no at:, reconnects: or into:",
+      + "reply: { s, me, reply in … } timeout: { s, me in … }, omitting any parts that you do not need; "
+      + "a service has no at:, reconnects: or into:",
     "CallAll":
       #"CallAll("name", to: \.method, among:, until:, deduplicates:, attempts:, accepting:, reconnects:, into: \.answers) "#
-      + "{ s, me in request } reply: { s, me, target, reply in … } timeout: { s, me in … }, or a part of that",
+      + "{ s, me in request } reply: { s, me, target, reply in … } timeout: { s, me in … }, "
+      + "omitting any parts that you do not need",
     "Either": "Either { statements } or: { statements }, or Either { Branch { statements }; Branch { statements } }",
     "ForEach": #"ForEach("name", \.collection, as: \.cursor) { statements }, with a local of the type Cursor"#,
     "Handle":
@@ -36,10 +38,10 @@ struct StatementSyntax {
     "Procedure": #"Procedure("name") { statements }"#,
     "Receive": #"Receive("name", from: \.network) { s, me, message in effect }"#,
     "Reply": #"Reply(to: \.method) { s, me in reply }"#,
-    "Role": #"Role(\.field, crashes:, durable: [\.local], fairness:, daemon:) { statements }, or a part of that, "#
-      + "with a field of the state that has the type Processes",
+    "Role": #"Role(\.field, crashes:, durable: [\.local], fairness:, daemon:) { statements }, "#
+      + "omitting any parts that you do not need; the field must have the type Processes",
     "Routine": #"Routine("name") { statements }"#,
-    "Serve": "Serve beside the Role, or Handle or Answer in it",
+    "Serve": "Serve outside the Role, or Handle or Answer inside it",
     "Steps": #"Steps("name", of: \State.field) { statements }"#,
     "Watch": #"Watch("name", \.store, into: \.cache) { s, me, event in … } listed: { s, me, oldCache in … }, "#
       + "with a WatchedStore and a local of its type Cache",

@@ -12,7 +12,7 @@ extension HTMLPage {
 
   /// The hash of `script`, which the content security policy allows to run. When a script changes, `HTMLTests` fails and
   /// prints the new hash.
-  static let scriptHash = "sha256-1h8k9f+v24RsYfPpwYyuQRteOflpP2vknSRCWObRgaM="
+  static let scriptHash = "sha256-mfONJuKu8Qbc4cRQeFww47rRnXMH+V6NXFBFLHgEbGc="
 }
 
 /// The files that `distcheck explore` serves, in addition to `HTMLPage.viewer`.

@@ -68,10 +68,13 @@ private struct StateParts {
 
   /// - Returns: For each part that changed: its number, its new text (or null if it has disappeared), and a remark.
   mutating func update(to step: Report.Step) -> [JSON] {
-    var (changes, new, previous): ([JSON], [Int: String], Int?) = ([], [:], nil)
+    var changes: [JSON] = []
+    var new: [Int: String] = [:]
+    var previous: Int?
     for line in step.lines {
       let number = numbers[line.path] ?? add(line.path, after: previous)
-      (new[number], previous) = (line.text, number)
+      new[number] = line.text
+      previous = number
       if texts[number] == line.text { continue }
       let remark =
         step.changes.first { $0.path == line.path }.map(Self.remark) ?? (texts[number] == nil ? "was nil" : "")

@@ -12,7 +12,8 @@ public struct HTMLPage {
   public init(_ run: Run) { self.run = run }
 
   public var text: String {
-    let (models, tables) = (run.models.indices, PropertyMatrix.all(of: run).map(\.html))
+    let models = run.models.indices
+    let tables = PropertyMatrix.all(of: run).map(\.html)
     // With only one model, an overview would just repeat that model's section.
     let overview = models.count > 1 && !tables.isEmpty
     let values: [String: String] = [
@@ -150,7 +151,7 @@ public struct HTMLPage {
     let shown = Self.shown(steps.count)
     let items = shown.map { step in
       let changes = TraceListing(trace: exhibit.trace).changeLines(at: step)
-      let loop = step == exhibit.trace.loop ? " <i>\(step == steps.count - 1 ? "stops here for ever" : "loop")</i>" : ""
+      let loop = step == exhibit.trace.loop ? " <i>\(step == steps.count - 1 ? "stops here forever" : "loop")</i>" : ""
       return "<li value=\"\(step + 1)\"><b>\(escaped(steps[step].title))</b>\(loop)"
         + "<ul>\(changes.map { "<li>\(escaped($0))</li>" }.joined())</ul></li>"
     }

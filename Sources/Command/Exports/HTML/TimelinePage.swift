@@ -3,7 +3,14 @@ import DistCheckXML
 
 /// The page of `distcheck verify --html`: the verdict, and the last events of each process in its lane.
 package enum TimelinePage {
-  private static let (laneWidth, boxWidth, boxHeight, rowHeight, top) = (230, 200, 36, 46, 36)
+  private typealias Point = (x: Int, y: Int)
+
+  private static let laneWidth = 230
+  private static let boxWidth = 200
+  private static let boxHeight = 36
+  private static let rowHeight = 46
+  private static let labelHeight = 13
+  private static let top = 36
 
   package static func text(of report: VerificationReport) -> String {
     let explanation = report.rejection?.text(.plain, in: report.specification, withFile: true).dropFirst()
@@ -39,25 +46,46 @@ package enum TimelinePage {
 
     // Draw the boxes before the arrows. An arrow that passed behind a box would appear to start there.
     parts += zip(moments, centres).map { box($0, at: $1) }
-    for (index, moment) in moments.enumerated() {
-      for from in moment.causes.map({ centres[$0] }) {
-        let (to, edge) = (centres[index], from.x < centres[index].x ? boxWidth / 2 : -boxWidth / 2)
-        parts.append(
-          #"<line class="arrow" x1="\#(from.x + edge)" y1="\#(from.y)" x2="\#(to.x - edge)" y2="\#(to.y)" marker-end="url(#head)"/>"#
-        )
-      }
+    for (moment, centre) in zip(moments, centres) {
+      let causes = moment.causes.map { (centre: centres[$0], place: moments[$0].place) }
+      parts += arrows(from: causes.filter { $0.centre.x < centre.x }, to: centre, direction: 1)
+      parts += arrows(from: causes.filter { $0.centre.x >= centre.x }, to: centre, direction: -1)
     }
     return (parts + ["</svg>"]).joined(separator: "\n")
   }
 
-  private static func box(_ moment: VerificationReport.Moment, at centre: (x: Int, y: Int)) -> String {
+  /// Draws the arrows that reach an event from one side, each labelled with the log line that it comes from. The arrows
+  /// arrive from above, so their labels are stacked below the arrowhead.
+  ///
+  /// - Parameter direction: 1 if the arrows point to the right, and -1 if they point to the left.
+  private static func arrows(
+    from causes: [(centre: Point, place: VerificationReport.Place)], to centre: Point, direction: Int
+  ) -> [String] {
+    let edge = direction * boxWidth / 2
+    let tip = centre.x - edge
+    let labelX = tip - 6 * direction
+    let side = direction > 0 ? "left" : "right"
+
+    var parts: [String] = []
+    for (index, cause) in causes.enumerated() {
+      let ends = #"x1="\#(cause.centre.x + edge)" y1="\#(cause.centre.y)" x2="\#(tip)" y2="\#(centre.y)""#
+      parts.append(#"<line class="arrow" \#(ends) marker-end="url(#head)"/>"#)
+
+      let source = shortened("\(cause.place.file):\(cause.place.line)", keepsEnd: true)
+      let labelY = centre.y + (index + 1) * labelHeight
+      parts.append(#"<text class="label \#(side)" x="\#(labelX)" y="\#(labelY)">from \#(source)</text>"#)
+    }
+    return parts
+  }
+
+  private static func box(_ moment: VerificationReport.Moment, at centre: Point) -> String {
     let remark =
       switch moment.kind {
       case .fits: ""
       case .skipped: ", skipped"
-      case .blamed: ", to blame"
+      case .blamed: ", likely cause"
       case .stuck: ", does not fit"
-      case .waits: ", waits"
+      case .waits: ", waiting"
       }
     let whole = ["\(moment.place.file):\(moment.place.line):", moment.title, moment.place.text].compactMap { $0 }
     // If the steps are unknown, show the log line itself. Its values matter more than its punctuation.

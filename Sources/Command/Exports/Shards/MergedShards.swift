@@ -117,7 +117,8 @@ package struct MergedShards {
   private static func merge(_ events: [RunEvent]) -> [RunEvent] {
     var searches: [(report: Report, context: RunEvent.Context)] = []
     var simulations: [(report: SimulationReport, context: RunEvent.Context)] = []
-    var (mutations, failures) = ([MutationReport](), [RunEvent.NotChecked]())
+    var mutations: [MutationReport] = []
+    var failures: [RunEvent.NotChecked] = []
     for event in events {
       switch event {
       case .checked(let report, let context): searches.append((report, context))
@@ -182,7 +183,8 @@ extension SimulationReport {
       \.endings.constraint, \.endings.exhausted, \.endings.found,
     ]
     for count in counts { sum[keyPath: count] &+= other[keyPath: count] }
-    (sum.seconds, sum.peakMemory) = (max(seconds, other.seconds), max(peakMemory, other.peakMemory))
+    sum.seconds = max(seconds, other.seconds)
+    sum.peakMemory = max(peakMemory, other.peakMemory)
     if verdict == .inconclusive && (stopReason == nil || other.stopReason == .interrupt) {
       sum.stopReason = other.stopReason
     }

@@ -11,7 +11,8 @@ package struct Shard: Hashable, Sendable, CustomStringConvertible {
 
   package init?(number: Int, count: Int) {
     guard count <= Self.mostShards, number >= 1, number <= count else { return nil }
-    (self.number, self.count) = (number, count)
+    self.number = number
+    self.count = count
   }
 
   package var description: String { "\(number)/\(count)" }
@@ -49,7 +50,10 @@ package struct ShardedJob: ReflectedCodable, Equatable, Sendable {
   package var options: [String]
 
   package init(command: Kind, version: String, specifications: [String], options: [String]) {
-    (self.command, self.version, self.specifications, self.options) = (command, version, specifications, options)
+    self.command = command
+    self.version = version
+    self.specifications = specifications
+    self.options = options
   }
 }
 
@@ -59,7 +63,10 @@ package struct ShardPlace: Hashable, Comparable, Sendable {
   /// The number of the search in its file. Nil for a result that concerns the whole file.
   package var search: Int?
 
-  package init(file: Int, search: Int? = nil) { (self.file, self.search) = (file, search) }
+  package init(file: Int, search: Int? = nil) {
+    self.file = file
+    self.search = search
+  }
 
   package static func < (left: ShardPlace, right: ShardPlace) -> Bool {
     (left.file, left.search ?? .max) < (right.file, right.search ?? .max)

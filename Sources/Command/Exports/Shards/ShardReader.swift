@@ -45,23 +45,24 @@ package struct ShardReader {
       isEmpty = false
     }
     if isEmpty {
-      throw Refusal(status: .notASpecification, message: "\(name): is empty; its job has not come to its end")
+      throw Refusal(status: .notASpecification, message: "\(name): is empty; the run that wrote it did not finish")
     }
     if let (shard, results) = open.min(by: { $0.key.number < $1.key.number }) {
       throw Refusal(
         status: .notASpecification,
-        message: "\(results.source): shard \(shard) has no closing line; its job has not come to its end")
+        message: "\(results.source): shard \(shard) has no closing line; the run that wrote it did not finish")
     }
   }
 
   private mutating func read(_ json: JSON?, at source: String) throws(Refusal) {
-    let unreadable = Refusal(status: .notASpecification, message: "\(source): is no line of distcheck --shard --json")
+    let unreadable = Refusal(
+      status: .notASpecification, message: "\(source): this line is not output of distcheck --shard --json")
     guard let json, json["schema"].integer == Report.schema, let number = json["shard"]["number"].integer,
       let shard = json["shard"]["of"].integer.flatMap({ Shard(number: number, count: $0) })
     else { throw unreadable }
     if let earlier = closings[shard] {
       throw Refusal(
-        status: .usage, message: "\(source): shard \(shard) is there twice; it also ends at \(earlier.source)")
+        status: .usage, message: "\(source): shard \(shard) appears twice; it also ends at \(earlier.source)")
     }
 
     guard json["kind"].string == "shard" else {
@@ -82,7 +83,7 @@ package struct ShardReader {
     guard found == count else {
       throw Refusal(
         status: .notASpecification,
-        message: "\(source): shard \(shard) has written \(count) results, but there are \(found)")
+        message: "\(source): shard \(shard) wrote \(counted(count, "result")), but the file has \(found)")
     }
 
     try compare(shard, job, at: source)
@@ -95,13 +96,17 @@ package struct ShardReader {
     let option = Set(job.options).symmetricDifference(other.job.options).min()
     let difference: String? =
       if job.specifications != other.job.specifications {
-        "is of another specification"
-      } else if job.command != other.job.command { "is of another command" } else if job.version != other.job.version {
-        "is of another version of distcheck"
+        "checked a different specification"
+      } else if job.command != other.job.command {
+        "ran a different command"
+      } else if job.version != other.job.version {
+        "ran a different version of distcheck"
       } else if job.build != other.job.build {
-        "is of another build of distcheck"
-      } else if shard.count != first.count { "is one of another number of shards" } else {
-        option.map { "has run \(job.options.contains($0) ? "with" : "without") \($0), and so with other options" }
+        "ran a different build of distcheck"
+      } else if shard.count != first.count {
+        "has a different shard count"
+      } else {
+        option.map { "ran \(job.options.contains($0) ? "with" : "without") \($0), so it had different options" }
       }
     guard let difference else { return }
     throw Refusal(
@@ -128,7 +133,8 @@ extension ShardReader.Result {
   fileprivate init?(_ json: JSON, of shard: Shard) {
     let notes = json["shard"]
     guard let file = notes["file"].integer else { return nil }
-    (self.shard, place) = (shard, ShardPlace(file: file, search: notes["search"].integer))
+    self.shard = shard
+    place = ShardPlace(file: file, search: notes["search"].integer)
     isInSweep = notes["sweep"] == true
 
     var context = RunEvent.Context(

@@ -17,6 +17,8 @@ extension FileResults {
     var vacuousCount = 0
     /// Whether this result combines several properties that are vacuous in different numbers of models.
     var isUnevenlyVacuous = false
+    /// If this result combines several properties, the numbers that `N` stands for in its name.
+    var numbers: ClosedRange<Int>?
     /// The models that are expected to violate the property. Other models may violate it as a side effect.
     var breakers: [Int] = []
     /// The reasons why models skipped the property.
@@ -122,7 +124,7 @@ extension FileResults {
     }
   }
 
-  /// The properties, with those declared in a loop merged into one line if their results are equal: `node 0–2 decides`.
+  /// The properties, with those declared in a loop merged into one line if their results are equal: `node N decides`.
   var groupedProperties: [PropertyResult] {
     var groups: [(result: PropertyResult, run: (before: Substring, numbers: ClosedRange<Int>, after: Substring)?)] = []
     for result in properties {
@@ -141,23 +143,25 @@ extension FileResults {
       groups[groups.count - 1].run?.numbers = numbers
       if last.result.vacuousCount != result.vacuousCount { groups[groups.count - 1].result.isUnevenlyVacuous = true }
       groups[groups.count - 1].result.vacuousCount = max(last.result.vacuousCount, result.vacuousCount)
-      groups[groups.count - 1].result.name = "\(open.before)\(numbers.lowerBound)–\(numbers.upperBound)\(open.after)"
+      groups[groups.count - 1].result.name = "\(open.before)N\(open.after)"
+      groups[groups.count - 1].result.numbers = numbers
     }
     return groups.map(\.result)
   }
 
-  /// The models in which a property holds: `3 models (its condition is never true in 1)`.
+  /// The models in which a property holds: `3 models (trivially in 1: its condition is never true)`.
   func support(of property: PropertyResult) -> String {
     let count = property.models(.holds).count
     if count == 0 {
-      // A search that did not finish might still have shown that the property holds.
-      return property.marks.contains(.unsettled) ? "unknown" : "no model"
+      // A search that did not finish, or never started, might still have shown that the property holds.
+      let isUnfinished = property.marks.contains(.unsettled) || models.contains { $0.report == nil }
+      return isUnfinished ? "unknown" : "no model"
     }
     if property.vacuousCount == 0 { return counted(count, "model") }
-    if property.isAlwaysVacuous { return "\(counted(count, "model")) (vacuously: its condition is never true)" }
+    if property.isAlwaysVacuous { return "\(counted(count, "model")) (trivially: its condition is never true)" }
 
-    let share = "\(property.isUnevenlyVacuous ? "at most " : "")\(property.vacuousCount)"
-    return "\(counted(count, "model")) (its condition is never true in \(share))"
+    let share = "\(property.isUnevenlyVacuous ? "up to " : "")\(property.vacuousCount)"
+    return "\(counted(count, "model")) (trivially in \(share): its condition is never true)"
   }
 
   /// The settings that are meant to violate a property.

@@ -7,12 +7,12 @@ extension Report {
     guard scenario == nil else { return [] }
     var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
     if let view = facts.view { limits.append("hold only if the view \(view.quoted) is right") }
-    if let start = facts.start { limits.append("were checked only from \(start.quoted) on") }
+    if let start = facts.start { limits.append("were checked only from \(start.quoted) onwards") }
     if reductions.contains("partial-order") || !facts.deadMessages.isEmpty {
       limits.append("hold only if no container overflows, which a reduced search does not check")
     }
     if !unvalidatedParts.isEmpty {
-      limits.append("hold only if the formulas are right that Z3 could not compare with the code")
+      limits.append("hold only if the formulas that Z3 could not compare with the code are correct")
     }
     return limits
   }
@@ -39,7 +39,7 @@ extension FileResults {
     let found = collect { $0.hasClaimThatHolds && $0.scenario == nil ? $0.faults.map { [$0.budget.phrase] } ?? [] : [] }
     guard let first = found.first else { return [] }
     let each = found.map { $0.text.trimmingPrefix("with ") }.joined(separator: "; ")
-    let limit = found.count == 1 ? first.text : "within a budget for faults (\(each))"
+    let limit = found.count == 1 ? first.text : "within a fault budget (\(each))"
     return ["In \(names(found.flatMap(\.models))), properties were checked only \(limit)."]
   }
 
@@ -71,7 +71,7 @@ extension FileResults {
   /// the same information.
   var assumptions: [String] {
     let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
-    return sentence("Other fairness is assumed", fair.filter { models[$0].hasOtherFairness })
+    return sentence("Different fairness is assumed", fair.filter { models[$0].hasOtherFairness })
       + sentence("Symmetry is assumed", holding.filter { models[$0].report!.reductions.contains("symmetry") })
   }
 

@@ -53,7 +53,7 @@ extension FileResults {
   private var outcome: String {
     let unexpected = models.count { $0.mark == .fails || $0.mark == .notChecked }
     let open = models.count { $0.mark == .unsettled }
-    let others = [(unexpected, "not as expected"), (open, "open")].filter { $0.0 > 0 }.map { "\($0) \($1)" }
+    let others = [(unexpected, "not as expected"), (open, "inconclusive")].filter { $0.0 > 0 }.map { "\($0) \($1)" }
     let reports = models.compactMap(\.report)
     let seconds = reports.reduce(0) { $0 + $1.seconds + ($1.markov?.seconds ?? 0) }
     return "\(counted(models.count, "model")), "
@@ -75,7 +75,8 @@ extension FileResults {
     let parts: [(count: Int, text: String)] = [
       (isOfSafetyOnly ? 1 : 0, "safety only"),
       (holding.count, "\(counted(holding.count, "property holds", "properties hold"))\(star)"),
-      (hasNoDeadlock ? 1 : 0, "no deadlock\(star)"), (vacuous, "\(vacuous) vacuously"), (open, "\(open) unchecked"),
+      (hasNoDeadlock ? 1 : 0, "no deadlock\(star)"), (vacuous, "\(vacuous) only trivially"),
+      (open, "\(open) not fully checked"),
       (unevaluated, "\(counted(unevaluated, "property", "properties")) never evaluated"),
       (hiddenDeadlocks.count, HiddenDeadlock.title),
       (idleActions.count, "\(counted(idleActions.count, "action")) never enabled"), (1, counted(models.count, "model")),
@@ -112,13 +113,13 @@ private func rounded(_ count: Int, _ noun: String) -> String {
 
 extension FileResults.Model {
   fileprivate var verdict: String {
-    guard let report else { return mark == .unsettled ? "open" : "error" }
+    guard let report else { return mark == .unsettled ? "inconclusive" : "error" }
     return switch report.verdict {
     case .holds:
       report.scenario != nil ? "occurs" : report.limits.isEmpty && !report.isOfSafetyOnly ? "holds" : "holds*"
     case .violated: "fails"
     case .specificationError: "error"
-    case .inconclusive: "open"
+    case .inconclusive: "inconclusive"
     }
   }
 

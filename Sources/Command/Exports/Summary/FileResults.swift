@@ -46,7 +46,9 @@ package struct FileResults {
     }
 
     package init(_ model: RunEvent.NotChecked) {
-      (name, constants, context) = (model.model ?? "", model.constants, RunEvent.Context(values: [], isChosen: false))
+      name = model.model ?? ""
+      constants = model.constants
+      context = RunEvent.Context(values: [], isChosen: false)
       isInterrupted = model.exitCode == Status.inconclusive.rawValue
     }
 
@@ -128,10 +130,10 @@ package struct FileResults {
   func difference(of model: Model, from holding: [Model]) -> String {
     let others = holding.filter { $0.specification == model.specification }
     let own = model.allSettings.filter { setting in !others.contains { $0.allSettings.contains(setting) } }
-    let hasTwin = others.contains { other in
+    let hasCounterpart = others.contains { other in
       !other.hasOtherFairness && model.allSettings.filter { !other.allSettings.contains($0) } == own
     }
-    guard own.count == 1 && hasTwin && !model.hasOtherFairness else { return model.name.quoted }
+    guard own.count == 1 && hasCounterpart && !model.hasOtherFairness else { return model.name.quoted }
     // A number or a fault may merely expose a bug that a non-numeric constant has switched on.
     let switches = model.constants.filter { $0.value.integer == nil }
     let isAlone =

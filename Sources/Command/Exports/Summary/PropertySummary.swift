@@ -50,7 +50,12 @@ struct PropertySummary {
   }
 
   private func name(of property: Property) -> String {
-    (property.isGoal ? "sometimes " : "") + property.name + (property.needsFairness ? " (assuming fairness)" : "")
+    var notes: [String] = []
+    if let numbers = property.numbers { notes.append("N = \(numbers.lowerBound)–\(numbers.upperBound)") }
+    if property.needsFairness { notes.append("assuming fairness") }
+
+    let title = (property.isGoal ? "sometimes " : "") + property.name
+    return notes.isEmpty ? title : "\(title) (\(notes.joined(separator: ", ")))"
   }
 
   /// The line for the minor properties, such as `6 lemmas; no deadlock; 3 goals reached`.

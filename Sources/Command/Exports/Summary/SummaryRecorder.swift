@@ -26,7 +26,7 @@ package final class SummaryRecorder: Recorder {
     pathWidth = paths.count > 1 ? paths.map { $0.visible().width }.max() : nil
     var detailed = options
     // The hint is for a person at a terminal, and is left out of logs.
-    if style.isColored && paths.count == 1 { detailed.hint = "; --model NAME says more" }
+    if style.isColored && paths.count == 1 { detailed.hint = "; use --model NAME for details" }
     details = TextRecorder(style: style, options: detailed, write: write)
     details.ledger = ledger
   }
@@ -56,7 +56,7 @@ package final class SummaryRecorder: Recorder {
       showFilesWithoutModels()
       if needsFootnote {
         let note =
-          "* only under fairness, a state constraint or another limit; the file's own report says which"
+          "* only under fairness, a state constraint or another limit; check the file on its own for details"
         for line in note.wrapped(to: options.columns) { write(style.yellow(line)) }
       }
 

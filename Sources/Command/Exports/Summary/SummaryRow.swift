@@ -20,8 +20,8 @@ struct SummaryRow {
     }
     let start = nameWidth + 6
     put(result.wrapped(to: columns - start), at: start)
-    let behind = start + result.width + 2
-    let column = columns - behind >= min(24, details.map(\.width).max() ?? 0) ? behind : 6
+    let afterResult = start + result.width + 2
+    let column = columns - afterResult >= min(24, details.map(\.width).max() ?? 0) ? afterResult : 6
     put(details.flowed(to: columns - column, separator: separator), at: column)
     return lines.map { String($0.reversed().drop { $0 == " " }.reversed()) }
   }

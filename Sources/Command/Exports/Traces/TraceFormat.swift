@@ -67,6 +67,6 @@ struct TraceListing {
   /// How a lasso continues; empty for a finite execution.
   var endings: [String] {
     guard let loop = trace.loop else { return [] }
-    return [loop == trace.steps.count - 1 ? "stops here for ever" : "back to state \(loop + 1), again and again"]
+    return [loop == trace.steps.count - 1 ? "stops here forever" : "back to state \(loop + 1), again and again"]
   }
 }

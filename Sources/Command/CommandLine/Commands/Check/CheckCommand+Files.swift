@@ -69,7 +69,7 @@ extension CheckCommand {
   private func requireOne(of files: [SpecificationFile], in path: String) throws(CommandError) {
     guard files.count > 1, let option = settings[.checkpoint, .model, .constants, .replay, .distributed]
     else { return }
-    throw CommandError(.usage, "\(option): \(path) holds \(files.count) specifications; name one of them")
+    throw CommandError(.usage, "\(option): \(path) contains \(files.count) specifications; name one of them")
   }
 }
 

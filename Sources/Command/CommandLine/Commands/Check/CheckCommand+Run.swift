@@ -13,7 +13,8 @@ extension CheckCommand {
     }
     let status = try await command.check().status
     if !Product.isOptimized && Terminal.showsProgress && ContinuousClock.now - start > .seconds(20) {
-      Terminal.complain("was built without optimisation; ./install builds it to search several times as fast")
+      Terminal.complain(
+        "this is a debug build; run ./install for an optimised one, which searches several times faster")
     }
     try status.exitUnlessSuccess()
   }
@@ -105,13 +106,14 @@ extension CheckCommand {
         task.close(as: .failed(error.status))
         guard reported.insert(error.status).inserted else { continue }
         Terminal.complain(error.message)
-        Terminal.complain("so verdicts were not compared with an unoptimized build; --no-self-check leaves that out")
+        Terminal.complain(
+          "the verdicts were not compared with an unoptimised build; pass --no-self-check to skip this comparison")
       case .failed, nil: task.close(as: .skipped(isPassing ? .interrupted : .afterFailure))
       }
     }
 
     if isPassing && Interrupts.count > 0 && comparisons.entries.contains(where: { !$0.isDone }) {
-      Terminal.complain("interrupted before the comparison with an unoptimized build was done")
+      Terminal.complain("interrupted before the comparison with an unoptimised build had finished")
     }
   }
 }

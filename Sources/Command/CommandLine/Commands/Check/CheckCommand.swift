@@ -9,7 +9,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Check the models of specifications.")
 
-  @Argument(help: "Specification files, or folders of them.", completion: .swiftFile)
+  @Argument(help: "The specification files to check, or folders that contain them.", completion: .swiftFile)
   var paths: [String]
 
   @OptionGroup var models: ModelsOption
@@ -23,14 +23,16 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   @Option(
     help: ArgumentHelp(
-      "The order of exploration: breadth-first, depth-first (its counterexamples are long), iterative-deepening.",
+      "The search order: breadth-first, depth-first (which finds longer counterexamples) or iterative-deepening.",
       valueName: "order"), completion: SearchOptions.Strategy.completion, transform: { try .init($0, of: "--strategy") }
   )
   var strategy: SearchOptions.Strategy?
 
   @Option(
-    help:
-      "Do not explore paths of more states than this. The verdict is then inconclusive. (default for depth-first: 10,000)"
+    help: """
+      Do not explore paths longer than this many states. If a path is cut short, the verdict is inconclusive. (default \
+      for depth-first: 10,000)
+      """
   )
   var maxDepth: Int?
 
@@ -38,46 +40,67 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   static let maxStatesHelp = "Stop after this many distinct states."
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Stop each model after this time: 90, 90s, 5m, 2h."
+  static let timeoutHelp = "The time limit for each model, such as 90s, 5m or 2h."
 
   @OptionGroup var threads: ThreadsOption
 
   @OptionGroup var distributed: DistributedFlag
 
   @OptionGroup var shard: ShardOption<Self>
-  static let shardHelp =
-    "Check only a share of the models, or of a sweep; with --lossy all, with another hash function."
+  static let shardHelp = """
+    Check only this shard's part of the models or of a sweep. With --lossy, every shard checks all models, each with a \
+    different hash function.
+    """
 
   @Option(
     help: ArgumentHelp(
-      "How states are stored: full (as a whole), compact (four or eight bytes each; parts that states share are stored once), or auto.",
+      """
+      How to store states: full (uncompressed), compact (4 or 8 bytes per state, with shared parts stored once) or \
+      auto.
+      """,
       valueName: "kind"), completion: SearchOptions.Storage.completion, transform: { try .init($0, of: "--storage") })
   var storage: SearchOptions.Storage?
 
   @Option(
     help: ArgumentHelp(
-      "Save memory by storing only a hash of each state. Some states may then be missed; the report estimates how many. bits=8 to bits=32 (of the hash), bitstate, or bitstate=256M.",
+      """
+      Save memory by storing only a hash of each state. The search may then miss states, and the report estimates how \
+      many. Use bits=8 to bits=32 for the size of the hash, or bitstate for a bit array, optionally with a size: \
+      bitstate=256M.
+      """,
       valueName: "kind"), transform: { try LossyOption($0) })
   var lossy: LossyOption?
 
   @Flag(
-    help:
-      "Explore steps that do not affect each other in one order only, and reset fields that are dead. Fewer states, the same verdict."
+    help: """
+      Use partial-order reduction: explore independent steps in only one order, and reset fields that can no longer \
+      matter. This gives the same verdict with fewer states.
+      """
   )
   var reduce = false
 
-  @Flag(help: "With --reduce: wait for the analysis of the specification, instead of searching all states meanwhile.")
+  @Flag(
+    help: """
+      With --reduce, wait for the specification to be analysed, instead of starting an unreduced search in the \
+      meantime.
+      """)
   var analyzeFirst = false
 
   @Option(
     help: ArgumentHelp(
-      "When to make the circuit that tests the guards of many states at once: auto (beside a search that takes a while), always (before the search), never. The results are the same.",
+      """
+      When to build the guard filter, which tests the guards of many states at once: auto (in the background of a long \
+      search), always (before the search) or never. This affects only the speed.
+      """,
       valueName: "when"))
   var sieve: ShortcutUse?
 
   @Option(
     help: ArgumentHelp(
-      "When to look steps up in tables, instead of computing them again: auto (as long as that saves time), always, never. The results are the same.",
+      """
+      When to use the transition cache, which looks up steps instead of recomputing them: auto (as long as it saves \
+      time), always or never. This affects only the speed.
+      """,
       valueName: "when"))
   var tables: ShortcutUse?
 
@@ -89,52 +112,63 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   @OptionGroup var memory: MemoryOption
 
   @Option(
-    help: ArgumentHelp("When the memory is used up, move states to this folder on disk.", valueName: "folder"),
+    help: ArgumentHelp("When memory runs out, move states to this folder on disk.", valueName: "folder"),
     completion: .directory)
   var spill: String?
 
   @Option(
     help: ArgumentHelp(
-      "Save the search in this folder, from time to time and when it is stopped. \"distcheck resume\" continues it.",
+      """
+      Save the search in this folder, both periodically and when it is stopped. Continue it with "distcheck resume".
+      """,
       valueName: "folder"), completion: .directory)
   var checkpoint: String?
 
   @Option(
-    help: ArgumentHelp("How often to save the search: 30s, 5m. (default: 5m)", valueName: "time"),
+    help: ArgumentHelp("How often to save the search, such as 30s or 5m. (default: 5m)", valueName: "time"),
     transform: { try TimeLimit($0, of: "--checkpoint-every", examples: "30s or 5m") })
   var checkpointEvery: TimeLimit?
 
   @Flag(
     name: .customLong("continue"),
-    help:
-      "Continue the search in the folder of --checkpoint if it is of this specification and these options. Otherwise remove it, and begin anew."
+    help: """
+      Resume from the --checkpoint folder if its checkpoint matches this specification and these options. Otherwise, \
+      delete the checkpoint and start again.
+      """
   )
   var continues = false
 
   @Flag(
-    help: "Evaluate every state twice, then once more in an unoptimized build of the specification, and compare. Slow.")
+    help: """
+      Evaluate every state twice, and again in an unoptimised build of the specification, and compare the results. \
+      This is slow.
+      """)
   var selfCheck = false
 
   @Flag(
     help:
-      "Do not check in the background whether an unoptimized build of the specification gives the same results.")
+      "Do not check in the background whether an unoptimised build of the specification gives the same results.")
   var noSelfCheck = false
 
-  @Flag(help: "Do not check temporal properties, and compute no quantities. The verdict says so.")
+  @Flag(
+    help:
+      "Check only safety properties, and skip temporal properties and quantities. The report lists what was skipped.")
   var safety = false
 
   @Flag(
-    help: "For every temporal property that holds, say which fairness assumptions it needs, even if that takes long.")
+    help: """
+      Show which fairness assumptions each temporal property needs in order to hold, even if that takes a long time.
+      """)
   var explain = false
 
   @OptionGroup var environment: EnvironmentOptions
 
   @OptionGroup var start: StartOption
 
-  @Flag(help: "List the fields by their number of values, and say how to make the state space smaller.")
+  @Flag(help: "Show how many values each field takes, and suggest ways to make the state space smaller.")
   var whyLarge = false
 
-  @Flag(help: "Keep the requests for which nobody waits, even if they can change nothing.")
+  @Flag(help: "Keep requests whose caller has stopped waiting, even if they can no longer change anything.")
   var keepLateRequests: Bool = false
 
   @Option(
@@ -145,7 +179,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   @Option(help: .hidden)
   var resumeFrom: String?
 
-  @Flag(help: "Also check the models that are marked as nightly, because they take long.")
+  @Flag(help: "Also check the models that are marked as nightly, which are skipped by default because they are slow.")
   var nightly = false
 
   @OptionGroup var json: JSONFlag
@@ -162,30 +196,36 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   @OptionGroup var coverage: CoverageFlag
 
-  @Flag(help: "Explore only one of several states that differ by an exchange of interchangeable identities.")
+  @Flag(
+    help: "Use symmetry reduction: treat states as equal if they differ only by swapping interchangeable identities.")
   var symmetry = false
 
   @Flag(
-    help:
-      "Of all shortest counterexamples, show the one that is easiest to read: fewest processes, switches between them, faults, changes."
+    help: """
+      Among the shortest counterexamples, show the easiest one to read: the one with the fewest processes, context \
+      switches, faults and changes.
+      """
   )
   var minimize = false
 
   @Option(parsing: .singleValue, help: "Show a shortest path to a state in which this Sometimes property is true.")
   var witness: [String] = []
 
-  @Option(help: "Show an execution again, by the token below its trace.")
+  @Option(help: "Replay an execution, using the token that is printed below its trace.")
   var replay: String?
 
   @Option(
     help: ArgumentHelp(
-      "Say which conditions keep an action from being enabled. With --replay, the question is about the last state of that execution, and can also be why a property is false.",
+      """
+      Show which conditions keep an action from being enabled. With --replay, this looks at the last state of that \
+      execution, and can also explain why a property is false.
+      """,
       valueName: "name"))
   var whyNot: String?
 
   @Flag(
     help:
-      "For each condition in a guard, say how often it was false, and whether any property breaks without it."
+      "For each condition in a guard, show how often it was false, and whether any property is violated without it."
   )
   var explainGuards = false
 
@@ -244,7 +284,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   private func refuseCombinations(_ given: [Setting]) throws {
     func refuse(_ option: String?, with others: String?..., because reason: String? = nil) throws {
       guard let option, let other = others.compactMap(\.self).first else { return }
-      throw ValidationError("\(option) and \(other) exclude each other\(reason.map { ": \($0)" } ?? "")")
+      throw ValidationError("\(option) and \(other) cannot be used together\(reason.map { ": \($0)" } ?? "")")
     }
 
     let search = given.with(.search).first(where: \.isGiven)?.name
@@ -253,7 +293,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
     try refuse(given[.list], with: given[.replay], search, given[.constants], report, given[.faults, .from])
     try refuse(given[.selfCheck], with: given[.noSelfCheck])
-    try refuse(bareTrace, with: given[.json], because: "both are for standard output")
+    try refuse(bareTrace, with: given[.json], because: "both write to standard output")
     try refuse(given[.lanes], with: given[.full, .json])
     try refuse(given[.safety], with: given[.explain, .exact, .precision, .scheduler])
     try refuse(given[.replay], with: search)
@@ -292,14 +332,14 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     if let tableRows, tableRows < 1 { throw ValidationError("--table-rows \(tableRows): must be at least 1") }
     if let directEvery, directEvery < 1 { throw ValidationError("--direct-every \(directEvery): must be at least 1") }
     if let fewestFaults, !(1...64).contains(fewestFaults) {
-      throw ValidationError("--fewest-faults \(fewestFaults): must be 1 to 64")
+      throw ValidationError("--fewest-faults \(fewestFaults): must be between 1 and 64")
     }
     if let threads = threads.count, !(1...1024).contains(threads) {
-      throw ValidationError("--threads \(threads): must be 1 to 1,024")
+      throw ValidationError("--threads \(threads): must be between 1 and 1,024")
     }
 
-    if spill == "" { throw ValidationError("--spill: names no folder") }
-    if checkpoint == "" { throw ValidationError("--checkpoint: names no folder") }
+    if spill == "" { throw ValidationError("--spill: the folder name is empty") }
+    if checkpoint == "" { throw ValidationError("--checkpoint: the folder name is empty") }
 
     let settings = settings
     try refuseCombinations(settings)

@@ -19,15 +19,15 @@ extension FileCheck {
         var resumed = self
         resumed.options.resumeFrom = folder
         do {
-          Terminal.complain("\(folder): the search continues from the checkpoint")
+          Terminal.complain("\(folder): resuming the search from the checkpoint")
           return finish(try await resumed.check(model, search.values), search, before: generatedStates)
         } catch let error as CommandError where error.isAboutCheckpoint {
-          reason = "it cannot be read after all: \(error.message)"
+          reason = "the checkpoint cannot be read: \(error.message)"
           try discardCheckpoint(in: folder)
         }
       }
 
-      Terminal.complain("\(folder): the search begins anew: \(reason)")
+      Terminal.complain("\(folder): starting a new search: \(reason)")
       finish(try await check(model, search.values), search, before: nil)
     }
   }
@@ -53,21 +53,25 @@ extension FileCheck {
 
     let obstacle: String? =
       switch report.stopReason {
-      case .memory: "the memory is full; give it more with --memory\(options.spill == nil ? ", or use --spill" : "")"
-      case .disk: "the disk has failed"
-      case .maxDepth, .maxStates: "it has the same bound"
+      case .memory:
+        "the search ran out of memory; raise the limit with --memory\(options.spill == nil ? ", or use --spill" : "")"
+      case .disk: "there was a disk error"
+      case .maxDepth, .maxStates: "it would stop at the same --max-depth or --max-states limit"
       case .interrupt: nil
       case _ where report.checkpoint?.failure != nil && savedStates <= generatedStates ?? 0:
         "no checkpoint could be written"
       case _ where !FileManager.default.fileExists(atPath: checkpointPath(in: options.checkpoint ?? "")):
-        "it would begin anew; liveness needs all states in memory. --safety leaves it out"
+        """
+        it would start from the beginning, because liveness checking needs all states in memory; pass --safety to skip \
+        liveness
+        """
       case _
       where report.isComplete && report.quantities.contains { $0.verdict == .inconclusive }
         && (report.stopReason == nil || report.generatedStates == generatedStates):
-        "quantities need a single run on one machine; --safety leaves them out"
+        "quantities must be computed in a single run on one machine; pass --safety to skip them"
       // A distributed search saves only whole levels.
       case .timeout where report.generatedStates == generatedStates || savedStates == generatedStates:
-        "this one has not; give it a longer --timeout"
+        "this run saved no progress; use a longer --timeout"
       default: nil
       }
 

@@ -49,25 +49,27 @@ extension FileCheck {
     guard options.continues, let folder = options.checkpoint, let model = models.first else { return nil }
     switch try SavedSearch.fit(in: folder, to: SavedSearch.notes(file, model, options)) {
     case .absent:
-      Terminal.inform("\(folder): the search begins anew: there is no checkpoint")
+      Terminal.inform("\(folder): starting a new search: there is no checkpoint")
       return nil
     case .other(let difference):
-      throw CommandError(.usage, "\(folder): \(difference); remove the folder to begin anew")
+      throw CommandError(.usage, "\(folder): \(difference); remove the folder to start a new search")
     case .same(let generatedStates):
-      Terminal.inform("\(folder): the search continues from the checkpoint")
+      Terminal.inform("\(folder): resuming the search from the checkpoint")
       options.resumeFrom = folder
       return generatedStates
     }
   }
 
   private func plan(_ models: [ModelRunner.Model]) async throws -> ([ModelSearch], [Request.Search]) {
-    var (searches, requests) = ([ModelSearch](), [Request.Search]())
+    var searches: [ModelSearch] = []
+    var requests: [Request.Search] = []
     for model in models {
       for values in ConstantSetting.combinations(prepared.settings) {
         let compiled = try await runner.configure(model, values)
         if let first = searches.first, first.compiled.program != compiled.program {
           throw CommandError(
-            .usage, "--distributed and a sweep over sizes exclude each other: each size is a program of its own")
+            .usage,
+            "--distributed and a sweep over sizes cannot be used together: each size is compiled to a separate program")
         }
 
         let search = ModelSearch(compiled: compiled, solver: options.solver)

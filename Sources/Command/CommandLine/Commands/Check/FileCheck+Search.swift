@@ -110,9 +110,10 @@ extension FileCheck {
 
   private func noteMissingTables(_ report: Report) {
     // A search can end in an initial state, before the transition cache is turned on.
-    let absence = report.depth > 1 ? "scenarios and the search for quantities do not use them" : nil
+    let absence = report.depth > 1 ? "scenarios and the search for quantities do not use it" : nil
     guard let obstacle = report.facts.tables == nil ? absence : report.facts.tables?.obstacle else { return }
-    let extent = report.facts.tables?.states ?? 0 > 0 ? "the tables were given up" : "no tables were used"
-    Terminal.complain("\(file.path): \(report.model): in spite of --tables always, \(extent): \(obstacle)")
+    let extent = report.facts.tables?.states ?? 0 > 0 ? "turned off" : "not used"
+    Terminal.complain(
+      "\(file.path): \(report.model): despite --tables always, the transition cache was \(extent): \(obstacle)")
   }
 }

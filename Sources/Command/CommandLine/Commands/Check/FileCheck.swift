@@ -106,22 +106,24 @@ struct FileCheck {
     guard let folder = options.checkpoint else { return }
     if models.count > 1 {
       let count =
-        options.models.names.isEmpty ? "\(file.path) has \(models.count) models" : "\(models.count) models are named"
+        options.models.names.isEmpty ? "\(file.path) has \(models.count) models" : "you named \(models.count) models"
       throw CommandError(.usage, "--checkpoint: \(count); name one with --model")
     }
 
     if settings.contains(where: { $0.values.count > 1 }) {
-      throw CommandError(.usage, "--checkpoint and a sweep exclude each other")
+      throw CommandError(
+        .usage, "--checkpoint and a sweep cannot be used together; give each -D constant a single value")
     }
 
     if options.resumeFrom == nil && !options.continues && FileManager.default.fileExists(atPath: "\(folder)/checkpoint")
     {
       guard (try? checkpointNotes(in: folder)) != nil else {
-        throw CommandError(.usage, "\(folder)/checkpoint: exists already, and is not a checkpoint of distcheck")
+        throw CommandError(
+          .usage, "\(folder)/checkpoint: already exists and is not a distcheck checkpoint; choose another folder")
       }
       throw CommandError(
         .usage,
-        "\(folder): contains a checkpoint already; continue with: distcheck resume \(folder.shellPath)")
+        "\(folder): already contains a checkpoint; continue with: distcheck resume \(folder.shellPath)")
     }
   }
 

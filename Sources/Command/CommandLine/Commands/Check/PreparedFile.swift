@@ -32,7 +32,10 @@ struct PreparedFile {
     let mayRepeat =
       options.checkpoint == nil && options.spill == nil && options.lossy == nil && !options.distributed.isSet
     let searches = !options.list && options.replay == nil
-    (self.runner, self.settings, self.share, self.isAlone) = (runner, settings, share, isAlone)
+    self.runner = runner
+    self.settings = settings
+    self.share = share
+    self.isAlone = isAlone
 
     let isCompiled = runner.builds.isCached(Build(runner.kind))
     guard optimization == .auto, mayRepeat, !isCompiled else {

@@ -6,8 +6,10 @@ import DistCheckKernel
 struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "resume", abstract: "Continue a search from its checkpoint.",
-    discussion:
-      "The search keeps the model, constants and bounds with which it began. Its final counts are as if it had never stopped."
+    discussion: """
+      The search keeps its original model, constants and bounds. Its final counts are the same as if it had never \
+      stopped.
+      """
   )
 
   @Argument(help: "The folder that was given to --checkpoint.", completion: .directory)
@@ -18,20 +20,22 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   @OptionGroup var distributed: DistributedFlag
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Stop again after this time: 90, 90s, 5m, 2h."
+  static let timeoutHelp = "The time limit for this run, such as 90s, 5m or 2h."
 
   @OptionGroup var memory: MemoryOption
 
-  @Option(help: ArgumentHelp("When to look steps up in tables. The default is auto.", valueName: "when"))
+  @Option(help: ArgumentHelp("When to use the transition cache. (default: auto)", valueName: "when"))
   var tables: ShortcutUse?
 
   @Flag(
-    help:
-      "Accept a checkpoint that another user has written, or could have. The specification that it names is compiled and run."
+    help: """
+      Accept a checkpoint that another user owns or can write to. Resuming compiles and runs the specification that \
+      the checkpoint names.
+      """
   )
   var trust = false
 
-  @Flag(help: "Do not check whether an unoptimized build of the specification gives the same results.")
+  @Flag(help: "Do not check whether an unoptimised build of the specification gives the same results.")
   var noSelfCheck = false
 
   @OptionGroup var json: JSONFlag
@@ -45,22 +49,31 @@ struct ResumeCommand: AsyncParsableCommand, TimeLimited {
   @OptionGroup var optimization: OptimizationOption
 
   func validate() throws {
-    if folder.isEmpty { throw ValidationError("resume: names no folder") }
+    if folder.isEmpty { throw ValidationError("resume: the folder name is empty") }
   }
 
   func run() async throws {
     let checkpoint = try SavedSearch(folder: folder, isTrusted: trust)
     var check = try CheckCommand.parse(checkpoint.arguments + ["--", checkpoint.path])
-    (check.resumeFrom, check.distributed) = (folder, distributed)
-    (check.threads, check.timeout.limit, check.compilation.optimization) = (threads, timeout.limit, optimization)
+    check.resumeFrom = folder
+    check.distributed = distributed
+    check.threads = threads
+    check.timeout.limit = timeout.limit
+    check.compilation.optimization = optimization
     if memory.size != nil { check.memory = memory }
-    (check.json, check.full, check.coverage, check.exports) = (json, full, coverage, exports)
+    check.json = json
+    check.full = full
+    check.coverage = coverage
+    check.exports = exports
     check.noSelfCheck = noSelfCheck
     check.tables = tables
     try check.validate()
     if checkpoint.isOfFirstFormat {
       Terminal.complain(
-        "\(folder): a checkpoint of format 1 can lack findings, so its states are rebuilt by searching again from the start"
+        """
+        \(folder): the checkpoint has the old format 1, which may not record every violation, so its states are \
+        rebuilt by searching again from the start
+        """
       )
     }
     try await check.run()

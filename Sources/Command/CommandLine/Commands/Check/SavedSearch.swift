@@ -22,7 +22,7 @@ struct SavedSearch {
     } catch { throw CommandError(.usage, "\(error)") }
 
     guard notes.count > 2, let arguments = Self.arguments(notes[2...], areSeparate: isOfFirstFormat) else {
-      throw CommandError(.usage, "\(folder): the checkpoint has notes that this command cannot read")
+      throw CommandError(.usage, "\(folder): the checkpoint records options that this version of distcheck cannot read")
     }
     path = notes[0]
     self.arguments = arguments + ["--checkpoint=\(folder)"]
@@ -60,14 +60,18 @@ struct SavedSearch {
     if (try? refuseOthers(folder)) == nil {
       throw CommandError(
         .usage,
-        "\(checkpointPath(in: folder)): another user owns it or may write to it; if you trust it, mend that with chown and chmod go-w"
+        """
+        \(checkpointPath(in: folder)): another user owns this file or can write to it; if you trust it, fix that with \
+        chown and chmod go-w
+        """
       )
     }
 
     let head: CheckpointHead
     do { head = try CheckpointHead(folder: folder) } catch { return .other(error.reason) }
     guard head.notes.dropFirst().first == notes[1] else { return .other("the specification has changed") }
-    let (old, new) = (settings(in: head.notes), settings(in: notes))
+    let old = settings(in: head.notes)
+    let new = settings(in: notes)
     if let option = new.subtracting(old).min() { return .other("the checkpoint was written without \(option)") }
     if let option = old.subtracting(new).min() { return .other("the checkpoint was written with \(option)") }
 
@@ -94,7 +98,7 @@ struct SavedSearch {
     throw FileError(
       path,
       reason: "belongs to user \(status.st_uid) and has mode \(String(status.st_mode & 0o7777, radix: 8)); "
-        + "with --trust the specification that it names is compiled and run all the same")
+        + "resuming would run the specification that it names, so pass --trust only if you trust it")
   }
 
   static func notes(_ file: SpecificationFile, _ model: ModelRunner.Model, _ options: CheckCommand) -> [String] {

@@ -6,7 +6,7 @@ import DistCheckReporting
 /// `distcheck watch` checks a specification again whenever it is saved, and reports which verdicts have changed.
 struct WatchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "watch", abstract: "Check specifications again whenever they are saved, until Ctrl-C.")
+    commandName: "watch", abstract: "Recheck specifications whenever they are saved. Press Ctrl-C to stop.")
 
   @OptionGroup var command: CheckCommand
 
@@ -19,10 +19,10 @@ struct WatchCommand: AsyncParsableCommand {
       (run, status) = try await command.check()
       // If the file does not compile, the compiler's messages are enough.
       if !verdicts.isEmpty, run.models.contains(where: { $0.status != .notChecked }) {
-        tellChanges(run, since: verdicts)
+        printChanges(run, since: verdicts)
       }
       for model in run.models { verdicts[model.title] = model.verdict }
-      ProgressLine.show("waiting for a change, Ctrl-C ends this")
+      ProgressLine.show("waiting for changes; press Ctrl-C to stop")
       while Interrupts.count == 0, saved == SavedFiles(at: command.paths, with: command.compilation.companions) {
         try? await Task.sleep(for: .milliseconds(150))
       }
@@ -31,7 +31,7 @@ struct WatchCommand: AsyncParsableCommand {
     try status.exitUnlessSuccess()
   }
 
-  private func tellChanges(_ run: Run, since verdicts: [String: String]) {
+  private func printChanges(_ run: Run, since verdicts: [String: String]) {
     let changes: [String] = run.models.compactMap { model in
       guard let before = verdicts[model.title], before != model.verdict else { return nil }
       return "\(model.title): \(before) → \(model.verdict)"

@@ -7,10 +7,10 @@ import DistCheckReporting
 struct DiffCommand: AsyncParsableCommand, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "diff",
-    abstract: "Say which verdicts, actions, states and steps differ between two versions of a specification.",
+    abstract: "Show which verdicts, actions, states and steps differ between two versions of a specification.",
     discussion: """
-      A version is a file, or REVISION:FILE of a git repository, as in HEAD~1:Specs/raft.swift. In models of up to 200,000 \
-      states, the states are compared, too, by the fields that both versions have.
+      Each version is a file, or a file at a git revision, as in HEAD~1:Specs/raft.swift. For models with up to \
+      200,000 states, the states are also compared, using the fields that both versions have.
       """)
 
   @Argument(help: "The old version.", completion: .swiftFile)
@@ -22,7 +22,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
   @OptionGroup var models: ModelsOption
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Search each model no longer than this: 90, 90s, 5m. (default: 60s)"
+  static let timeoutHelp = "The time limit for each model, such as 90s or 5m. (default: 60s)"
   var limit: TimeLimit { timeout.limit ?? TimeLimit(seconds: 60, "60s") }
 
   @OptionGroup var optimization: OptimizationOption
@@ -33,7 +33,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     let names = new.models.map(\.name)
     let all = names + old.models.map(\.name).filter { !names.contains($0) }
     for name in models.names where !all.contains(name) {
-      throw CommandError(.usage, "--model: neither has a model \"\(name)\"")
+      throw CommandError(.usage, "--model: neither version has a model named \"\(name)\"")
     }
 
     var isSettled = true
@@ -95,7 +95,8 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
       guard !common.isEmpty, let one = try await old.summary(fields: common),
         let other = try await new.summary(fields: common)
       else { return lines }
-      (first, second) = (one, other)
+      first = one
+      second = other
     }
 
     lines += try await missing(from: first, in: second, new, "new")
@@ -104,10 +105,12 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     lines += try await initial(of: first, butNotOf: second, old)
     guard lines.isEmpty else { return lines }
 
-    let (old, new) = (Set(first.transitions), Set(second.transitions))
+    let old = Set(first.transitions)
+    let new = Set(second.transitions)
     if old == new { return [] }
-    let (added, removed) = (grouped(new.subtracting(old).count), grouped(old.subtracting(new).count))
-    return ["the same states, but \(added) steps between them are new and \(removed) are gone"]
+    let added = grouped(new.subtracting(old).count)
+    let removed = grouped(old.subtracting(new).count)
+    return ["the states are the same, but the steps between them differ: \(added) added, \(removed) removed"]
   }
 
   /// A line that lists the added and removed names, or no lines if there are none.
@@ -125,7 +128,7 @@ struct DiffCommand: AsyncParsableCommand, TimeLimited {
     let count = Set(summary.states).subtracting(known).count
     guard let index = summary.states.firstIndex(where: { !known.contains($0) }) else { return [] }
     let head =
-      "\(grouped(count)) \(count == 1 ? "state is" : "states are") \(word); a shortest way to one, in \(version.name):"
+      "\(grouped(count)) \(count == 1 ? "state is" : "states are") \(word); a shortest path to one, in \(version.name):"
     return try await [head] + version.traceLines(to: index)
   }
 

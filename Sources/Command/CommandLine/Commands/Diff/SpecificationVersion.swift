@@ -25,7 +25,8 @@ struct SpecificationVersion {
     guard parts.count == 2 else { return nil }
 
     let folder = try PrivateFolder.make()
-    var (open, done) = ([String(parts[1])], Set<String>())
+    var open = [String(parts[1])]
+    var done: Set<String> = []
     while let path = open.popLast() {
       guard done.insert(path).inserted else { continue }
       let result = try? await ChildProcess("git", ["show", "\(parts[0]):\(path)"]).run()
@@ -66,7 +67,8 @@ struct ModelVersion {
       try await compiled.ask(.check(compiled.subject, $0)).report
     }
     guard let report = found else {
-      throw CommandError(.internalError, "\(name): \(compiled.model.name): the compiled specification gave no report")
+      throw CommandError(
+        .internalError, "\(name): \(compiled.model.name): the compiled specification returned no report")
     }
     return report
   }

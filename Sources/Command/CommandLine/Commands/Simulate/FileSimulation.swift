@@ -17,7 +17,8 @@ struct FileSimulation {
     let all = try await runner.models(limit: limit?.duration)
     let chosen = try runner.choose(from: all, named: options.models.names, setsConstants: !values.isEmpty)
     if options.models.names.isEmpty && chosen.allSatisfy({ $0.isScenario == true }) {
-      throw CommandError(.inconclusive, "\(runner.file.path): nothing was simulated: there are only scenarios")
+      throw CommandError(
+        .inconclusive, "\(runner.file.path): nothing was simulated, because the file has only scenarios")
     }
 
     for run in plan(chosen, among: all, values) {

@@ -7,10 +7,10 @@ import DistCheckReporting
 struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   static let configuration = CommandConfiguration(
     commandName: "simulate",
-    abstract: "Walk at random through the models of a specification, and shorten what is found.",
+    abstract: "Take random walks through the models of a specification, and shrink any counterexample.",
     discussion: """
-      This proves nothing: if nothing is found in a model, the verdict is inconclusive. The exit code is then 0 if the model \
-      is expected to hold, and 20 if it is not.
+      A simulation proves nothing: if it finds no violation in a model, the verdict is inconclusive. The exit code \
+      is then 0 if the model is expected to hold, and 20 if it is not.
       """)
 
   enum Strategy: String, ExpressibleByArgument, CaseIterable { case swarm, uniform, pct }
@@ -29,8 +29,10 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   @OptionGroup var seed: SeedOption
 
   @Option(
-    help:
-      "The most states on a walk. (default: 100; to estimate a quantity 1,000,000, and 10,000 for one in the long run)")
+    help: """
+      The maximum number of states in a walk. (default: 100; 1,000,000 when estimating a quantity, or 10,000 for a \
+      long-run quantity)
+      """)
   var depth: Int?
 
   @Option(help: "Stop each model after this many walks.")
@@ -38,23 +40,27 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
 
   @OptionGroup var timeout: TimeoutOption<Self>
   static let timeoutHelp =
-    "Stop each model after this time: 90, 90s, 5m, 2h. (default: 10s without --walks, none with it)"
+    "The time limit for each model, such as 90s, 5m or 2h. (default: 10s, or none with --walks)"
 
-  @Option(help: "How a walk chooses its steps: by weights drawn for each walk, by even chances, or by priorities.")
+  @Option(
+    help: """
+      How a walk chooses its steps: with random weights for each walk (swarm), with equal probability (uniform), or by \
+      priority (pct).
+      """)
   var strategy = Strategy.swarm
 
-  @Option(help: "How often a walk of --strategy pct changes priorities. (default: 3)")
+  @Option(help: "With --strategy pct, the number of times that a walk changes priorities. (default: 3)")
   var changePoints: Int?
 
   @OptionGroup var threads: ThreadsOption
 
   @OptionGroup var shard: ShardOption<Self>
-  static let shardHelp = "Make only a share of the walks, with a seed of its own."
+  static let shardHelp = "Take only this shard's part of the walks. Each shard uses a different seed."
 
   @Flag(help: "Show how long walks were, how they ended, and how often each action was enabled and taken.")
   var statistics = false
 
-  @Flag(help: "Do not look for lassos that violate temporal properties. The walks are faster then.")
+  @Flag(help: "Do not look for loops that violate temporal properties. This makes the walks faster.")
   var safety = false
 
   @OptionGroup var json: JSONFlag
@@ -70,7 +76,8 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
 
   func validate() throws {
     if minimize {
-      throw ValidationError("--minimize compares shortest counterexamples, and random walks do not find those")
+      throw ValidationError(
+        "--minimize chooses among the shortest counterexamples, which random walks do not find; use distcheck check")
     }
 
     for (name, value, limit) in [
@@ -82,16 +89,18 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
     }
 
     if let changePoints {
-      if strategy != .pct { throw ValidationError("--change-points is for --strategy pct") }
+      if strategy != .pct { throw ValidationError("--change-points needs --strategy pct") }
       if changePoints < 0 { throw ValidationError("--change-points \(changePoints): must be at least 0") }
       if changePoints > 1000 { throw ValidationError("--change-points \(changePoints): must be at most 1,000") }
     }
     if let walks, let count = shard.value?.count, walks < count {
-      throw ValidationError("--walks \(walks): are fewer than the \(count) shards")
+      throw ValidationError("--walks \(walks): must be at least the number of shards, \(count)")
     }
 
-    if json.isSet && statistics { throw ValidationError("--json has the statistics already: leave out --statistics") }
-    if json.isSet && full.isSet { throw ValidationError("--json shows whole states already: leave out --full") }
+    if json.isSet && statistics {
+      throw ValidationError("--json already includes the statistics: leave out --statistics")
+    }
+    if json.isSet && full.isSet { throw ValidationError("--json already includes whole states: leave out --full") }
   }
 
   func run() async throws {

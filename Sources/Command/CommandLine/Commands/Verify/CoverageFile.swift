@@ -26,9 +26,9 @@ struct CoverageFile {
       let other = json["spec"].string, let logs = json["logs"].integer,
       let actions = [VerificationReport.Action](json: json["actions"]),
       let goals = [VerificationReport.Goal](json: json["goals"])
-    else { throw CommandError(.usage, "--coverage-file \(path): exists already, and has no coverage of logs") }
+    else { throw CommandError(.usage, "--coverage-file \(path): already exists, but is not a coverage file") }
     guard other == specification else {
-      throw CommandError(.usage, "--coverage-file \(path): is of \(other), not of \(specification)")
+      throw CommandError(.usage, "--coverage-file \(path): belongs to \(other), not to \(specification)")
     }
     self.logs = logs
     self.actions = actions

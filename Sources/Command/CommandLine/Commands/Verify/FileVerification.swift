@@ -69,7 +69,8 @@ struct FileVerification {
     var log = Request.Log(
       paths: try given.map(readable), names: given.map { $0 == "-" ? Self.standardInput : $0 },
       configurations: try options.configurations.map(readable), pattern: options.pattern)
-    (log.spools, log.separatesFiles) = (spools, options.separate)
+    log.spools = spools
+    log.separatesFiles = options.separate
     return log
   }
 
@@ -114,13 +115,16 @@ struct FileVerification {
       let program = try await runner.builds.program(Build(Self.bytes(of: log) < 20 << 20 ? .unoptimized : runner.kind))
       let events = try await runner.ask(program, .sizes(log), about: nil, deadline: limit?.deadline)
       guard case .sizes(let found)? = events.last else {
-        throw CommandError(.internalError, "the compiled mapping gave no sizes")
+        throw CommandError(.internalError, "the compiled mapping returned no sizes")
       }
       for (index, size) in found.enumerated() where sizes[index] == nil {
         guard (0...65_535).contains(size) else {
           throw CommandError(
             .notASpecification,
-            "\(options.mapping ?? ""): \(mapping.sizeNames[index]) is to be \(size), and a size is at most 65,535")
+            """
+            \(options.mapping ?? ""): \(mapping.sizeNames[index]) would be \(size), but a size must be between 0 and \
+            65,535
+            """)
         }
         sizes[index] = size
       }
@@ -173,7 +177,8 @@ struct FileVerification {
     request.memory = options.memory.size?.bytes
     request.allowedGaps = options.allowedGaps
     request.explains = options.explain
-    (request.triesAllOrders, request.wantsTimeline) = (options.allOrders, options.html != nil)
+    request.triesAllOrders = options.allOrders
+    request.wantsTimeline = options.html != nil
     request.wantsTrace = options.full || options.json.isSet
     return request
   }

@@ -9,11 +9,13 @@ import DistCheckReporting
 struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   static let configuration = CommandConfiguration(
     commandName: "verify",
-    abstract: "Verify the log of a real system against a specification.",
+    abstract: "Verify the log of a real system against a specification (trace validation).",
     discussion: """
-      The mapping, a Swift file beside the specification, says what the lines of the log mean \
-      (distcheck help logs). Exit code 0: the log is a behaviour of the specification, or the beginning of one; \
-      12: it is not; 65: a line cannot be read, or no line of some file was checked; 20: a limit or a signal stopped it, or a part was not checked.
+      A log mapping is a Swift file that says what the lines of the log mean (distcheck help logs).
+
+      The exit code is 0 if the log is a behaviour of the specification, or the beginning of one, and 12 if it is \
+      not. It is 20 if a limit or a signal stopped the check, or if part of the log was not checked. It is 65 if a \
+      line cannot be read, or if no line of some file was checked.
       """)
 
   enum Strategy: String, ExpressibleByArgument, CaseIterable { case auto, breadth, depth }
@@ -24,17 +26,20 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   @Option(
     name: .customLong("log"),
     help: ArgumentHelp(
-      "The Swift file that says what lines of the log mean. Without it, the log has to be in the form of \"distcheck log\".",
+      """
+      The log mapping: a Swift file that says what each log line means. Without it, the log must be in the format that \
+      "distcheck log" writes.
+      """,
       valueName: "file"), completion: .file())
   var mapping: String?
 
   @Option(
     name: .customLong("model"),
-    help: "Without --log: the model that has written the log. (default: the first)", completion: .models)
+    help: "Without --log, the model to verify the log against. (default: the first)", completion: .models)
   var model: String?
 
   @Argument(
-    help: "Files or pipes of the log, one for each process. Without a file, or for \"-\", standard input.",
+    help: "The log files or pipes, one for each process. Omit them, or use \"-\", to read standard input.",
     completion: .file())
   var logs: [String] = []
 
@@ -46,7 +51,7 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   @Option(
     help: ArgumentHelp(
-      "For logs of text: a regular expression, whose named groups are the fields of a line.", valueName: "regex"))
+      "For plain-text logs, a regular expression whose named groups are the fields of a line.", valueName: "regex"))
   var pattern: String?
 
   @OptionGroup var constants: ConstantsOption
@@ -54,67 +59,73 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
   @OptionGroup var compilation: CompilationOptions
 
   @Option(
-    help:
-      "Follow all behaviours at once, or one at a time. auto changes to one at a time when a line needs too much work.")
+    help: """
+      Follow all possible behaviours at once (breadth), or one at a time (depth). With auto, distcheck switches to \
+      depth when a line needs too much work.
+      """)
   var strategy = Strategy.auto
 
-  @Flag(help: "With several processes, also follow the orders that differ only in events which commuted in trials.")
+  @Flag(help: "With several processes, also try the orderings that differ only in events that appear to commute.")
   var allOrders = false
 
-  @Flag(help: "Take files for different logs even if their names say that one log was rotated: app.log.1, app.log.")
+  @Flag(
+    help:
+      "Treat the files as separate logs, even if their names suggest one rotated log, such as app.log.1 and app.log.")
   var separate = false
 
   @OptionGroup var maxStates: MaxStatesOption<Self>
   static let maxStatesHelp = "Stop if more states than this fit the log. (default: 1,000,000)"
 
   @OptionGroup var timeout: TimeoutOption<Self>
-  static let timeoutHelp = "Stop after this time: 90, 90s, 5m, 2h."
+  static let timeoutHelp = "The time limit, such as 90s, 5m or 2h."
 
   @OptionGroup var memory: MemoryOption
 
   @Option(
     name: .customLong("allow"), parsing: .singleValue,
-    help: ArgumentHelp("Accept a log in spite of this gap. Repeatable.", valueName: "gap"))
+    help: ArgumentHelp("Accept the log even if it has this kind of gap. Repeatable.", valueName: "gap"))
   var allowedGaps: [Request.Verification.Gap] = []
 
   @Flag(help: "Draw the behaviours that fit the last lines.")
   var explain = false
 
-  @Flag(help: "Show which actions the lines stood for, and how often each was enabled.")
+  @Flag(help: "Show which actions the log lines matched, and how often each action was enabled.")
   var coverage = false
 
   @Option(
     help: ArgumentHelp(
-      "Add the numbers of --coverage up over many logs, in this file. It is created if it does not exist.",
+      "Accumulate the --coverage counts of many logs in this file, which is created if it does not exist.",
       valueName: "file"), completion: .file())
   var coverageFile: String?
 
   @OptionGroup var json: JSONFlag
 
-  @Flag(help: "Show the longest behaviour that fits.")
+  @Flag(help: "Show the longest behaviour that fits the log.")
   var full = false
 
   @Option(
-    help: ArgumentHelp("Write a page with a diagram of the last events of all processes.", valueName: "file"),
+    help: ArgumentHelp("Write an HTML page with a diagram of each process's last events.", valueName: "file"),
     completion: .file())
   var html: String?
 
   func validate() throws {
     if model != nil && mapping != nil {
-      throw ValidationError("--model: the mapping of --log says already with which constants the log is compared")
+      throw ValidationError("--model and --log cannot be used together: the mapping already sets the constants")
     }
     if mapping == nil && pattern != nil { throw ValidationError("--pattern: needs a mapping; give one with --log") }
     if mapping == nil && !configurations.isEmpty {
       throw ValidationError("--config: needs a mapping; give one with --log")
     }
     if strategy == .depth && explain {
-      throw ValidationError("--explain: draws all behaviours that fit; leave out --strategy depth")
+      throw ValidationError("--explain needs all the behaviours that fit the log; leave out --strategy depth")
     }
-    if json.isSet && full { throw ValidationError("--json has the behaviour already: leave out --full") }
-    if (logs + configurations).count(where: { $0 == "-" }) > 1 { throw ValidationError("-: is given twice") }
+    if json.isSet && full { throw ValidationError("--json already includes the behaviour: leave out --full") }
+    if (logs + configurations).count(where: { $0 == "-" }) > 1 {
+      throw ValidationError("-: standard input can be read only once")
+    }
     let plain = logs.map(RotatedFiles.withoutCompression)
     if !separate, let twice = plain.first(where: { name in plain.count { $0 == name } > 1 }) {
-      throw ValidationError("\(twice): is given twice; --separate takes the files for different logs")
+      throw ValidationError("\(twice): is given twice; pass --separate to treat the files as separate logs")
     }
     if let html, (logs + configurations + [path, mapping]).contains(html) {
       throw ValidationError("--html \(html): would overwrite an input")

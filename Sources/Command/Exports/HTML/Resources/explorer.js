@@ -30,8 +30,8 @@ async function during(work) {
 
 const go = question => during(async () => {
   const next = await ask("look", question);
-  if (next.search === "impossible") throw new Error("No state after this one is such, within the bounds of the model.");
-  if (next.search === "undecided") throw new Error("None was found in time.");
+  if (next.search === "impossible") throw new Error("No state after this one matches, within the bounds of the model.");
+  if (next.search === "undecided") throw new Error("No matching state was found within the time limit.");
   show(next);
 });
 
@@ -46,7 +46,7 @@ function show(next) {
   viewer.show(next.trace.steps.length - 1);
   const notes = next.violated.map(name => name === "deadlock" ? "Nothing can happen here: a deadlock." : `violates “${name}”`);
   if (next.failure) notes.push("The specification fails: " + next.failure);
-  if (!next.withinConstraint) notes.push("outside the state constraint: no search goes on from here");
+  if (!next.withinConstraint) notes.push("outside the state constraint: a search would stop here");
   // In a deadlock, each disabled action shows its own reason.
   const reasons = next.violated.includes("deadlock") ? [] : next.reasons;
   find("verdict").textContent = [notes.join("; "), ...reasons].join(" ");
@@ -204,7 +204,7 @@ async function watch() {
       await go({ titles: report.trace.steps.slice(1).map(step => step.title) });
     }
     if (version === null) version = now;
-  } catch { find("message").textContent = "distcheck has ended: start it again."; }
+  } catch { find("message").textContent = "distcheck explore is no longer running. Start it again."; }
   setTimeout(watch, 1000);
 }
 

@@ -40,44 +40,82 @@ function crosses({ from, to }, { x, y, width, height }) {
   return first < last;
 }
 
-// Places the labels of arrows so that none covers another, or a dot.
+// Gives every arrow a label. As long as there is room, no label covers another one, or a dot.
 class Labels {
   constructor(group, area) { Object.assign(this, { group, area, obstacles: [] }); }
 
-  // The arrows of the selected step come first. Another arrow gets its label only where no third one passes.
+  // The arrows of the selected step come first, and always get their whole text. Where the diagram is crowded, the
+  // other arrows get only the names of their messages.
   show(selected, others) {
     this.group.replaceChildren();
     this.taken = [...this.obstacles];
-    const rivals = arrow => [...selected, ...others].filter(other => other !== arrow);
-    // A label would hide an arrow that ends early, since that is nearly level.
-    const shifts = arrow => arrow.received === null ? [-0.7, 0.7] : [0];
-    for (const arrow of selected) {
-      if (!this.place(arrow, "now", shifts(arrow), rivals(arrow))) this.place(arrow, "now", [0, 1, -1, 2, -2, 3, -3], []);
+    this.arrows = [...selected, ...others];
+    for (const arrow of selected) this.place(arrow, "now", [short(arrow.text, 400)]);
+    for (const arrow of others) {
+      this.place(arrow, "", [short(arrow.text, 400), short(arrow.text.split("(")[0] || arrow.text, 16)]);
     }
-    if (others.length > 60) return;
-    for (const arrow of others) this.place(arrow, "", shifts(arrow), rivals(arrow));
   }
 
-  place({ from, to, text }, kind, shifts, rivals) {
-    const { left, right, bottom } = this.area, lines = [];
-    for (const word of short(text, 400).split(" ")) {
-      const fits = lines.length > 0 && widthOf(`${lines.at(-1)} ${word}`, 11) < right - left - 4;
+  // Draws the first of the texts that fits, preferably at a spot on its arrow that no other arrow passes.
+  place(arrow, kind, texts) {
+    // A label would hide an arrow that ends early, since that is nearly level.
+    const onArrow = arrow.received === null ? [-0.7, 0.7] : [0];
+    const nearArrow = [0, 1, -1, 2, -2, 3, -3];
+    const rivals = this.arrows.filter(other =>
+      other !== arrow && other.from[1] < arrow.to[1] + height && other.to[1] > arrow.from[1] - height);
+
+    const layouts = texts.map(text => this.layOut(text));
+    for (const [shifts, avoided] of [[onArrow, rivals], [onArrow, []], [nearArrow, []]]) {
+      for (const layout of layouts) {
+        const box = this.freeBox(this.boxes(arrow, layout, shifts), avoided);
+        if (box) return this.drawLabel(box, kind);
+      }
+    }
+    return this.drawLabel(this.boxes(arrow, layouts.at(-1), onArrow)[0], kind);
+  }
+
+  // Breaks a text into lines that fit the width of the diagram.
+  layOut(text) {
+    const lines = [];
+    for (const word of text.split(" ")) {
+      const fits = lines.length > 0 && widthOf(`${lines.at(-1)} ${word}`, 11) < this.area.right - this.area.left - 4;
       lines.push(fits ? `${lines.pop()} ${word}` : word);
     }
-    const width = Math.max(...lines.map(line => widthOf(line, 11))) + 4, height = 14 * lines.length + 2;
-    const boxes = shifts.flatMap(shift => [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2].map(part => ({ width, height,
+    return { lines, width: Math.max(...lines.map(line => widthOf(line, 11))) + 4, height: 14 * lines.length + 2 };
+  }
+
+  // The possible positions of a label along its arrow. A shift moves the label down by that many times its height.
+  boxes({ from, to }, { lines, width, height }, shifts) {
+    const { left, right, bottom } = this.area;
+    return shifts.flatMap(shift => [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2].map(part => ({ lines, width, height,
       x: Math.max(left + width / 2, Math.min(right - width / 2, from[0] + (to[0] - from[0]) * part)),
       y: Math.max(height / 2, Math.min(bottom - height / 2, from[1] + (to[1] - from[1]) * part + shift * height)) })));
-    const isFree = ({ x, y }) => this.taken.every(other =>
+  }
+
+  // The first box that covers nothing, and that none of the rivals passes through.
+  freeBox(boxes, rivals) {
+    // A long trace has thousands of labels, so only those at about the same height are compared with each box.
+    const top = Math.min(...boxes.map(box => box.y - box.height));
+    const bottom = Math.max(...boxes.map(box => box.y + box.height));
+    const nearby = this.taken.filter(other => other.y + other.height > top && other.y - other.height < bottom);
+
+    const isFree = ({ x, y, width, height }) => nearby.every(other =>
       2 * Math.abs(x - other.x) >= width + other.width || 2 * Math.abs(y - other.y) >= height + other.height);
-    const box = boxes.find(box => isFree(box) && !rivals.some(rival => crosses(rival, { ...box, height: height - 6 })));
-    if (!box) return false;
+    return boxes.find(box => isFree(box) && !rivals.some(rival => crosses(rival, { ...box, height: box.height - 6 })));
+  }
+
+  drawLabel(box, kind) {
+    const { lines, x, y, width, height } = box;
     this.taken.push(box);
+
+    // If labels have to overlap, the earlier one stays on top.
+    const group = draw(this.group, "g", {});
+    this.group.prepend(group);
+
     // An arrow that showed between two words would look like a minus sign.
-    draw(this.group, "rect", { x: box.x - width / 2, y: box.y - height / 2 + 2, width, height: height - 4, rx: 3 });
-    const label = draw(this.group, "text", { class: `label ${kind}`, "text-anchor": "middle" });
-    lines.forEach((line, k) => draw(label, "tspan", { x: box.x, y: box.y - height / 2 + 14 * k + 12 }, line));
-    return true;
+    draw(group, "rect", { x: x - width / 2, y: y - height / 2 + 2, width, height: height - 4, rx: 3 });
+    const label = draw(group, "text", { class: `label ${kind}`, "text-anchor": "middle" });
+    lines.forEach((line, k) => draw(label, "tspan", { x, y: y - height / 2 + 14 * k + 12 }, line));
   }
 }
 
@@ -100,7 +138,7 @@ class Viewer {
     this.panes.append(this.diagram(), this.state);
     this.element = make("div", { className: "viewer" },
       make("div", { className: "controls" }, first, back, this.label, next, last,
-        make("kbd", { textContent: "or the keys ← and →" })),
+        make("kbd", { textContent: "or use the ← and → keys" })),
       this.panes);
     article.querySelector(".steps").before(this.element);
   }
@@ -173,6 +211,9 @@ class Viewer {
       const up = `Q${right} ${bottom} ${right} ${bottom - 6} V${top + 6} Q${right} ${top} ${right - 6} ${top}`;
       draw(picture, "path", { class: "loop", "marker-end": `url(#${id})`,
         d: `M${left} ${bottom} H${right - 6} ${up} H${left}` });
+      draw(picture, "text", { class: "loop-label", x: width - 24, y: top - 6, "text-anchor": "middle" },
+        loop === end ? "stay" : "repeat");
+      this.labels.obstacles.push({ x: width - 24, y: top - 10, width: 40, height: 14 });
     }
     this.header = lanes;
     return make("div", { className: "diagram" }, ...(processes.length ? [lanes] : []), this.list);
@@ -200,7 +241,7 @@ class Viewer {
     if (steps[step].fault) note("fault: " + steps[step].fault);
     if (steps[step].fails) note("the specification fails in this step");
     if (loop !== null && step === steps.length - 1) {
-      note(loop === step ? "↻ stops here for ever" : `↻ from here back to state ${steps[loop].n}, again and again`);
+      note(loop === step ? "↻ stops here forever" : `↻ from here back to state ${steps[loop].n}, again and again`);
     }
     this.state.replaceChildren(make("h4", { textContent: short(`${steps[step].n}. ${steps[step].title}`, 400) }),
       ...notes, ...tablesOf(this.trace, values, this.longest).map(table => drawTable(table, values, remarks)));
