@@ -34,7 +34,8 @@ import TestSupport
     seed: Int, _ random: (inout SplitMix64) -> Element
   ) {
     var generator = SplitMix64(seed: seed)
-    var (bag, counts) = (Bag<6, Element>(), [Element: Int]())
+    var bag = Bag<6, Element>()
+    var counts = [Element: Int]()
     var seen: [[Element: Int]: [UInt8]] = [:]
     for _ in 0..<500 {
       let element = random(&generator)
@@ -74,7 +75,8 @@ import TestSupport
     seed: Int, _ random: (inout SplitMix64) -> Element
   ) {
     var generator = SplitMix64(seed: seed)
-    var (values, set) = (ValueSet<5, Element>(), Set<Element>())
+    var values = ValueSet<5, Element>()
+    var set = Set<Element>()
     for _ in 0..<500 {
       let element = random(&generator)
       if Bool.random(using: &generator), set.count < 5 || set.contains(element) {

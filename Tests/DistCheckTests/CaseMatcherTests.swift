@@ -22,7 +22,8 @@ import Testing
   private func compare<Value: BitwiseCopyable & Equatable, Payload: BitwiseCopyable>(
     _ constructor: (Payload) -> Value, _ payloads: [Payload], among all: [Value]
   ) {
-    let (matcher, own) = (CaseMatcher(constructor), payloads.map(constructor))
+    let matcher = CaseMatcher(constructor)
+    let own = payloads.map(constructor)
     for value in all + own {
       #expect(matcher.matches(value) == own.contains(value), "\(value)")
       if own.contains(value) { #expect(constructor(matcher.payload(of: value)) == value) }
@@ -46,7 +47,8 @@ import Testing
   }
 
   @Test func aByteOfItsOwn() {
-    let (numbers, padded): ([Int], [(UInt8, Int32)]) = ([0, 1, -1, .min], [(0, 0), (1, 0), (255, -1)])
+    let numbers: [Int] = [0, 1, -1, .min]
+    let padded: [(UInt8, Int32)] = [(0, 0), (1, 0), (255, -1)]
     let wide: [(Int16?, Bool)] = [(nil, true), (0, false), (-1, true)]
     let all: [Tagged] = [.stop, .go] + numbers.map(Tagged.number) + padded.map(Tagged.padded) + wide.map(Tagged.wide)
     compare(Tagged.number, numbers, among: all)

@@ -16,7 +16,8 @@ import Testing
   enum Reply: NetworkMessage, Equatable { case no, vote(term: Int8, granted: Bool), entry(Entry), echo(Int8) }
 
   struct State: BitwiseCopyable {
-    var (a, b): (Int8, Int8) = (0, 0)
+    var a: Int8 = 0
+    var b: Int8 = 0
     var flag = false
     var phase = Phase.idle
     var role = Node.Map<Phase>(.idle)
@@ -39,9 +40,16 @@ import Testing
       func someReply() -> Reply {
         [.no, .vote(term: number(), granted: number() > 0), .entry(entry()), .echo(number())][Int(number()) + 1]
       }
-      (a, b, flag, phase, owner, reply) = (number(), number(), number() > 0, somePhase(), node(), someReply())
-      (leader, seen) = (number() < 0 ? nil : node(), number() < 0 ? nil : entry())
-      (big, twice) = (UInt64(truncatingIfNeeded: number()), [nil, .some(nil), 1, 2][Int(number()) + 1])
+      a = number()
+      b = number()
+      flag = number() > 0
+      phase = somePhase()
+      owner = node()
+      reply = someReply()
+      leader = number() < 0 ? nil : node()
+      seen = number() < 0 ? nil : entry()
+      big = UInt64(truncatingIfNeeded: number())
+      twice = [nil, .some(nil), 1, 2][Int(number()) + 1]
       if number() > 0 { queue.enqueue(number()) }
       for n in Node.all { role[n] = somePhase() }
       for _ in -1..<number() { votes.insert(node()) }
@@ -55,7 +63,8 @@ import Testing
   }
 
   @Test func meansWhatSwiftMeans() throws {
-    let (n0, n1) = (Node(0), Node(1))
+    let n0 = Node(0)
+    let n1 = Node(1)
     func isVote(_ reply: Reply) -> Bool { if case .vote = reply { true } else { false } }
     let cases: [(String, (State) -> Bool)] = [
       ("a == 1 || a == 2", { $0.a == 1 || $0.a == 2 }), ("s.a == s.b", { $0.a == $0.b }), ("-1 == a", { $0.a == -1 }),

@@ -27,7 +27,10 @@ import Testing
         s.clock += 1
       }
       Role(\.worker, fairness: .weak) {
-        Line("toss", for: Bool.self) { s, me, coin in (me.note, s.coin) = (coin, coin) }
+        Line("toss", for: Bool.self) { s, me, coin in
+          me.note = coin
+          s.coin = coin
+        }
         Await("wait") { s, me in s.clock == Self.end }
         Line("look") { s, me in if reader == .line { s.result = me.note } }
       }
@@ -51,7 +54,7 @@ import Testing
     #expect(result.facts.ghosts == [GhostField(name: "coin", isStored: false)])
   }
 
-  @Test(.needs(.slow), arguments: [LateReader.Reader.line, .property, .ghostProperty])
+  @Test(arguments: Scale.first(small: 1, ci: 3, of: [LateReader.Reader.line, .property, .ghostProperty]))
   func whatIsReadLateIsKept(_ reader: LateReader.Reader) throws {
     let result = try check(LateReader(reader: reader))
     #expect(result.violated.map(\.name) == ["tails"])
@@ -72,8 +75,8 @@ import Testing
     #expect(replay.violated == (reader == .liveness ? ["heads"] : []))
   }
 
-  /// Stopped before the late read is known, and after it.
-  @Test(.needs(.slow), arguments: [50, 153])
+  /// Stopped after the late read is known, and before it.
+  @Test(arguments: Scale.first(small: 1, ci: 2, of: [153, 50]))
   func aCheckpointKeepsWhatWasLearned(depth: Int) throws {
     let workspace = try Workspace()
     let folder = workspace.folder.appending(path: "saved").path
@@ -118,7 +121,10 @@ import Testing
     var actions: Actions<State> {
       Role(\.worker) {
         if beginsWithTest { If({ me in me.id == 1 }) { Return() } }
-        Line("set") { s, me in (me.value, s.steps) = (true, 1) }
+        Line("set") { s, me in
+          me.value = true
+          s.steps = 1
+        }
         Line("show") { s, me in s.seen = me.value }
       }
       Action("Wipe") { s in s = State() }

@@ -96,7 +96,8 @@ import Testing
   @Test func boundedIntegersAreIntegers() {
     for left in -2...2 {
       for right in [-900, -3, -1, 1, 2, 7, 1000] {
-        let (small, wide) = (Signed(left), Wide(right))
+        let small = Signed(left)
+        let wide = Wide(right)
         #expect(small + right == left + right && left + wide == left + right && small + wide == left + right)
         #expect(small - right == left - right && left - wide == left - right && small - wide == left - right)
         #expect(small * right == left * right && left * wide == left * right && small * wide == left * right)

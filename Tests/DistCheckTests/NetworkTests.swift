@@ -51,10 +51,12 @@ import TestSupport
   @Test(arguments: transports.indices) func likeArrays(index: Int) {
     let transport = Self.transports[index]
     var generator = SplitMix64(seed: index)
-    var (network, reference) = (Net(transport), Reference(transport: transport))
+    var network = Net(transport)
+    var reference = Reference(transport: transport)
     var seen: [[String]: [UInt8]] = [:]
     for _ in 0..<2000 {
-      let (from, to) = (Int.random(in: 0...2, using: &generator), Int.random(in: 0...2, using: &generator))
+      let from = Int.random(in: 0...2, using: &generator)
+      let to = Int.random(in: 0...2, using: &generator)
       let body = Bool.random(using: &generator) ? Body.stop : .ping(UInt8.random(in: 0...1, using: &generator))
       let message = Message(from: Three(from), to: Three(to), body)
       switch Int.random(in: 0...9, using: &generator) {

@@ -12,7 +12,8 @@ import TestSupport
 
   @Test(arguments: 0..<20) func logsAreLikeArrays(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
-    var (log, array) = (Log<5, Entry>(), [Entry]())
+    var log = Log<5, Entry>()
+    var array = [Entry]()
     var seen: [[Entry]: [UInt8]] = [:]
     for _ in 0..<300 {
       let entry = Entry(
@@ -66,7 +67,8 @@ import TestSupport
 
   @Test(arguments: 0..<20) func queuesAreLikeArrays(seed: Int) {
     var generator = SplitMix64(seed: seed)
-    var (queue, array) = (Queue<4, Entry>(), [Entry]())
+    var queue = Queue<4, Entry>()
+    var array = [Entry]()
     var seen: [[Entry]: [UInt8]] = [:]
     for _ in 0..<300 {
       let entry = Entry(term: UInt16.random(in: 0...2, using: &generator), color: 7)

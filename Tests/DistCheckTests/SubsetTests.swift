@@ -7,12 +7,14 @@ import TestSupport
   private func expectLikeSets<Element: Finite & Hashable>(_ type: Element.Type, seed: Int) {
     var generator = SplitMix64(seed: seed)
     let all = (0..<Element.count).map { Element(ordinal: $0) }
-    var (subsets, sets) = ([Subset<Element>()], [Set<Element>()])
+    var subsets = [Subset<Element>()]
+    var sets = [Set<Element>()]
     for _ in 0..<500 {
       let k = Int.random(in: 0..<subsets.count, using: &generator)
       let other = Int.random(in: 0..<subsets.count, using: &generator)
       let element = all.randomElement(using: &generator)!
-      var (subset, set) = (subsets[k], sets[k])
+      var subset = subsets[k]
+      var set = sets[k]
       switch Int.random(in: 0..<9, using: &generator) {
       case 0, 1, 2:
         subset.insert(element)
@@ -20,11 +22,20 @@ import TestSupport
       case 3:
         subset.remove(element)
         set.remove(element)
-      case 4: (subset, set) = (subset.union(subsets[other]), set.union(sets[other]))
-      case 5: (subset, set) = (subset.intersection(subsets[other]), set.intersection(sets[other]))
-      case 6: (subset, set) = (subset.subtracting(subsets[other]), set.subtracting(sets[other]))
-      case 7: (subset, set) = (subset.complement, Set(all).subtracting(set))
-      default: (subset, set) = (Subset { set.contains($0) }, set)
+      case 4:
+        subset = subset.union(subsets[other])
+        set = set.union(sets[other])
+      case 5:
+        subset = subset.intersection(subsets[other])
+        set = set.intersection(sets[other])
+      case 6:
+        subset = subset.subtracting(subsets[other])
+        set = set.subtracting(sets[other])
+      case 7:
+        subset = subset.complement
+        set = Set(all).subtracting(set)
+      default:
+        subset = Subset { set.contains($0) }
       }
       #expect(Array(subset) == all.filter(set.contains), "seed \(seed)")
       #expect(subset.count == set.count && subset.isEmpty == set.isEmpty, "seed \(seed)")

@@ -29,7 +29,7 @@ import TestSupport
             return slowly(turned, layout) == canonical
           }
       }
-      for _ in Scale.first(10, of: 0..<200) {
+      for _ in Scale.first(small: 2, ci: 10, of: 0..<200) {
         var dirty = canonical
         let isAll = random.next() % 8 == 0
         for byte in free where isAll || random.next() % 2 == 0 {
@@ -72,7 +72,8 @@ import TestSupport
   ) {
     for left in values {
       for right in values {
-        let (first, second) = (slowly(bytes(of: left), layout), slowly(bytes(of: right), layout))
+        let first = slowly(bytes(of: left), layout)
+        let second = slowly(bytes(of: right), layout)
         let order = first.withUnsafeBytes { first in
           second.withUnsafeBytes { unusedBytes.compare(first.baseAddress!, $0.baseAddress!) }
         }
@@ -139,7 +140,7 @@ import TestSupport
     try expectCleared([Message?.none] + messages.map { $0 })
   }
 
-  @Test(.needs(.slow)) func enumsWithPayloads() throws {
+  @Test func enumsWithPayloads() throws {
     try expectCleared(twos)
     try expectCleared(messages)
     try expectCleared([

@@ -23,18 +23,26 @@ private struct State: BitwiseCopyable, Equatable {
   }
 }
 
+/// The small form leaves the last node idle, and has room for only one element in the bag and in the network.
+private let activeNodes = Scale.size(small: 2, ci: 3)
+private let room = Scale.size(small: 1, ci: 2)
+
 /// Guard and effect of one instance, which know nothing of each other's action.
 private typealias Instance = (guard: (State) -> Bool, effect: (inout State) -> Void)
 
 private func up(_ node: Place, _ twice: Bool) -> Instance {
-  ({ $0.level[node].value + (twice ? 2 : 1) <= 2 }, { $0.level[node] += twice ? 2 : 1 })
+  let rise: Int = twice ? 2 : 1
+  let isActive: Bool = node.index < activeNodes
+  return ({ isActive && $0.level[node].value + rise <= 2 }, { $0.level[node] += twice ? 2 : 1 })
 }
 /// Leads to where `up` does, for one node.
 private func jump() -> Instance { ({ $0.level[Place(0)] == 0 }, { $0.level[Place(0)] = 2 }) }
-private func put(_ node: Place) -> Instance { ({ !$0.bag.isFull && $0.level[node] == 1 }, { $0.bag.insert(node) }) }
+private func put(_ node: Place) -> Instance {
+  ({ $0.bag.count < room && $0.level[node] == 1 }, { $0.bag.insert(node) })
+}
 private func drop(_ node: Place) -> Instance { ({ $0.bag.contains(node) }, { $0.bag.remove(node) }) }
 private func send(_ node: Place) -> Instance {
-  ({ !$0.network.isFull && $0.level[node] == 2 }, { $0.network.send(Message(to: node, level: 0)) })
+  ({ $0.network.count < room && $0.level[node] == 2 }, { $0.network.send(Message(to: node, level: 0)) })
 }
 private func receive(_ message: Message, stays: Bool) -> Instance {
   (
@@ -46,7 +54,10 @@ private func receive(_ message: Message, stays: Bool) -> Instance {
   )
 }
 /// Changes nothing where the level is zero already.
-private func reset(_ node: Place) -> Instance { ({ $0.level[node] != 1 }, { $0.level[node] = 0 }) }
+private func reset(_ node: Place) -> Instance {
+  let isActive: Bool = node.index < activeNodes
+  return ({ isActive && $0.level[node] != 1 }, { $0.level[node] = 0 })
+}
 
 @Suite(.timed) struct ActionPredicateTests {
   private func specification(@PropertiesBuilder<State> _ properties: () -> Properties<State>) -> Sketch<State> {
@@ -98,7 +109,8 @@ private func reset(_ node: Place) -> Instance { ({ $0.level[node] != 1 }, { $0.l
 
   private func takenByHand(_ instances: [Instance]) -> Formula<State> {
     step { before, after in
-      let (before, after) = (copy before, copy after)
+      let before = copy before
+      let after = copy after
       return before != after
         && instances.contains { instance in
           guard instance.guard(before) else { return false }
@@ -119,7 +131,7 @@ private func reset(_ node: Place) -> Instance { ({ $0.level[node] != 1 }, { $0.l
   private static let nodes = (0..<3).map { Place($0) }
 
   /// Every state and every step is on some behaviour, so what is always the same is so everywhere.
-  @Test(.needs(.slow), arguments: Scale.first(1, of: [2, 1])) func areWhatGuardsAndEffectsSay(threads: Int) throws {
+  @Test(arguments: Scale.first(1, of: [2, 1])) func areWhatGuardsAndEffectsSay(threads: Int) throws {
     let all = Self.nodes.flatMap { [up($0, false), up($0, true)] }
     let specification = specification {
       Temporal("up", same(enabled("Up"), enabledByHand(all)))
@@ -146,11 +158,11 @@ private func reset(_ node: Place) -> Instance { ({ $0.level[node] != 1 }, { $0.l
     }
     let result = Checker(try specification.lowered(), options: SearchOptions(threads: threads)).check()
     #expect(result.holds, "\(result)")
-    #expect(result.distinctStates > 500)
+    #expect(result.distinctStates > Scale.size(small: 50, ci: 500))
   }
 
   /// None of them is true or false throughout.
-  @Test(.needs(.slow)) func differ() throws {
+  @Test func differ() throws {
     let names = ["Up", "Jump", "Put", "Drop", "Send", "Receive", "Reset"]
     let result = try check(
       specification {

@@ -85,7 +85,8 @@ let searches: [(label: String, options: SearchOptions)] =
 /// Blocks of so many states, and so many successors.
 private func smallBlocks(_ sources: Int, _ successors: Int) -> (label: String, options: SearchOptions) {
   var options = SearchOptions(threads: 1 + sources % 2, storage: successors == 1 ? .compact : .full)
-  (options.searchThresholds.sources, options.searchThresholds.successors) = (sources, successors)
+  options.searchThresholds.sources = sources
+  options.searchThresholds.successors = successors
   return ("blocks of \(sources) states and \(successors) successors", options)
 }
 
@@ -106,7 +107,8 @@ func expectExecution(
   }
   for step in trace.steps.dropFirst() {
     let action = Int(step.action!)!
-    var (ordinal, weight) = (0, 1)
+    var ordinal = 0
+    var weight = 1
     for (argument, radix) in zip(step.arguments, radices[action]) {
       guard let digit = number(argument) else { break }
       ordinal += digit * weight

@@ -76,7 +76,8 @@ import TestSupport
     typealias State = Pair<C.Map<Bool>, Pair<C?, C.Map<C?>>>
     let layout = try Layout.of(State.self)
     var generator = SplitMix64(seed: 7)
-    var (same, different) = (0, 0)
+    var same = 0
+    var different = 0
     for named in [0b0000, 0b0001, 0b1000, 0b0110, 0b1111] as [UInt64] {
       let merging = StateMerging(layout, [(C.kind, named)])
       #expect((merging == nil) == (named == 0b1111))
@@ -183,26 +184,43 @@ import TestSupport
   // MARK: Counts that are known
 
   /// Binary relations up to isomorphism (OEIS A000595).
-  @Test(.needs(.slow)) func relationsOnFour() throws {
-    let forms = try CanonicalForms<C.Map<C.Set>>(kinds: [C.kind])
+  @Test func relationsUpToIsomorphism() throws {
+    try expectRelations(A.self, count: 104)
+    if !Scale.isSmall { try expectRelations(C.self, count: 3_044) }
+  }
+
+  private func expectRelations<let size: Int>(_: ID<KindA, size>.Type, count: Int) throws {
+    typealias V = ID<KindA, size>
+    let forms = try CanonicalForms<V.Map<V.Set>>(kinds: [V.kind])
     defer { forms.deallocate() }
+
+    let pairs: Int = size * size
     var seen: Set<[UInt64]> = []
-    for bits in 0..<(1 << 16) {
-      seen.insert(forms.canonical(C.Map { i in C.Set { j in bits >> (4 * i.index + j.index) & 1 == 1 } }))
+    for bits in 0..<(1 << pairs) {
+      var relation = V.Map<V.Set>(V.Set())
+      for pair in 0..<pairs where bits >> pair & 1 == 1 { relation[V(pair / size)].insert(V(pair % size)) }
+      seen.insert(forms.canonical(relation))
     }
-    #expect(seen.count == 3_044)
+    #expect(seen.count == count)
   }
 
   /// Graphs up to isomorphism (OEIS A000088): among them those whose vertices no refinement tells apart.
-  @Test(.needs(.slow)) func graphsOnSix() throws {
-    typealias V = ID<KindA, 6>
+  @Test func graphsUpToIsomorphism() throws {
+    try expectGraphs(ID<KindA, 5>.self, count: 34)
+    if !Scale.isSmall { try expectGraphs(ID<KindA, 6>.self, count: 156) }
+  }
+
+  private func expectGraphs<let size: Int>(_: ID<KindA, size>.Type, count: Int) throws {
+    typealias V = ID<KindA, size>
     let forms = try CanonicalForms<V.Map<V.Set>>(kinds: [V.kind])
     defer { forms.deallocate() }
+
+    let pairs: Int = size * (size - 1) / 2
     var seen: Set<[UInt64]> = []
-    for bits in 0..<(1 << 15) {
+    for bits in 0..<(1 << pairs) {
       var graph = V.Map<V.Set>(V.Set())
       var bit = 0
-      for i in 0..<6 {
+      for i in 0..<size {
         for j in 0..<i {
           if bits >> bit & 1 == 1 {
             graph[V(i)].insert(V(j))
@@ -213,7 +231,7 @@ import TestSupport
       }
       seen.insert(forms.canonical(graph))
     }
-    #expect(seen.count == 156)
+    #expect(seen.count == count)
   }
 
   /// Unions of cycles: the same for every vertex, as far as refinement can tell, though some are in shorter cycles. So which
@@ -239,7 +257,8 @@ import TestSupport
         var first = 0
         for length in lengths {
           for place in 0..<length {
-            let (one, other) = (V(labels[first + place]), V(labels[first + (place + 1) % length]))
+            let one = V(labels[first + place])
+            let other = V(labels[first + (place + 1) % length])
             graph[one].insert(other)
             graph[other].insert(one)
           }

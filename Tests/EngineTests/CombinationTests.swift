@@ -63,24 +63,35 @@ struct CombinationTests {
   }
 
   /// States that do not fit in memory: tables of thousands of states in room for hundreds.
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<6)) func statesOnDisk(seed: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<6)) func statesOnDisk(seed: Int) throws {
+    let stateCount = Scale.size(small: 6_000, ci: 30_000)
+    let fieldCount = Scale.size(small: 2, ci: 4)
+    let tableSlots = Scale.size(small: 4_096, ci: 15_000)
+
     var generator = SplitMix64(seed: seed)
     // Trees of random states share no nodes, and nodes stay in memory. (Trees on disk: the command's tests.)
     var encoding: RandomEncoding
     repeat {
-      encoding = RandomEncoding(count: 30_000, fieldCount: 4, using: &generator)
+      encoding = RandomEncoding(count: stateCount, fieldCount: fieldCount, using: &generator)
     } while Packing(encoding.layout).bits > 56
-    let table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 2], using: &generator)
+    var table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 2], using: &generator)
+    if Scale.isSmall {
+      // A violation would end the search before it has filled the table.
+      table.broken = []
+      table.brokenSteps = []
+      table.mayStop = table.mayStop.map { _ in true }
+    }
+
     let system = TransitionSystem(table, encoding)
     let workspace = try Workspace()
     defer { withExtendedLifetime(workspace) {} }
     let folder = workspace.folder.path
     let inMemory = Checker(system, options: SearchOptions(threads: 1)).check()
-    for threads in [1, 2, 3] {
+    for threads in 1...Scale.size(small: 1, ci: 3) {
       var options = SearchOptions(threads: threads, spillFolder: folder)
-      options.thresholds.mostTableSlots = 15_000  // also where slots are half words
+      options.thresholds.mostTableSlots = tableSlots  // also where slots are half words
       var result = Checker(system, bounds: Bounds(memory: 160_000), options: options).check()
-      if inMemory.distinctStates > 15_000 { #expect(result.spilledBytes > 0, "seed \(seed)") }
+      if inMemory.distinctStates > tableSlots { #expect(result.spilledBytes > 0, "seed \(seed)") }
       // What is found once more after it went to disk counts twice there.
       for k in result.actions.indices { result.actions[k].coverage.newStates = inMemory.actions[k].coverage.newStates }
       expectSame(result, inMemory, "seed \(seed), \(threads) threads, on disk")

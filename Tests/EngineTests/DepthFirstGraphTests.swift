@@ -53,45 +53,61 @@ import Testing
     }
   }
 
-  /// More successors than fit into the expander's block, and into a chunk of the arena.
-  @Test(.needs(.nightly), arguments: strategies) func star(strategy: SearchOptions.Strategy) throws {
-    typealias Leaf = Bounded<0, 49_999>
+  /// More successors than fit into the expander's block. At the nightly scale, they also overflow a chunk of the arena.
+  @Test(arguments: strategies) func star(strategy: SearchOptions.Strategy) throws {
+    if Scale.isNightly {
+      try expectStar(Bounded<0, 49_999>.self, strategy)
+    } else {
+      try expectStar(Bounded<0, 699>.self, strategy)
+    }
+  }
+
+  private func expectStar<let last: Int>(_: Bounded<0, last>.Type, _ strategy: SearchOptions.Strategy) throws {
+    typealias Leaf = Bounded<0, last>
     let star = Sketch(Leaf(0)) {
       Action("Go", for: Leaf.self) { s, _ in
-        s == 0
+        s.value == 0
       } then: { s, to in
         s = to
       }
     } properties: {
-      Sometimes("last") { s in s == 49_999 }
+      Sometimes("last") { s in s.value == last }
     }
+
     let result = try check(star, strategy, witnesses: ["last"])
+    let states: Int = last + 1
+    let titles: [String] = ["Initial state", "Go(\(states - 1))"]
     #expect(result.holds)
-    #expect(result.distinctStates == 50_000)
+    #expect(result.distinctStates == states)
     #expect(result.depth == 2)
-    #expect(result.properties[0].trace?.steps.map(\.title) == ["Initial state", "Go(49999)"])
+    #expect(result.properties[0].trace?.steps.map(\.title) == titles)
   }
 
-  /// The first successor first; large enough for the table to grow many times.
-  @Test(.needs(.deep)) func hypercube() throws {
+  /// The first successor first. At the nightly scale, the cube is large enough for the table to grow many times.
+  @Test func hypercube() throws {
     typealias Corner = ID<Item, 15>.Set
+    let dimensions = Scale.size(7, nightly: 15)
     let cube = Sketch(Corner()) {
-      Action("Flip", for: ID<Item, 15>.self) { _, _ in
-        true
+      Action("Flip", for: ID<Item, 15>.self) { _, k in
+        k.index < dimensions
       } then: { s, k in
         if s.contains(k) { s.remove(k) } else { s.insert(k) }
       }
     } properties: {
-      Always("not all") { s in s.count < 15 }
+      Always("not all") { s in s.count < dimensions }
     }
-    let bounded = try check(cube, .depthFirst, Bounds(maxDepth: 8))
-    // The corners with at most seven elements, of which those with seven are at the bound.
+
+    // The bound admits the corners with fewer than half of the elements. The largest of these stay unexplored, and
+    // there are 7 choose 3 of them, or 15 choose 7.
+    let bounded = try check(cube, .depthFirst, Bounds(maxDepth: (dimensions + 1) / 2))
+    let halfOfTheCorners: Int = 1 << (dimensions - 1)
     #expect(bounded.verdict == .inconclusive && bounded.stopReason == .maxDepth)
-    #expect(bounded.distinctStates == 1 << 14)
-    #expect(bounded.unexploredStates == 6435)
+    #expect(bounded.distinctStates == halfOfTheCorners)
+    #expect(bounded.unexploredStates == Scale.size(35, nightly: 6435))
+
     let found = try check(cube, .iterativeDeepening)
     #expect(found.verdict == .violated)
-    #expect(found.counterexample?.steps.count == 16)
+    #expect(found.counterexample?.steps.count == dimensions + 1)
   }
 
   /// What a long path reached first is explored again from the short one.

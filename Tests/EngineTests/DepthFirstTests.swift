@@ -25,7 +25,10 @@ import TestSupport
       }
       let table = TableSystem.random(
         stateCount: encoding.words.count, instanceCounts: instanceCounts, using: &generator)
-      (self.seed, self.encoding, self.instanceCounts, self.table) = (seed, encoding, instanceCounts, table)
+      self.seed = seed
+      self.encoding = encoding
+      self.instanceCounts = instanceCounts
+      self.table = table
       system = TransitionSystem(table, encoding)
     }
 

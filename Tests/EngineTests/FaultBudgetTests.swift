@@ -43,7 +43,8 @@ import Testing
     func limited(_ limits: [Int], total: Int) -> TableSystem {
       let isCounted = limits.map { $0 > 0 && $0 < .max }
       let sizes = [isCounted[0] ? limits[0] + 1 : 1, isCounted[1] ? limits[1] + 1 : 1, total < .max ? total + 1 : 1]
-      let (count, copies) = (table.stateCount, sizes.reduce(1, *))
+      let count = table.stateCount
+      let copies = sizes.reduce(1, *)
       func taking(_ kind: Int, _ copy: Int) -> Int? {
         var counts = [copy % sizes[0], copy / sizes[0] % sizes[1], copy / sizes[0] / sizes[1]]
         if limits[kind] == 0 || total < .max && counts[2] == total || isCounted[kind] && counts[kind] == limits[kind] {
@@ -129,7 +130,8 @@ import Testing
 
   /// The smallest numbers of faults that break something, against all that there are.
   @Test func fewestFaults() {
-    var (broken, unbroken) = (0, 0)
+    var broken = 0
+    var unbroken = 0
     for seed in Scale.first(20, of: 0..<300) {
       let random = Case(seed: 5_000 + seed)
       guard !random.system.faultKinds.isEmpty else { continue }

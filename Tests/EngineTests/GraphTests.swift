@@ -50,15 +50,23 @@ import TestSupport
 
   /// The successors of a single state fill the block several times.
   @Test func star() throws {
-    typealias Leaf = Bounded<0, 4999>
+    if Scale.isSmall {
+      try expectStar(Bounded<0, 1199>.self)
+    } else {
+      try expectStar(Bounded<0, 4999>.self)
+    }
+  }
+
+  private func expectStar<let last: Int>(_: Bounded<0, last>.Type) throws {
+    typealias Leaf = Bounded<0, last>
     let star = Sketch(Leaf(0)) {
       Action("Go", for: Leaf.self) { s, _ in
-        s == 0
+        s.value == 0
       } then: { s, to in
         s = to
       }
     }
-    try expect(star, distinct: 5000, generated: 1 + 5000, depth: 2)
+    try expect(star, distinct: last + 1, generated: last + 2, depth: 2)
   }
 
   @Test func binaryTree() throws {
@@ -93,41 +101,48 @@ import TestSupport
     #expect(actions.map(\.coverage.newStates) == [29 * 20, 30 * 19])
   }
 
-  /// Large enough for the table of states to grow many times.
-  @Test(.needs(.slow)) func hypercube() throws {
+  /// In CI, the cube is large enough for the table of states to grow many times.
+  @Test func hypercube() throws {
     typealias Corner = ID<Item, 17>.Set
+    let dimensions = Scale.size(small: 10, ci: 17)
+    let corners: Int = 1 << dimensions
+    let edges: Int = dimensions * corners / 2
+
     let lattice = Sketch(Corner()) {
       Action("Insert", for: ID<Item, 17>.self) { s, k in
-        !s.contains(k)
+        k.index < dimensions && !s.contains(k)
       } then: { s, k in
         s.insert(k)
       }
     }
-    try expect(lattice, distinct: 1 << 17, generated: 1 + 17 << 16, depth: 18)
+    try expect(lattice, distinct: corners, generated: 1 + edges, depth: dimensions + 1)
+
     let cube = Sketch(Corner()) {
-      Action("Flip", for: ID<Item, 17>.self) { _, _ in
-        true
+      Action("Flip", for: ID<Item, 17>.self) { _, k in
+        k.index < dimensions
       } then: { s, k in
         if s.contains(k) { s.remove(k) } else { s.insert(k) }
       }
     }
-    try expect(cube, distinct: 1 << 17, generated: 1 + 17 << 17, depth: 18)
+    try expect(cube, distinct: corners, generated: 1 + 2 * edges, depth: dimensions + 1)
   }
 
   /// Enough states with the same first word for some to agree in the few bits of the hash that the table holds, too.
   @Test(arguments: [SearchOptions.Storage.full, .compact])
   func statesThatDifferInTheirSecondWord(storage: SearchOptions.Storage) throws {
     struct Pair: BitwiseCopyable { var first: UInt64 = 0, second: UInt64 = 0 }
+    // 1 + 8 + … + 8^3, or up to 8^5.
+    let parents = Scale.size(small: 585, ci: 37_449)
     let tree = Sketch(Pair()) {
       Action("Child", for: Bounded<1, 8>.self) { s, _ in
-        s.second < 37_449  // 1 + 8 + … + 8^5
+        s.second < UInt64(parents)
       } then: { s, k in
         s.second = 8 * s.second + UInt64(k.value)
       }
     }
     let result = Checker(try tree.lowered(), options: SearchOptions(threads: 2, storage: storage)).check()
     #expect(result.holds)
-    #expect(result.distinctStates == 8 * 37_449 + 1)
+    #expect(result.distinctStates == 8 * parents + 1)
   }
 
   @Test func permutations() throws {
@@ -183,7 +198,8 @@ import TestSupport
       let encoding = RandomEncoding(count: 200, fieldCount: 4, using: &generator)
       let table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 2, 4], using: &generator)
       let system = TransitionSystem(table, encoding)
-      let (first, second) = (Checker(system).check(), Checker(system).check())
+      let first = Checker(system).check()
+      let second = Checker(system).check()
       #expect(first.verdict == second.verdict, "seed \(seed)")
       #expect(first.distinctStates == second.distinctStates, "seed \(seed)")
       #expect(first.generatedStates == second.generatedStates, "seed \(seed)")

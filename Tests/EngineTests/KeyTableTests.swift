@@ -21,10 +21,14 @@ import Testing
     let keys = labels.keys + others + [0, .max]
     return stride(from: 0, to: keys.count, by: block.capacity).allSatisfy { first in
       let some = Array(keys[first...].prefix(block.capacity))
-      for (k, key) in some.enumerated() { (block.keys[k], block.unknown[some.count - 1 - k]) = (key, k) }
+      for (k, key) in some.enumerated() {
+        block.keys[k] = key
+        block.unknown[some.count - 1 - k] = k
+      }
       table.findUnknown(block, count: some.count)
       return some.reversed().enumerated().allSatisfy { index, key in
-        let (label, found) = (labels[key] ?? 0, table.find(key))
+        let label = labels[key] ?? 0
+        let found = table.find(key)
         guard found.label == label, block.foundLabels[index] == label else { return false }
         return label == 0 || table[found.slot] == label << 56 | key
       }
@@ -32,17 +36,21 @@ import Testing
   }
 
   /// From one line on, through every size, and from whole words to half words.
-  @Test(.needs(.slow), arguments: [1, 2, 8]) func growing(attempts: Int) throws {
-    var (halvings, listed) = (0, 0)
+  @Test(arguments: [1, 2, 8]) func growing(attempts: Int) throws {
+    var halvings = 0
+    var listed = 0
     // At scale 1, every fifth length.
     let lengths = (1...56).sorted { (($0 + 4) % 5, $0) < (($1 + 4) % 5, $1) }
-    for bits in Scale.first(12, of: lengths) {
+    let chosen: [Int] = Scale.isSmall ? [11, 26, 56] : Scale.first(12, of: lengths)
+    let insertions = UInt64(Scale.size(small: 600, ci: 4000))
+
+    for bits in chosen {
       var generator = SplitMix64(seed: bits)
       let mask: UInt64 = 1 << bits - 1
       var table = try table(KeyTable.Size(keyBits: bits, slots: 16), attempts: attempts)
       defer { table.release() }
       var labels: [UInt64: UInt64] = [:]
-      for count in 0..<4000 as Range<UInt64> {
+      for count in 0..<insertions {
         let key = [count / 2, ~count, count.byteSwapped >> (64 - bits), generator.next()][Int(count % 4)] & mask
         let label = UInt64.random(in: 1...255, using: &generator)
         if table.insert(key, label: label) != labels[key] ?? 0 { Issue.record("\(bits) bits, key \(key)") }
@@ -53,7 +61,8 @@ import Testing
         let larger = try self.table(table.size.holding(labels.count + 1), attempts: attempts)
         if larger.size.isHalved && !table.size.isHalved { halvings += 1 }
         listed += table.count - table.size.slots
-        let (all, stripe) = (0..<table.count, Int.random(in: 1...1500, using: &generator))
+        let all = 0..<table.count
+        let stripe = Int.random(in: 1...1500, using: &generator)
         for first in stride(from: 0, to: all.count, by: stripe) {
           larger.enter(all[first...].prefix(stripe), of: table)
           table.clear(all[first...].prefix(stripe))
@@ -66,7 +75,11 @@ import Testing
       table.clear(0..<table.count)
       #expect(holds(table, [:], trying: Array(labels.keys)) && table.count == table.size.slots, "\(bits) bits")
     }
-    #expect(halvings > Scale.share(of: 4) && (listed > Scale.share(of: 100) || attempts == 8))
+
+    if !Scale.isSmall {
+      #expect(halvings > Scale.share(of: 4))
+      #expect(listed > Scale.share(of: 100) || attempts == 8)
+    }
   }
 
   /// Hashes on both sides of the borders between lines, with the longest remainders, and more of them than their lines hold.

@@ -20,7 +20,9 @@ import TestSupport
     }
     table.initial = table.initial.map { $0 % states }
     if generator.chance(0.3) { letStepsLeadOn(&table, states: states, using: &generator) }
-    (table.broken, table.brokenSteps, table.goals) = ([], [], [])
+    table.broken = []
+    table.brokenSteps = []
+    table.goals = []
     table.mayStop = table.mayStop.map { _ in true }
     table.fairness = radices.map { .random(parameters: $0.count, using: &generator) }
     // At most eleven conditions or so.
@@ -104,8 +106,10 @@ import TestSupport
     var seen: Set<[Int]> = []
     while let node = pending.popLast() {
       guard seen.insert(node).inserted else { continue }
-      let (state, edges) = (node[0], graph.edges[node[0]])
-      let (letter, targets) = (graph.letter(state, state) & atoms, edges.compactMap(\.target))
+      let state = node[0]
+      let edges = graph.edges[node[0]]
+      let letter = graph.letter(state, state) & atoms
+      let targets = edges.compactMap(\.target)
       if node[1] < 0 {
         pending += automaton.entries.filter { $0.admits(letter) }.map { [state, $0.state] }
         continue
@@ -118,13 +122,16 @@ import TestSupport
     return false
   }
 
-  private func compare<State: Numbered>(_ type: State.Type, seeds: Range<Int>, hasOneWayBits: Bool = false) throws {
+  /// - Parameter smallCount: How many of the seeds a plain `swift test` tries.
+  private func compare<State: Numbered>(
+    _ type: State.Type, seeds: Range<Int>, smallCount: Int = 5, hasOneWayBits: Bool = false
+  ) throws {
     let layout = try Layout.of(State.self)
     let values = (0..<State.count).map { number in
       withUnsafeBytes(of: State(number: number)) { layout.value(at: $0.baseAddress!) }
     }
     var found = (violated: 0, stops: 0, holds: 0, empty: 0)
-    for seed in Scale.first(hasOneWayBits ? 12 : 50, of: seeds) {
+    for seed in Scale.first(small: smallCount, ci: hasOneWayBits ? 12 : 50, of: seeds) {
       var generator = SplitMix64(seed: seed)
       var table = table(type, states: Int.random(in: 1...9, using: &generator), using: &generator)
       if hasOneWayBits { try makeBitsOneWay(type, &table, using: &generator) }
@@ -183,7 +190,10 @@ import TestSupport
         #expect(replay.trace.steps.count == trace.steps.count && replay.trace.loop == loop, label)
       }
     }
-    #expect(min(found.violated, found.stops, found.holds) > Scale.share(of: 20), "\(found)")
+
+    let outcomes = [found.violated, found.stops, found.holds]
+    #expect(outcomes != [0, 0, 0])
+    if !Scale.isSmall { #expect(outcomes.allSatisfy { $0 > Scale.share(of: 20) }, "\(found)") }
     if Scale.isNightly { #expect(found.empty > 0, "\(found)") }
   }
 
@@ -262,18 +272,18 @@ import TestSupport
   }
 
   // The ranges begin shortly before seeds that notice faults of Tests/Scripts/Mutation/seed-engine-faults.
-  @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 25..<625) }
-  @Test(.needs(.slow)) func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
-  @Test(.needs(.slow)) func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
-  @Test(.needs(.slow)) func systemsWithOneWayBits() throws {
+  @Test func systemsOfOneWord() throws { try compare(Narrow.self, seeds: 25..<625, smallCount: 20) }
+  @Test func systemsOfManyWords() throws { try compare(ManyWords.self, seeds: 600..<900) }
+  @Test func systemsWithPayloads() throws { try compare(Rich.self, seeds: 900..<1200) }
+  @Test func systemsWithOneWayBits() throws {
     try compare(Narrow.self, seeds: 1230..<1830, hasOneWayBits: true)
     try compare(ManyWords.self, seeds: 1800..<2250, hasOneWayBits: true)
   }
 
   /// Symmetry, where steps of several actions lead to different states of one orbit.
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<4)) func ruledRegisters(batch: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<4)) func ruledRegisters(batch: Int) throws {
     var found = (violated: 0, holds: 0)
-    for seed in Scale.first(64, of: batch * 100..<batch * 100 + 100) {
+    for seed in Scale.first(small: 6, ci: 64, of: batch * 100..<batch * 100 + 100) {
       var generator = SplitMix64(seed: seed)
       let formula = LTL.plain(nodes: Int.random(in: 2...5, using: &generator), atoms: 5, using: &generator)
       let specification = RuledRegisters(
@@ -300,13 +310,15 @@ import TestSupport
           Checker(system, options: search.options).check(), orbits, "seed \(seed), symmetry, \(search.label)")
       }
     }
-    #expect(found.violated > Scale.size(1, nightly: 4) && found.holds > Scale.size(1, nightly: 4), "\(found)")
+
+    #expect(found.violated + found.holds > 0)
+    if !Scale.isSmall { #expect(min(found.violated, found.holds) > Scale.size(1, nightly: 4), "\(found)") }
   }
 
   /// Symmetry, many messages that are each fair, and all that can be combined.
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<4)) func ruledNodes(batch: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<4)) func ruledNodes(batch: Int) throws {
     var found = (violated: 0, holds: 0)
-    for seed in Scale.first(12, of: batch * 40..<batch * 40 + 40) {
+    for seed in Scale.first(small: 2, ci: 12, of: batch * 40..<batch * 40 + 40) {
       var generator = SplitMix64(seed: seed)
       var specification = RuledNodes(rules: .random(using: &generator))
       let isOfInstances = generator.chance(0.4)
@@ -338,7 +350,7 @@ import TestSupport
         if !isViolated { try expectNeeds(plain.properties[0], LivenessGraph(system), property.formula, label) }
       }
     }
-    #expect(found.violated > Scale.share(of: 5) && found.holds > Scale.share(of: 5), "\(found)")
+    if !Scale.isSmall { #expect(min(found.violated, found.holds) > Scale.share(of: 5), "\(found)") }
   }
 }
 

@@ -87,7 +87,8 @@ struct LivenessReference {
     var depth = 0
     for state in level { enter(state, 0) }
     while !level.isEmpty || !nodes.isEmpty {
-      var (nextLevel, nextNodes) = ([Int](), [Node]())
+      var nextLevel = [Int]()
+      var nextNodes = [Node]()
       for state in level {
         for target in graph.edges[state].compactMap(\.target) where stateDepths[target] == nil {
           stateDepths[target] = depth + 1
@@ -100,7 +101,8 @@ struct LivenessReference {
           nextNodes.append(target)
         }
       }
-      (level, nodes) = (nextLevel, nextNodes)
+      level = nextLevel
+      nodes = nextNodes
       depth += 1
       if automaton.entersAnywhere { for state in level { enter(state, depth) } }
     }
@@ -118,7 +120,8 @@ struct LivenessReference {
 
   private func shortestLoop(_ start: Node, most: Int) -> Int? {
     let full = (UInt64(1) << UInt64(automaton.markCount)) - 1
-    let (weak, strong) = (conditions(.weak), conditions(.strong))
+    let weak = conditions(.weak)
+    let strong = conditions(.strong)
     var level = [Visit(node: start)]
     var seen = Set(level)
     var length = 0
@@ -160,7 +163,8 @@ extension LivenessGraph {
         table.isFair(action, state, ordinal)
       else { return nil }
       let fairness = table.fairness[action]
-      var (digits, rest) = ([Int](), ordinal)
+      var digits = [Int]()
+      var rest = ordinal
       for radix in radices[action] {
         digits.append(rest % radix)
         rest /= radix

@@ -52,7 +52,8 @@ import Testing
       var labels = [UInt8](repeating: 9, count: count)
       var unknown = [Int](repeating: 0, count: count + 1)
       var repeats = [ce_repeat](repeating: ce_repeat(), count: count + 1)
-      var (unknownCount, repeatCount) = (0, 0)
+      var unknownCount = 0
+      var repeatCount = 0
       ce_sort_keys(keys, count, recent, &places, &labels, &unknown, &unknownCount, &repeats, &repeatCount)
       let isUnknown = Set(unknown.prefix(unknownCount))
       var firsts: [Int: Int] = [:]
@@ -84,7 +85,8 @@ import Testing
       for word in successors.indices where Int.random(in: 0..<5, using: &generator) == 0 {
         successors[word] ^= generator.next()
       }
-      var (whole, differences) = ([UInt64](repeating: 1, count: count * packing.width + 1), [UInt64]())
+      var whole = [UInt64](repeating: 1, count: count * packing.width + 1)
+      var differences = [UInt64]()
       differences = whole
       packing.pack(successors, into: &whole, count: count)
       packing.pack(successors, into: &differences, count: count, successorsOf: source, packed: packing.pack(source))

@@ -12,9 +12,11 @@ import TestSupport
   static let tight: [SearchOptions.Lossy] = [.hashCompaction(bits: 8), .bitstate(bytes: 16)]
 
   /// Every verdict `violated`, and every trace, is what the tables say, too; whatever is omitted.
-  @Test(.needs(.slow), arguments: roomy + tight, [1, 2]) func randomSystems(lossy: SearchOptions.Lossy, threads: Int) {
-    var (violated, omitted, known) = (0, 0, 0)
-    let seeds = Scale.first(15, of: 0..<300)
+  @Test(arguments: roomy + tight, [1, 2]) func randomSystems(lossy: SearchOptions.Lossy, threads: Int) {
+    var violated = 0
+    var omitted = 0
+    var known = 0
+    let seeds = Scale.first(small: 4, ci: 15, of: 0..<300)
     for seed in seeds {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(
@@ -63,90 +65,110 @@ import TestSupport
         omitted += 1
       }
     }
-    #expect(violated > Scale.share(of: 50))
+    if !Scale.isSmall { #expect(violated > Scale.share(of: 50)) }
     if Self.roomy.contains(lossy) { #expect(known == seeds.count) }
     // With 8 bits there is little to compare a state with in a table that is nearly empty.
     if case .bitstate(16) = lossy, Scale.isNightly { #expect(omitted > 5, "\(omitted)") }
   }
 
-  /// All subsets of 17 elements, each of which is reached in many ways.
-  private var hypercube: TransitionSystem {
-    get throws {
-      typealias Corner = ID<Item, 17>.Set
-      let cube = Sketch(Corner()) {
-        Action("Flip", for: ID<Item, 17>.self) { _, _ in
-          true
-        } then: { s, k in
-          if s.contains(k) { s.remove(k) } else { s.insert(k) }
-        }
+  /// All subsets of up to 17 elements, each of which is reached in many ways.
+  private func hypercube(dimensions: Int) throws -> TransitionSystem {
+    typealias Corner = ID<Item, 17>.Set
+    let cube = Sketch(Corner()) {
+      Action("Flip", for: ID<Item, 17>.self) { _, k in
+        k.index < dimensions
+      } then: { s, k in
+        if s.contains(k) { s.remove(k) } else { s.insert(k) }
       }
-      return try cube.lowered()
     }
+    return try cube.lowered()
   }
 
+  /// Stores that omit enough of the hypercube for statistics. A small cube leaves a hash table nearly empty, so below
+  /// the nightly scale there is only a bit array, with four bits for each state.
+  static let crowded: [SearchOptions.Lossy] =
+    Scale.isNightly
+    ? [
+      .hashCompaction(bits: 8), .hashCompaction(bits: 10), .hashCompaction(bits: 12),
+      .bitstate(bytes: 65_536), .bitstate(bytes: 131_072), .bitstate(bytes: 524_288),
+    ] : [.bitstate(bytes: 1_024)]
+
   /// In the hypercube next to nothing lies behind omitted states only, so that what is missing is what was omitted.
-  @Test(
-    .needs(.nightly),
-    arguments: [
-      SearchOptions.Lossy.hashCompaction(bits: 8), .hashCompaction(bits: 10), .hashCompaction(bits: 12),
-      .bitstate(bytes: 1 << 16), .bitstate(bytes: 1 << 17), .bitstate(bytes: 1 << 19),
-    ])
-  func expectationIsMet(lossy: SearchOptions.Lossy) throws {
-    let system = try hypercube
-    var (expected, missing) = (0.0, 0)
-    for seed in 0..<8 {
+  @Test(arguments: crowded) func expectationIsMet(lossy: SearchOptions.Lossy) throws {
+    let dimensions = Scale.size(11, nightly: 17)
+    let corners: Int = 1 << dimensions
+    let system = try hypercube(dimensions: dimensions)
+
+    var expected = 0.0
+    var missing = 0
+    for seed in 0..<Scale.size(2, nightly: 8) {
       for threads in [1, 2] {
         var options = SearchOptions(threads: threads, lossy: lossy)
         options.hashSeed = UInt64(2 * seed + threads)
         let result = Checker(system, options: options).check()
         #expect(result.verdict == .inconclusive && result.stopReason == .lossy)
-        #expect(result.distinctStates <= 1 << 17)
+        #expect(result.distinctStates <= corners)
         #expect(result.actions[0].coverage.newStates == result.distinctStates - 1)
         #expect((0...1).contains(result.loss!.fill) && (0...1).contains(result.loss!.omissionProbability))
         expected += result.loss!.expectedOmissions
-        missing += 1 << 17 - result.distinctStates
+        missing += corners - result.distinctStates
       }
     }
+
     #expect(
       missing > 20 && Double(missing) / expected > 0.6 && Double(missing) / expected < 1.6, "\(missing), \(expected)")
   }
 
-  @Test(.needs(.slow)) func nothingIsMissingWith32Bits() throws {
+  @Test func nothingIsMissingWith32Bits() throws {
+    let dimensions = Scale.size(small: 10, ci: 17)
+    let corners: Int = 1 << dimensions
+    let generated: Int = 1 + dimensions * corners
+
     for threads in [1, 3] {
       let options = SearchOptions(threads: threads, lossy: .hashCompaction(bits: 32))
-      let result = Checker(try hypercube, options: options).check()
+      let result = Checker(try hypercube(dimensions: dimensions), options: options).check()
       #expect(result.loss!.kind == .hashCompaction && result.loss!.bits == 32)
-      #expect(result.distinctStates == 1 << 17 && result.depth == 18 && result.generatedStates == 1 + 17 << 17)
-      #expect(result.loss!.expectedOmissions > 0 && result.loss!.expectedOmissions < 0.01)
+      #expect(result.distinctStates == corners)
+      #expect(result.generatedStates == generated)
+      #expect(result.depth == dimensions + 1)
+      #expect(result.loss!.expectedOmissions < 0.01)
+      // In a nearly empty table, no two states need ever be compared.
+      if !Scale.isSmall { #expect(result.loss!.expectedOmissions > 0) }
     }
   }
 
-  /// The table is added to several times, and the log is long enough to be read from disk.
-  @Test(.needs(.nightly), arguments: [SearchOptions.Lossy.hashCompaction(bits: 31), .bitstate(bytes: 1 << 26)])
+  /// At the nightly scale, the table is added to several times, and the log is long enough to be read from disk.
+  @Test(arguments: [SearchOptions.Lossy.hashCompaction(bits: 31), .bitstate(bytes: 1 << 26)])
   func longWay(lossy: SearchOptions.Lossy) throws {
+    let depth = Scale.size(300, nightly: 3_000)
     let system = try chain(to: 3_000_000) { Always("less") { s in s < 2_900_000 } }.lowered()
-    let result = Checker(system, bounds: Bounds(maxDepth: 3_000), options: SearchOptions(lossy: lossy)).check()
-    #expect(result.verdict == .inconclusive && result.stopReason == .maxDepth && result.distinctStates == 3_000)
+    let result = Checker(system, bounds: Bounds(maxDepth: depth), options: SearchOptions(lossy: lossy)).check()
+    #expect(result.verdict == .inconclusive && result.stopReason == .maxDepth && result.distinctStates == depth)
+
     typealias Corner = ID<Item, 21>.Set
+    let dimensions = Scale.size(10, nightly: 21)
     let lattice = Sketch(Corner()) {
       Action("Insert", for: ID<Item, 21>.self) { s, k in
-        !s.contains(k)
+        k.index < dimensions && !s.contains(k)
       } then: { s, k in
         s.insert(k)
       }
     } properties: {
-      Always("not all") { s in s.count < 21 }
+      Always("not all") { s in s.count < dimensions }
     }
+
     let found = Checker(try lattice.lowered(), options: SearchOptions(threads: 2, lossy: lossy)).check()
+    let omitted: Int = (1 << dimensions) - found.distinctStates
     #expect(found.verdict == .violated && found.stopReason == nil)
-    #expect(found.counterexample?.steps.count == 22)
-    #expect(found.distinctStates <= 1 << 21 && found.distinctStates > (1 << 21) - 1000)
+    #expect(found.counterexample?.steps.count == dimensions + 1)
+    #expect(omitted >= 0)
+    #expect(omitted < Scale.size(2, nightly: 1000))
   }
 
   @Test func memory() throws {
     let bounds = Bounds(memory: 1 << 20)
     let options = SearchOptions(threads: 1, lossy: .hashCompaction(bits: 32))
-    let result = Checker(try hypercube, bounds: bounds, options: options).check()
+    let result = Checker(try hypercube(dimensions: 17), bounds: bounds, options: options).check()
     #expect(result.verdict == .inconclusive && result.stopReason == .memory)
   }
 }

@@ -12,10 +12,12 @@ extension TableSystem {
     func late(_ probability: Double) -> Set<Int> {
       generator.chance(probability) ? [Int.random(in: stateCount / 2..<stateCount, using: &generator)] : []
     }
-    let (stuck, outside) = (late(0.2), late(0.3))
+    let stuck = late(0.2)
+    let outside = late(0.3)
     let steps: [[Int?]] = (0..<stateCount).map { state in
       // Not 127 levels back: coverage would take that for a step to the next level.
-      let (ahead, back) = (1...reach[state / 100], max(0, state - 100)...state)
+      let ahead = 1...reach[state / 100]
+      let back = max(0, state - 100)...state
       let targets =
         (0..<2).map { _ in state + Int.random(in: ahead, using: &generator) }
         + [state + 1, Int.random(in: back, using: &generator)]
@@ -34,7 +36,7 @@ extension TableSystem {
 
   init() throws { workspace = try Workspace() }
 
-  @Test(.needs(.slow), arguments: Scale.first(3, of: 0..<24)) func deepGraphs(seed: Int) {
+  @Test(arguments: Scale.first(small: 1, ci: 3, of: 0..<24)) func deepGraphs(seed: Int) {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: Scale.size(1200, nightly: 2500), fieldCount: 2 + seed % 5, using: &generator)
     let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
@@ -58,13 +60,14 @@ extension TableSystem {
       if generator.chance(0.5) { options.searchThresholds.leastSharedWork = .zero }
       expectSame(check(options), plain, "seed \(seed), \(storage)")
       let depth = [128, 129, 130, 131, 255, 256, 257].randomElement(using: &generator)!
-      let (bounded, reference) = (check(options, maxDepth: depth), table.explore(mostDepth: depth))
+      let bounded = check(options, maxDepth: depth)
+      let reference = table.explore(mostDepth: depth)
       #expect(bounded.distinctStates == reference.distinct && bounded.depth == reference.depth, "seed \(seed)")
     }
   }
 
   /// With a disk, deep levels are kept as copies. These stay in memory, go to disk now and then, or go there at once.
-  @Test(.needs(.slow), arguments: Scale.first(2, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
+  @Test(arguments: Scale.first(small: 1, ci: 2, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: Scale.size(1200, nightly: 4000), fieldCount: 2 + seed % 5, using: &generator)
     let system = TransitionSystem(.deep(stateCount: encoding.words.count, using: &generator), encoding)
@@ -86,14 +89,16 @@ extension TableSystem {
     }
   }
 
-  /// The table has room for these states, and their items go to disk. A chunk for each level would be 6 GB.
-  @Test(.needs(.nightly)) func manyLevelsKeepToTheMemory() throws {
+  /// A chunk for each level would take 120 MB, or 6 GB at the nightly scale. The table has room for the states, but
+  /// at the nightly scale their items go to disk.
+  @Test func manyLevelsKeepToTheMemory() throws {
+    let last = Scale.size(2_000, nightly: 100_000)
     let folder = workspace.folder.path
     let options = SearchOptions(threads: 2, spillFolder: folder)
-    let result = Checker(try chain(to: 100_000).lowered(), bounds: Bounds(memory: 10 << 20), options: options).check()
-    #expect(result.isComplete && result.depth == 100_001)
+    let result = Checker(try chain(to: last).lowered(), bounds: Bounds(memory: 10 << 20), options: options).check()
+    #expect(result.isComplete && result.depth == last + 1)
     #expect(result.searchMemory <= 10 << 20)
-    #expect(result.spilledBytes > 0)
+    if Scale.isNightly { #expect(result.spilledBytes > 0) }
   }
 
   /// A worker may take a chunk in every level, and then find that another one has stored the state.

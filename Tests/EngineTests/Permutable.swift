@@ -211,7 +211,10 @@ struct Letter<Body: Permutable>: NetworkMessage, Permutable {
 struct Edge: Finite, Permutable {
   var from: ID<KindA, 3>
   var to: ID<KindA, 3>
-  init(from: ID<KindA, 3>, to: ID<KindA, 3>) { (self.from, self.to) = (from, to) }
+  init(from: ID<KindA, 3>, to: ID<KindA, 3>) {
+    self.from = from
+    self.to = to
+  }
   static var count: Int { 9 }
   init(ordinal: Int) { self.init(from: ID(ordinal: ordinal % 3), to: ID(ordinal: ordinal / 3)) }
   var ordinal: Int { from.ordinal + 3 * to.ordinal }

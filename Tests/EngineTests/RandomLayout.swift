@@ -128,7 +128,8 @@ struct RandomEncoding {
   /// The state with all other bits set at random: the engine must not see them.
   func littered(_ number: Int, seed: Int) -> [UInt64] {
     var generator = SplitMix64(seed: seed)
-    var (state, index) = (words[number], 0)
+    var state = words[number]
+    var index = 0
     // Without the optimiser, `while` is ten times as fast as `for` or `map`, and searches spend half their time here.
     while index < state.count {
       state[index] |= generator.next() & ~mask[index]
@@ -140,7 +141,8 @@ struct RandomEncoding {
   /// The number of the state at an address; a fault when there is none, because then the engine has made it up.
   func number(at state: UnsafeRawPointer) -> Int {
     let state = state.assumingMemoryBound(to: UInt64.self)
-    var (hash, index) = (UInt64(0), 0)
+    var hash = UInt64(0)
+    var index = 0
     while index < mask.count {
       hash = Self.mix(hash, state[index] & mask[index])
       index += 1

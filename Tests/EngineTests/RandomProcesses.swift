@@ -75,9 +75,8 @@ struct RandomProcesses {
 
   /// What is said of one or two variables.
   private mutating func property(_ number: Int, _ generator: inout SplitMix64) -> PropertyTable {
-    let (first, second) = (
-      Int.random(in: 0..<variables, using: &generator), Int.random(in: 0..<variables, using: &generator)
-    )
+    let first = Int.random(in: 0..<variables, using: &generator)
+    let second = Int.random(in: 0..<variables, using: &generator)
     watched.append([first, second])
     let chance = [0.05, 0.2, 0.5].randomElement(using: &generator)!
     let isBad = (0..<16).map { _ in generator.chance(chance) }
@@ -121,7 +120,8 @@ struct RandomProcesses {
   // MARK: As a system
 
   var system: TransitionSystem {
-    let (variables, location) = (variables, SourceLocation(file: "Tests", line: 0))
+    let variables = variables
+    let location = SourceLocation(file: "Tests", line: 0)
     func bytes(_ source: UnsafeRawPointer) -> [UInt8] {
       (0..<variables).map { source.load(fromByteOffset: $0, as: UInt8.self) }
     }
@@ -205,7 +205,8 @@ extension RandomProcesses {
     for first in instances.indices {
       for second in instances.indices where first != second {
         let (isEnabling, isConflict) = Self.compare(next[first], next[second])
-        let (one, other) = (stepOf[first], stepOf[second])
+        let one = stepOf[first]
+        let other = stepOf[second]
         if isEnabling { relation.enablers[other].insert(one) }
         if isConflict {
           relation.conflicts[one].insert(other)
@@ -239,9 +240,11 @@ extension RandomProcesses {
 
   /// Whether the first step can enable the second, and whether it matters which comes first.
   private static func compare(_ first: [Int], _ second: [Int]) -> (isEnabling: Bool, isConflict: Bool) {
-    var (isEnabling, isConflict) = (false, false)
+    var isEnabling = false
+    var isConflict = false
     for state in first.indices where first[state] >= 0 {
-      let (there, after) = (second[state], second[first[state]])
+      let there = second[state]
+      let after = second[first[state]]
       if there == disabled {
         if after != disabled { isEnabling = true }
       } else if there == fails {
@@ -256,14 +259,16 @@ extension RandomProcesses {
   private func add(
     _ property: PropertyTable, _ watched: [Int], to relation: inout StepRelation, _ next: [[Int]], _ stepOf: [Int]
   ) {
-    var (first, second) = (Steps(of: relation.count), Steps(of: relation.count))
+    var first = Steps(of: relation.count)
+    var second = Steps(of: relation.count)
     let states = (0..<1 << (2 * variables)).map { state($0) }
     for (instance, next) in next.enumerated() {
       for (state, next) in next.enumerated() where next >= 0 {
         let step = stepOf[instance]
         states[state].withUnsafeBytes { before in
           states[next].withUnsafeBytes { after in
-            let (before, after) = (before.baseAddress!, after.baseAddress!)
+            let before = before.baseAddress!
+            let after = after.baseAddress!
             switch property.predicate {
             case .always(let holds):
               if !holds(before) && holds(after) { first.insert(step) }

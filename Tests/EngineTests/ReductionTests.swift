@@ -13,16 +13,19 @@ import TestSupport
   private static let smallBlocks: [(label: String, options: SearchOptions)] =
     [(1, 24), (3, 25), (64, 24), (64, 40)].map { sources, successors in
       var options = SearchOptions(threads: 1 + sources % 2, storage: successors == 24 ? .compact : .full)
-      (options.searchThresholds.sources, options.searchThresholds.successors) = (sources, successors)
+      options.searchThresholds.sources = sources
+      options.searchThresholds.successors = successors
       // The last gives up choosing soon.
       if successors == 40 { options.searchThresholds.reductionTrial = 0 }
       return ("blocks of \(sources) states and \(successors) successors", options)
     }
 
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<20)) func verdictsAreTheSame(batch: Int) {
-    var (full, reduced, smaller) = (0, 0, 0)
+  @Test(arguments: Scale.first(1, of: 0..<20)) func verdictsAreTheSame(batch: Int) {
+    var full = 0
+    var reduced = 0
+    var smaller = 0
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(60, of: (batch * 1000)..<(batch * 1000 + 1000)) {
+    for seed in Scale.first(small: 8, ci: 60, of: (batch * 1000)..<(batch * 1000 + 1000)) {
       var generator = SplitMix64(seed: seed)
       let processes = RandomProcesses(using: &generator)
       let plain = processes.system
@@ -56,10 +59,13 @@ import TestSupport
         }
       }
     }
-    #expect(smaller > Scale.share(of: 100), "only \(smaller) systems have fewer states")
-    #expect(Scale.isNightly ? reduced * 10 < full * 9 : reduced < full, "\(reduced) of \(full) states")
-    for verdict in [CheckResult.Verdict.holds, .violated, .specificationError] {
-      #expect(verdicts[verdict, default: 0] > Scale.share(of: 20), "\(verdicts)")
+
+    if !Scale.isSmall {
+      #expect(smaller > Scale.share(of: 100), "only \(smaller) systems have fewer states")
+      #expect(Scale.isNightly ? reduced * 10 < full * 9 : reduced < full, "\(reduced) of \(full) states")
+      for verdict in [CheckResult.Verdict.holds, .violated, .specificationError] {
+        #expect(verdicts[verdict, default: 0] > Scale.share(of: 20), "\(verdicts)")
+      }
     }
   }
 
@@ -94,7 +100,8 @@ import TestSupport
       return RandomProcesses.Rule(
         conditions: [(variable, (0..<4).map { $0 == at })], effects: [next] + (value.map { [(2, .value($0))] } ?? []))
     }
-    (processes.variables, processes.initial) = (3, [[0, 0, 0]])
+    processes.variables = 3
+    processes.initial = [[0, 0, 0]]
     processes.mayStop = Array(repeating: true, count: 64)
     processes.actions = [[rule(0, at: 0, sets: 1)], [rule(1, at: 0, sets: nil)], [rule(1, at: 1, sets: 2)]]
     processes.watched = [[1, 2]]
@@ -111,8 +118,9 @@ import TestSupport
   }
 
   /// Levels whose labels are used again: a process that goes round for ever, and one that can wait.
-  @Test(.needs(.slow)) func longPaths() {
-    for (length, back) in [(120, 0), (127, 0), (128, 0), (300, 0), (300, 173), (300, 172), (600, 600 - 254)] {
+  @Test func longPaths() {
+    let cycles: [(Int, Int)] = [(120, 0), (127, 0), (128, 0), (300, 0), (300, 173), (300, 172), (600, 600 - 254)]
+    for (length, back) in Scale.first(small: 3, ci: cycles.count, of: cycles) {
       let system = counters(length, back: back)
       var reduced = system
       var relation = StepRelation(actions: [.init(first: 0, .instances)], count: 2)
@@ -138,7 +146,8 @@ import TestSupport
     let action = ActionTable(
       name: "Step", location: location,
       expand: { source, buffer, first, limit in
-        let (round, up) = (source.load(as: UInt16.self), source.load(fromByteOffset: 2, as: UInt16.self))
+        let round = source.load(as: UInt16.self)
+        let up = source.load(fromByteOffset: 2, as: UInt16.self)
         for ordinal in first..<max(first, min(limit, 2)) where ordinal == 0 || up < 2 {
           if buffer.pointee.room == 0 { return ordinal }
           let next = buffer.pointee.next

@@ -103,7 +103,9 @@ import TestSupport
     let checker = Checker(try system())
     let digits = Array("0123456789abcdefghjkmnpqrstvwxyz")
     var generator = SplitMix64(seed: 1)
-    var (replayed, refused, unreadable) = (0, 0, 0)
+    var replayed = 0
+    var refused = 0
+    var unreadable = 0
     for _ in Scale.first(4000, of: 0..<20_000) {
       let kept = Int.random(in: 6...text.count, using: &generator)
       let added = Int.random(in: 0...20, using: &generator)

@@ -14,16 +14,16 @@ import TestSupport
 
   init() throws { workspace = try Workspace() }
 
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<6)) func tables(batch: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<6)) func tables(batch: Int) throws {
     var rounds = 0
-    for seed in (batch * 25)..<(batch * 25 + 25) {
+    for seed in Scale.first(small: 4, ci: 25, of: (batch * 25)..<(batch * 25 + 25)) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(
         count: Int.random(in: 100...600, using: &generator), fieldCount: 3, using: &generator)
       let table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 2, 4], using: &generator)
       rounds += try expectResumable(TransitionSystem(table, encoding), "seed \(seed)", using: &generator)
     }
-    #expect(rounds > 60, "searches are hardly ever gone on with")
+    if !Scale.isSmall { #expect(rounds > 60, "searches are hardly ever resumed") }
   }
 
   /// A level full of witnesses, of which the least is found before or after the search is given up there.
@@ -32,8 +32,10 @@ import TestSupport
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 400, fieldCount: 3, using: &generator)
       var table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 3], using: &generator)
-      (table.broken, table.brokenSteps) = ([], [])
-      (table.mayStop, table.isOutside) = (table.mayStop.map { _ in true }, table.isOutside.map { _ in false })
+      table.broken = []
+      table.brokenSteps = []
+      table.mayStop = table.mayStop.map { _ in true }
+      table.isOutside = table.isOutside.map { _ in false }
       table.goals = [Set(table.widestLevel.filter { _ in generator.chance(0.7) })]
       _ = try expectResumable(TransitionSystem(table, encoding), "seed \(seed)", using: &generator)
     }
@@ -42,7 +44,8 @@ import TestSupport
   /// More levels than labels tell apart, which are written down one by one. With a disk, they go there now and then.
   @Test(arguments: [nil, 1 << 30]) func deepLevels(memory: Int?) throws {
     var thresholds = StorageThresholds()
-    (thresholds.itemShare, thresholds.chunkWords) = (1 << 18, 32)
+    thresholds.itemShare = 1 << 18
+    thresholds.chunkWords = 32
     var rounds = 0
     for seed in Scale.first(1, of: 0..<8) {
       var generator = SplitMix64(seed: seed)
@@ -54,10 +57,12 @@ import TestSupport
     #expect(rounds > Scale.share(of: 40), "searches are hardly ever gone on with")
   }
 
-  /// Deep levels, new cuts, and items and states on disk, all in one search.
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
+  /// Deep levels, new cuts, and items and states on disk, all in one search. In the small form, only items go to
+  /// disk.
+  @Test(arguments: Scale.first(1, of: 0..<4)) func allBordersAtOnce(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
-    let encoding = RandomEncoding(count: 6000, fieldCount: 2 + seed % 6, using: &generator)
+    let stateCount = Scale.size(small: 800, ci: 6000)
+    let encoding = RandomEncoding(count: stateCount, fieldCount: 2 + seed % 6, using: &generator)
     let table = TableSystem.deep(stateCount: encoding.words.count, using: &generator)
     var thresholds = StorageThresholds.tiny([1, 3, 16].randomElement(using: &generator)!)
     thresholds.itemShare = [4, 1 << 14, 1 << 18, 1 << 28].randomElement(using: &generator)!
@@ -67,7 +72,7 @@ import TestSupport
   }
 
   /// Trees are cut anew in the deep level in which the search was given up.
-  @Test(.needs(.slow)) func newCutsInDeepLevels() throws {
+  @Test func newCutsInDeepLevels() throws {
     // A chain of 130 states, then a level of 30, and one of 600.
     let steps: [[Int?]] = (0..<760).map { state in
       let targets =
@@ -82,7 +87,7 @@ import TestSupport
     let table = TableSystem(
       stateCount: 760, initial: [0], actions: [steps], broken: [], brokenSteps: [], goals: [[759]],
       isOutside: steps.map { _ in false }, mayStop: steps.map { _ in true })
-    for seed in Scale.first(2, of: 0..<12) {
+    for seed in Scale.first(small: 1, ci: 2, of: 0..<12) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(count: 760, fieldCount: 8, using: &generator)
       var thresholds = StorageThresholds.tiny(3)
@@ -141,7 +146,8 @@ import TestSupport
       repeat {
         let encoding = RandomEncoding(count: 8000, fieldCount: 2, using: &generator)
         var table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: [3, 2], using: &generator)
-        (table.broken, table.brokenSteps) = ([], [])
+        table.broken = []
+        table.brokenSteps = []
         if seed > 0 { table.mayStop = table.mayStop.map { _ in true } }
         system = TransitionSystem(table, encoding)
       } while system.packing.bits > 56
@@ -159,7 +165,8 @@ import TestSupport
     var first = SearchOptions(threads: 1, spillFolder: "\(folder)/disk")
     first.checkpoint = CheckpointOptions(folder: "\(folder)/saved")
     first.thresholds.itemShare = 1 << 40
-    (first.searchThresholds.rendezvousPerCheckpoint, first.searchThresholds.rendezvousBeforeDeath) = (200, 200)
+    first.searchThresholds.rendezvousPerCheckpoint = 200
+    first.searchThresholds.rendezvousBeforeDeath = 200
     try #require(Checker(system, options: first).check().isAbandoned)
     var second = SearchOptions(threads: 1)
     second.thresholds = .goingOver(at: 1, 3)
@@ -234,7 +241,9 @@ import TestSupport
 extension TableSystem {
   /// The states of the level with most of them, the initial states aside.
   fileprivate var widestLevel: Set<Int> {
-    var (seen, level, widest) = (Set(initial), Set(initial), Set<Int>())
+    var seen = Set(initial)
+    var level = Set(initial)
+    var widest = Set<Int>()
     while !level.isEmpty {
       level = Set(level.flatMap { state in actions.flatMap { $0[state].compactMap { $0 } } }).subtracting(seen)
       seen.formUnion(level)

@@ -94,7 +94,8 @@ import Testing
   @Test func aSieveOfAnotherBehaviourIsNotUsed() throws {
     let workspace = try Workspace()
     let path = workspace.folder.appending(path: "sieve").path
-    let (own, other) = (try chain(to: 3).lowered(), try chain(to: 4).lowered())
+    let own = try chain(to: 3).lowered()
+    let other = try chain(to: 4).lowered()
     try Sieve(inputWords: 1).write(to: path, behaviour: own.behaviour)
     #expect(Sieve(contentsOf: path) { own.behaviour } != nil)
     #expect(Sieve(contentsOf: path) { other.behaviour } == nil)

@@ -131,7 +131,8 @@ private final class Executions {
   }
 
   private func isViolated(_ states: [[UInt64]]) -> Bool {
-    let (before, last) = (states[states.count - 2], states.last!)
+    let before = states[states.count - 2]
+    let last = states.last!
     return switch property {
     case .always(let holds): !holds(last)
     case .step(let holds): !holds(before, last)

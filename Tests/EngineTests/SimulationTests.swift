@@ -26,7 +26,8 @@ import TestSupport
 
   @Test(arguments: strategies.indices) func againstTheReference(number: Int) throws {
     let strategy = Self.strategies[number]
-    var (found, missed) = (0, 0)
+    var found = 0
+    var missed = 0
     for seed in Scale.first(3, of: 0..<400) {
       let random = random(seed: seed)
       let reference = random.table.explore(goesOn: true)

@@ -13,7 +13,9 @@ import Testing
       count: Int.random(in: 1...50, using: &generator), fieldCount: 2, using: &generator)
     let counts = (0..<Int.random(in: 1...3, using: &generator)).map { _ in Int.random(in: 1...3, using: &generator) }
     var table = TableSystem.random(stateCount: encoding.words.count, instanceCounts: counts, using: &generator)
-    (table.broken, table.brokenSteps, table.goals) = ([], [], [])
+    table.broken = []
+    table.brokenSteps = []
+    table.goals = []
     table.mayStop = table.mayStop.map { _ in true }
     return (table, encoding, TransitionSystem(table, encoding))
   }
@@ -32,7 +34,8 @@ import Testing
   }
 
   @Test func whatStaysPossible() {
-    var (held, violated) = (0, 0)
+    var held = 0
+    var violated = 0
     for seed in Scale.first(100, of: 0..<600) {
       var (table, encoding, system) = randomCase(seed: seed)
       var generator = SplitMix64(seed: seed)
@@ -59,7 +62,9 @@ import Testing
 
   /// The least and the greatest sum of weights on the way to a goal, against as many rounds of relaxation as there are states.
   @Test func costs() throws {
-    var (bounded, unbounded, unreachable) = (0, 0, 0)
+    var bounded = 0
+    var unbounded = 0
+    var unreachable = 0
     for seed in Scale.first(100, of: 0..<600) {
       let (table, encoding, system) = randomCase(seed: 10_000 + seed)
       var generator = SplitMix64(seed: seed)
@@ -69,8 +74,12 @@ import Testing
       let goals = graph.holding { isGoal[encoding.number(at: $0)] }
       let cost = graph.cost(until: goals, weights: weights)
       let reaches = graph.reaching(goals)
-      var (least, greatest) = ([Int?](repeating: nil, count: graph.count), [Int?](repeating: nil, count: graph.count))
-      for node in graph.initial { (least[node], greatest[node]) = (0, 0) }
+      var least = [Int?](repeating: nil, count: graph.count)
+      var greatest = [Int?](repeating: nil, count: graph.count)
+      for node in graph.initial {
+        least[node] = 0
+        greatest[node] = 0
+      }
       var isGrowing = false
       for round in 0...graph.count {
         isGrowing = false
@@ -127,7 +136,8 @@ import Testing
         Dictionary(uniqueKeysWithValues: found.valences.map { ($0.goals, $0.states) }) == valences, "seed \(seed)")
       guard let postponable = found.postponable else { continue }
       open += 1
-      var (pairs, kept) = (0, 0)
+      var pairs = 0
+      var kept = 0
       for state in states where valence(state).count > 1 {
         for (action, rows) in table.actions.enumerated() {
           for ordinal in rows[state].indices where rows[state][ordinal] != nil {

@@ -22,7 +22,8 @@ import TestSupport
     var table = TableSystem.random(
       stateCount: encoding.words.count, instanceCounts: instanceCounts, using: &generator)
     if seed % 4 != 0 {
-      (table.broken, table.brokenSteps) = ([[]], [])
+      table.broken = [[]]
+      table.brokenSteps = []
       table.mayStop = table.mayStop.map { _ in true }
       table.isOutside = table.isOutside.map { _ in false }
       for state in 0..<table.stateCount { table.actions[1][state][0] = (state + 1) % table.stateCount }
@@ -73,27 +74,28 @@ import TestSupport
   }
 
   /// States so small that the table has half words, with few attempts, so that some states are in its list.
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<4)) func halfWordsOnDisk(seed: Int) {
+  @Test(arguments: Scale.first(1, of: 0..<4)) func halfWordsOnDisk(seed: Int) {
+    let count = Scale.size(small: 3000, ci: 6000)
     var generator = SplitMix64(seed: seed)
     var encoding: RandomEncoding
     repeat {
-      encoding = RandomEncoding(count: 6000, fieldCount: 2, using: &generator)
-    } while encoding.words.count < 6000 || Packing(encoding.layout).bits > 28
-    var table = TableSystem.deep(stateCount: 6000, using: &generator)
-    for state in 0..<6000 { table.actions[0][state][0] = (state + [20, state][seed % 2]) % 6000 }
+      encoding = RandomEncoding(count: count, fieldCount: 2, using: &generator)
+    } while encoding.words.count < count || Packing(encoding.layout).bits > 28
+    var table = TableSystem.deep(stateCount: count, using: &generator)
+    for state in 0..<count { table.actions[0][state][0] = (state + [20, state][seed % 2]) % count }
     let system = TransitionSystem(table, encoding)
     let inMemory = Checker(system, options: SearchOptions(threads: 1, storage: .full)).check()
     #expect(expectSameOnDisk(system, inMemory, "seed \(seed)") > 0)
   }
 
-  /// Searches with items, states or both on disk, in every number of threads.
+  /// Searches with items, states or both on disk, on one to three threads. The small form uses only one.
   ///
   /// - Returns: How many bytes went there.
   private func expectSameOnDisk(_ system: TransitionSystem, _ inMemory: CheckResult, _ label: String) -> Int {
     let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-borders-\(UUID())").path
     defer { try? FileManager.default.removeItem(atPath: folder) }
     var spilled = 0
-    for threads in [1, 2, 3] {
+    for threads in 1...Scale.size(small: 1, ci: 3) {
       for (itemShare, tableSlots) in [(1 << 20, 1 << 20), (4, 1), (1 << 20, 1)] {
         var options = SearchOptions(threads: threads, spillFolder: folder)
         options.thresholds = .tiny(threads)
@@ -143,7 +145,7 @@ import TestSupport
   }
 
   /// Orbits that do not fit in memory: states and items on disk, in every number of threads.
-  @Test(.needs(.slow), arguments: Scale.first(1, of: 0..<6)) func symmetryOnDisk(seed: Int) throws {
+  @Test(arguments: Scale.first(1, of: 0..<6)) func symmetryOnDisk(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = Walkers(using: &generator)
     var system = try specification.lowered()
@@ -151,7 +153,7 @@ import TestSupport
     let plain = Checker(system, options: SearchOptions(threads: 1, storage: .full)).check()
     #expect(plain.isComplete && plain.distinctStates == specification.orbits)
     let spilled = expectSameOnDisk(system, plain, "seed \(seed)")
-    #expect(spilled > 8 * specification.orbits)
+    #expect(spilled > Scale.size(small: 0, ci: 8 * specification.orbits))
   }
 
   /// As many levels as states: no level costs more for those before it.
@@ -166,18 +168,27 @@ import TestSupport
   }
 
   /// Nothing in a state repeats, or nearly everything: `auto` takes about as much memory as the better of the two.
-  @Test(.needs(.nightly), arguments: [true, false], [1, 2]) func automaticStorage(isHashed: Bool, threads: Int) throws {
-    let system = try unfolding(isHashed: isHashed).lowered()
+  ///
+  /// The memory shows that only at the nightly scale. Below it, the three kinds of storage must find the same states.
+  @Test(arguments: [true, false], [1, 2]) func automaticStorage(isHashed: Bool, threads: Int) throws {
+    let last = Scale.size(1_000, nightly: 400_000)
+    let system = try unfolding(to: UInt64(last), isHashed: isHashed).lowered()
     let results = [SearchOptions.Storage.full, .compact, .automatic].map { storage in
       var options = SearchOptions(threads: threads, storage: storage)
       // However slow the machine is, there is time to choose a tree.
-      (options.thresholds.reshapeShare, options.thresholds.reshapeGrace) = (1000, .seconds(1000))
+      options.thresholds.reshapeShare = 1000
+      options.thresholds.reshapeGrace = .seconds(1000)
       return Checker(system, options: options).check()
     }
-    for result in results { #expect(result.distinctStates == 400_001 && result.isComplete) }
-    let (full, compact, automatic) = (results[0].searchMemory, results[1].searchMemory, results[2].searchMemory)
-    #expect(isHashed ? full * 2 < compact : compact * 2 < full)
-    #expect(automatic * 10 < min(full, compact) * 12)
+    for result in results { #expect(result.distinctStates == last + 1 && result.isComplete) }
+
+    if Scale.isNightly {
+      let full = results[0].searchMemory
+      let compact = results[1].searchMemory
+      let automatic = results[2].searchMemory
+      #expect(isHashed ? full * 2 < compact : compact * 2 < full)
+      #expect(automatic * 10 < min(full, compact) * 12)
+    }
   }
 
   private struct Words: BitwiseCopyable {
@@ -186,11 +197,11 @@ import TestSupport
   }
 
   /// A counter, and seven words that are hashes of it or of little.
-  private func unfolding(isHashed: Bool) -> Sketch<Words> {
+  private func unfolding(to last: UInt64, isHashed: Bool) -> Sketch<Words> {
     func word(_ x: UInt64) -> UInt64 { isHashed ? mix(x, 0x9E37_79B9_7F4A_7C15) : mix(x & 15, 0x9E37_79B9_7F4A_7C15) }
     return Sketch(Words()) {
       Action("Next", for: Bounded<1, 2>.self) { s, k in
-        s.n * 2 + UInt64(k.value) <= 400_000
+        s.n * 2 + UInt64(k.value) <= last
       } then: { s, k in
         s.n = s.n * 2 + UInt64(k.value)
         s.a = word(s.n)
@@ -216,7 +227,8 @@ import TestSupport
     var generator = SplitMix64(seed: patience)
     var states: [[UInt64]] = []
     var items: [UInt64] = []
-    var (asked, heard) = (0, 0)
+    var asked = 0
+    var heard = 0
     func work() -> StoreWork {
       asked = 0
       return StoreWork(pool: pool, mostBytes: 1 << 30, elapsed: .seconds(1)) {
@@ -250,7 +262,8 @@ import TestSupport
       let probe = store.probe(worker: 0)
       var memo = [UInt32](repeating: 0, count: store.memoWidth + 1)
       for (item, state) in zip(items, states) {
-        var (item, packed) = (item, [UInt64](repeating: 0, count: width))
+        var item = item
+        var packed = [UInt64](repeating: 0, count: width)
         probe.load(&item, into: &packed, memo: &memo)
         #expect(packed == state)
         #expect(probe.find(key: item, packed) == 1)
@@ -279,13 +292,18 @@ private struct Walkers: Specification {
 
   struct State: BitwiseCopyable { var place = Walker.Map<Place>(0) }
 
+  /// With 24 places there are 2,576 orbits, which is still more than the table of one thread holds.
+  static let placeCount = Scale.size(small: 24, ci: 36)
+  static let lastPlace = placeCount - 1
+
   var rules: [[Int]]
 
   init() { rules = [] }
 
   init(using generator: inout SplitMix64) {
     // One rule goes round, so that every place is reached.
-    rules = [(0..<36).map { ($0 + 1) % 36 }, (0..<36).map { _ in Int.random(in: 0..<36, using: &generator) }]
+    let places = 0..<Self.placeCount
+    rules = [places.map { ($0 + 1) % places.count }, places.map { _ in Int.random(in: places, using: &generator) }]
   }
 
   /// How many sets of places, with repetition, can be reached: counted on sorted arrays.
@@ -318,7 +336,7 @@ private struct Walkers: Specification {
   }
 
   var properties: Properties<State> {
-    Sometimes("all at the end") { s in Walker.all.count { s.place[$0] == 35 } == 2 }
+    Sometimes("all at the end") { s in Walker.all.count { s.place[$0].value == Self.lastPlace } == 2 }
   }
 
   func mayStop(_ s: borrowing State) -> Bool { true }

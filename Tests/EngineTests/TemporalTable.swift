@@ -43,7 +43,8 @@ extension LTL {
       return [.not(f), .next(f), .always(f), .eventually(f)].randomElement(using: &generator)!
     }
     let left = Int.random(in: 1..<nodes - 1, using: &generator)
-    let (f, g) = (part(left), part(nodes - 1 - left))
+    let f = part(left)
+    let g = part(nodes - 1 - left)
     return [.and(f, g), .or(f, g), .until(f, g), .release(f, g)].randomElement(using: &generator)!
   }
 }

@@ -27,7 +27,8 @@ extension StorageThresholds {
   static func goingOver(at states: Int, _ size: Int) -> StorageThresholds {
     var thresholds = tiny(size)
     thresholds.firstReview = states
-    (thresholds.reviewRatio, thresholds.reviewRatioOfNew) = (0, 0)
+    thresholds.reviewRatio = 0
+    thresholds.reviewRatioOfNew = 0
     return thresholds
   }
 

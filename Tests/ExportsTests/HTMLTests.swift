@@ -25,7 +25,7 @@ import Testing
   }
 
   /// The policy names the script by its hash: without the right one, nothing runs.
-  @Test func scriptHash() async throws {
+  @Test(.needs(.tool("sha256sum", isMandatoryInCI: true))) func scriptHash() async throws {
     let start = try #require(page.ranges(of: "<script>").last)
     let end = try #require(page.ranges(of: "</script>").last)
     let workspace = try Workspace()

@@ -17,7 +17,10 @@ import Testing
   }
 
   @Test(arguments: 1...3) func findingsAndSteps(limit: Int) throws {
-    let run = try sarif { ($0.results, $0.steps) = (limit, limit) }.run
+    let run = try sarif {
+      $0.results = limit
+      $0.steps = limit
+    }.run
     #expect(run["results"].array.map { steps($0).count } == Array(repeating: limit, count: limit))
     #expect(steps(run["results"].array[0]).last?["executionOrder"] == 5)
     #expect(run["invocations"].description.contains("\(Fixture.names.count + 1 - limit) findings are left out"))

@@ -46,7 +46,8 @@ import Testing
     for seed in RandomGraph.seeds {
       var graph = RandomGraph(seed: seed)
       let roots = Array((0..<graph.count).shuffled(using: &graph.random).dropFirst(seed % 4))
-      let (edges, distances) = (graph.edges, graph.distances())
+      let edges = graph.edges
+      let distances = graph.distances()
       let meetsCycle = (0..<graph.count).contains { node in
         distances[node][node] != nil && roots.contains { distances[$0][node] != nil }
       }

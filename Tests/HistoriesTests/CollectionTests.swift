@@ -21,7 +21,7 @@ import Testing
   ])
   func sets(functions: [String]) throws { try compare(functions) }
 
-  @Test(.needs(.slow), arguments: [["enqueue", "dequeue"], ["enqueue", "enqueue", "enqueue", "dequeue", "drain"]])
+  @Test(arguments: [["enqueue", "dequeue"], ["enqueue", "enqueue", "enqueue", "dequeue", "drain"]])
   func queues(functions: [String]) throws { try compare(functions) }
 
   @Test(arguments: [15, 40]) func stacks(timeouts: Int) throws { try compare(["push", "pop"], timeouts: timeouts) }
@@ -32,7 +32,7 @@ import Testing
 
   private func compare(_ functions: [String], mostValues: Int = .max, timeouts: Int = 15) throws {
     var counts = [true: 0, false: 0]
-    let seeds = Scale.first(400, of: 0..<100_000)
+    let seeds = Scale.first(small: 80, ci: 400, of: 0..<100_000)
     for seed in seeds {
       var generator = SplitMix64(seed: seed)
       let (operations, script) = Self.random(functions, mostValues, timeouts, &generator)
@@ -47,7 +47,8 @@ import Testing
       counts[truth["linearizable"]!]! += 1
       #expect(history.report().contradictions { truth[$0.name].map(!) } == [], "\(script)")
     }
-    #expect(counts.values.allSatisfy { $0 > seeds.count / 10 }, "\(counts)")
+    let least = Scale.size(small: 0, ci: seeds.count / 10)
+    #expect(counts.values.allSatisfy { $0 > least }, "\(counts)")
   }
 
   /// A store that is right most of the time. Each value is removed at most once.
@@ -57,9 +58,14 @@ import Testing
     )
   {
     func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &generator) < percent }
-    var (operations, steps, state) = ([Operation](), [String](), [Int]())
-    var (running, free) = ([Int](), Array(0..<Int.random(in: 1...4, using: &generator)))
-    var (values, removable, applied) = (0, [1, 2, 3].shuffled(using: &generator), Set<Int>())
+    var operations = [Operation]()
+    var steps = [String]()
+    var state = [Int]()
+    var running = [Int]()
+    var free = Array(0..<Int.random(in: 1...4, using: &generator))
+    var values = 0
+    var removable = [1, 2, 3].shuffled(using: &generator)
+    var applied = Set<Int>()
     let count = Int.random(in: 3...9, using: &generator)
     func apply(_ index: Int) {
       if applied.insert(index).inserted { operations[index].result = step(operations[index], &state) }
@@ -70,7 +76,9 @@ import Testing
           process: free.removeFirst(), f: functions.randomElement(using: &generator)!, begin: steps.count)
         if operation.f == "remove", removable.isEmpty { operation.f = "read" }
         switch operation.f {
-        case "add", "enqueue", "push": (values, operation.argument) = (values + 1, values % mostValues + 1)
+        case "add", "enqueue", "push":
+          operation.argument = values % mostValues + 1
+          values += 1
         case "remove": operation.argument = removable.removeLast()
         case "contains": operation.argument = Int.random(in: 1...3, using: &generator)
         default: break
@@ -126,7 +134,9 @@ import Testing
   private static func canOrder(_ left: [Operation], state: [Int], inTime: Bool) -> Bool {
     !left.contains(where: \.isKnown)
       || left.indices.contains { index in
-        var (operation, rest, state) = (left[index], left, state)
+        var operation = left[index]
+        var rest = left
+        var state = state
         guard !left.contains(where: { $0.end < operation.begin && (inTime || $0.process == operation.process) }) else {
           return false
         }

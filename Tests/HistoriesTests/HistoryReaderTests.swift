@@ -99,7 +99,7 @@ import Testing
     #expect(HistoryReport(checking: try RecordedHistory(parsing: wrong), file: "text").summary == .violated)
   }
 
-  @Test func gzip() async throws {
+  @Test(.needs(.tool("gzip", isMandatoryInCI: true))) func gzip() async throws {
     let copy = FileManager.default.temporaryDirectory.appending(path: "history-\(UUID()).edn")
     try FileManager.default.copyItem(at: Self.fixtures.appending(path: "stale-read.edn"), to: copy)
     let outcome = try await Outcome.of(

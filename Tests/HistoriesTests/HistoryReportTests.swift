@@ -130,7 +130,8 @@ import Testing
       #expect(arrows.count == 6 && bars.count >= 6)
       for (from, to) in arrows.flatMap({ zip($0, $0.dropFirst()) }) {
         func overlaps(_ bar: [Double], _ axis: Int) -> Bool {
-          let (start, end): (Double, Double) = (bar[axis] + 0.2, bar[axis] + bar[axis + 2] - 0.2)
+          let start: Double = bar[axis] + 0.2
+          let end: Double = bar[axis] + bar[axis + 2] - 0.2
           return max(from[axis], to[axis]) > start && min(from[axis], to[axis]) < end
         }
         let isCrossing = bars.contains { overlaps($0, 0) && overlaps($0, 1) }

@@ -99,7 +99,8 @@ struct LatticePicture {
       let wish = others.map { nodes[$0].x }.reduce(0, +) / Double(max(1, others.count)) - offsets[node]!
       blocks.append((1, wish, [node]))
       while blocks.count > 1 {
-        let (last, before) = (blocks[blocks.count - 1], blocks[blocks.count - 2])
+        let last = blocks[blocks.count - 1]
+        let before = blocks[blocks.count - 2]
         guard last.sum / Double(last.count) < before.sum / Double(before.count) else { break }
         blocks.removeLast(2)
         blocks.append((last.count + before.count, last.sum + before.sum, before.nodes + last.nodes))
@@ -140,14 +141,18 @@ struct LatticePicture {
       tops.append(top)
       top += height(layer) + Self.gap
     }
-    var (lines, boxes) = ("", "")
+    var lines = ""
+    var boxes = ""
     for (depth, layer) in layers.enumerated() {
       for node in layer {
-        let (x, middle) = (nodes[node].x - left, tops[depth] + height(layer) / 2)
+        let x = nodes[node].x - left
+        let middle = tops[depth] + height(layer) / 2
         for other in nodes[node].below {
           // Behind the boxes, from the middle of one to the middle of the other.
-          let (end, next) = (nodes[other].x - left, tops[depth + 1] + height(layers[depth + 1]) / 2)
-          let (from, to) = (tops[depth] + height(layer), tops[depth + 1])
+          let end = nodes[other].x - left
+          let next = tops[depth + 1] + height(layers[depth + 1]) / 2
+          let from = tops[depth] + height(layer)
+          let to = tops[depth + 1]
           lines += "<path d=\"M\(text(x)) \(text(middle))V\(text(from))L\(text(end)) \(text(to))V\(text(next))\"/>\n"
         }
         guard let entry = nodes[node].entry else { continue }
@@ -164,7 +169,8 @@ struct LatticePicture {
         boxes += "</g>\n"
       }
     }
-    let (right, bottom) = (text(width), text(top - Self.gap + margin))
+    let right = text(width)
+    let bottom = text(top - Self.gap + margin)
     return """
       <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 \(right) \(bottom)" width="\(right)" height="\(bottom)" role="img">
       <title>\(title)</title>

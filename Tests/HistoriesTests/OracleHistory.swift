@@ -56,7 +56,9 @@ struct OracleHistory {
     }
     for (place, line) in lines.enumerated() {
       let process = processes.number(of: text(line["process"])!)
-      let (type, f, value) = (line["type"] as! String, line["f"] as! String, line["value"])
+      let type = line["type"] as! String
+      let f = line["f"] as! String
+      let value = line["value"]
       if type == "invoke" {
         var span = RecordedHistory.Span(
           process: process, begin: Int32(place), end: .max, outcome: .unknown, line: Int32(place + 1))
@@ -86,7 +88,10 @@ struct OracleHistory {
       "counter": .counter, "text": .kv,
     ]
     var history = RecordedHistory(types[kind] ?? .register, .operations(operations))
-    (history.names, history.keys, history.processes, history.lists) = (names, keys, processes, lists)
+    history.names = names
+    history.keys = keys
+    history.processes = processes
+    history.lists = lists
     return history
   }
 }

@@ -91,7 +91,10 @@ import Testing
     #expect(try answer("0 write nil; 0 read nil") { $0.initial = "0" } == "holds")
     #expect(try answer("0 add 1; 0 read nil -> 11") { $0.initial = "10" } == "holds")
     #expect(
-      try answer("0 upsert 1; 0 ping 2; 1 read nil") { ($0.functions, $0.ignored) = (["upsert": "write"], ["ping"]) }
+      try answer("0 upsert 1; 0 ping 2; 1 read nil") {
+        $0.functions = ["upsert": "write"]
+        $0.ignored = ["ping"]
+      }
         == "violated")
     #expect(try answer("0 write 1; 1 read nil; 0 read nil -> 1") { $0.ignored = ["1"] } == "holds")
     let bank = "0 read nil -> {0 5, 1 5}"

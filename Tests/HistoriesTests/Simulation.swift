@@ -42,7 +42,8 @@ struct Simulation {
           running[process] = nil
         } else {
           let result = effect(operation)
-          (operation.value, operation.end) = (result ?? operation.value, result == nil ? "fail" : "ok")
+          operation.value = result ?? operation.value
+          operation.end = result == nil ? "fail" : "ok"
           running[process] = operation
         }
       } else if started < count {
@@ -82,8 +83,12 @@ struct Simulation {
       after = items.filter { $0 != value }
     case "contains": result = [value, items.contains(value)] as [Any]
     case "enqueue", "push": after.append(value)
-    case "dequeue": (result, after) = (items.first ?? NSNull(), Array(items.dropFirst()))
-    case "pop": (result, after) = (items.last ?? NSNull(), Array(items.dropLast()))
+    case "dequeue":
+      result = items.first ?? NSNull()
+      after = Array(items.dropFirst())
+    case "pop":
+      result = items.last ?? NSNull()
+      after = Array(items.dropLast())
     case "acquire", "release":
       guard items.isEmpty == (operation.f == "acquire") else { return nil }
       after = items.isEmpty ? [1] : []

@@ -10,7 +10,9 @@ import Testing
   private func history(count: Int, timeouts: Int, noise: Int, _ random: inout SplitMix64) -> RecordedHistory {
     func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &random) < percent }
     func slack() -> Double { Double.random(in: 0..<(chance(30) ? 7 : 1), using: &random) }
-    var (stack, operations, times) = ([Int32](), [RecordedHistory.Operation](), [Double]())
+    var stack = [Int32]()
+    var operations = [RecordedHistory.Operation]()
+    var times = [Double]()
     for index in 0..<Int32(count) {
       let isPush = chance(stack.isEmpty ? 80 : 50)
       let isKnown = !chance(isPush ? timeouts / 4 : timeouts)
@@ -35,7 +37,8 @@ import Testing
     for seed in seeds {
       var random = SplitMix64(seed: seed)
       let objects = try #require(ObjectHistory(history(count: 12 + seed % 16, timeouts: timeouts, noise: 15, &random)))
-      let (check, part) = (LinearizabilityCheck(objects: objects), objects.parts()[0])
+      let check = LinearizabilityCheck(objects: objects)
+      let part = objects.parts()[0]
       let conflict = try #require(check.quickConflict(part))
       #expect(check.search(part) { false }.isImpossible == !conflict.isEmpty, "seed \(seed)")
       #expect(

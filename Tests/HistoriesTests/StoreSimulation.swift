@@ -39,7 +39,10 @@ struct StoreSimulation {
     return try RecordedHistory(parsing: simulation.lines.joined(separator: "\n"), type: type)
   }
 
-  private init(isolation: Isolation, isLists: Bool) { (self.isolation, self.isLists) = (isolation, isLists) }
+  private init(isolation: Isolation, isLists: Bool) {
+    self.isolation = isolation
+    self.isLists = isLists
+  }
 
   private mutating func run(_ count: Int, _ generator: inout SplitMix64) {
     var running: [Int: Transaction] = [:]

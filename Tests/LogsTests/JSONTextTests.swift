@@ -83,8 +83,10 @@ import Testing
       guard text.withUnsafeBytes({ (try? json.parse($0)) != nil }) else { return nil }
       return json.tokens.map { [Int32($0.kind.rawValue), $0.start - shift, $0.end - shift, $0.next] }
     }
-    var (generator, accepted) = (SplitMix64(seed: 1), 0)
-    for _ in 0..<20_000 {
+    var generator = SplitMix64(seed: 1)
+    var accepted = 0
+    let count = Scale.size(small: 4_000, ci: 20_000)
+    for _ in 0..<count {
       func any(_ texts: [String]) -> String { texts.randomElement(using: &generator)! }
       let members = (0..<Int(any(["1", "2", "3"]))!).map { _ in
         any(names) + any([":", ": ", " :"]) + any(values) + any(["", " "])
@@ -97,22 +99,23 @@ import Testing
       #expect(found == tokens([0x20] + text, shift: 1), "\(String(decoding: text, as: UTF8.self))")
       if found != nil { accepted += 1 }
     }
-    #expect(accepted > 2000)
+    #expect(accepted > Scale.size(small: count / 20, ci: count / 10))
   }
 
   /// Parses random texts, most of them slightly damaged. The parser must accept each valid text, reject each text that
   /// Foundation rejects, and agree with Foundation on the values. Foundation is laxer: it overlooks trailing commas,
   /// trailing zero bytes and duplicate keys.
   ///
-  /// It tries 100,000 texts, and then continues until `DISTCHECK_RANDOM_SECONDS` have passed, if that is set.
-  @Test(.needs(.slow)) func randomTexts() throws {
+  /// It tries a fixed number of texts, and then continues until `DISTCHECK_RANDOM_SECONDS` have passed, if that is set.
+  @Test func randomTexts() throws {
     let seconds = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_SECONDS"].flatMap(Double.init) ?? 0
     let start = ContinuousClock.now
     var seed = ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_SEED"].flatMap(Int.init) ?? 1
+    let count = Scale.size(small: 3_000, ci: 100_000)
     var accepted = 0
     var all = 0
     let record = LogRecord()
-    while all < 100_000 || ContinuousClock.now - start < .seconds(seconds) {
+    while all < count || ContinuousClock.now - start < .seconds(seconds) {
       defer { seed += 1 }
       all += 1
       var generator = SplitMix64(seed: seed)

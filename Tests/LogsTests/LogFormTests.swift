@@ -25,7 +25,8 @@ import Testing
     let file = workspace.folder.appending(path: name)
     try data.write(to: file)
     let reader = try LogReader(path: file.path, name: name, format: LogFormat(path: name, pattern: pattern))
-    var (reading, record) = (Reading(), LogRecord())
+    var reading = Reading()
+    var record = LogRecord()
     do throws(LogError) {
       while try reader.next(into: record) {
         do throws(LogError) {
@@ -111,16 +112,23 @@ import Testing
     }
   }
 
-  @Test(
-    .needs(.slow, .tool("zstd", isMandatoryInCI: true), .tool("xz", isMandatoryInCI: true)),
-    arguments: ["gzip", "zstd", "xz"])
-  func compressed(program: String) throws {
+  @Test(.needs(.tool("gzip", isMandatoryInCI: true), .tool("iconv", isMandatoryInCI: true)))
+  func compressedByGzip() throws { try expectUnpacked(from: "gzip") }
+
+  @Test(.needs(.tool("zstd", isMandatoryInCI: true), .tool("iconv", isMandatoryInCI: true)))
+  func compressedByZstd() throws { try expectUnpacked(from: "zstd") }
+
+  @Test(.needs(.tool("xz", isMandatoryInCI: true), .tool("iconv", isMandatoryInCI: true)))
+  func compressedByXz() throws { try expectUnpacked(from: "xz") }
+
+  private func expectUnpacked(from program: String) throws {
     // More than a pipe holds, so that reading and writing have to take turns.
-    let count = 30_000
+    let count = Scale.size(small: 3_000, ci: 30_000)
     try workspace.write(
       "plain", (0..<count).map { #"{"event":"é😀\#($0 &* 7919 % 10007)","n":\#($0)}"# + "\n" }.joined())
     let shell = Process()
-    (shell.executableURL, shell.currentDirectoryURL) = (URL(filePath: "/bin/sh"), workspace.folder)
+    shell.executableURL = URL(filePath: "/bin/sh")
+    shell.currentDirectoryURL = workspace.folder
     shell.arguments = ["-c", "\(program) -c plain > packed && iconv -f UTF-8 -t UTF-16 plain | \(program) -c > both"]
     try shell.run()
     shell.waitUntilExit()

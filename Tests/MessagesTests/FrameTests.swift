@@ -41,7 +41,8 @@ import Testing
     let steps = JSON.array((0..<count).map { .object(["n": .integer($0), "same": .array([1, 2])]) })
     let message = JSON.object(["first": steps, "empty": .array([]), "others": .array([7, steps, steps])])
     var reader = FrameReader(key: 7)
-    var (frames, read) = ([[UInt8]](), [JSON]())
+    var frames = [[UInt8]]()
+    var read = [JSON]()
     try Frame.write(message, number: 0, key: 7) { frames.append($0) }
     for frame in frames {
       #expect(frame.count < 3 * 256 * 25)

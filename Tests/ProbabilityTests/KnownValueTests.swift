@@ -116,7 +116,8 @@ import Testing
 
   @Test(arguments: [1, 10_000]) func exponentialWaiting(tenths: Int) throws {
     let plain = PlainModel(chain: [[(1, 6)], [(1, 1)]], rewards: [1, 0])
-    let (solver, chance) = (Solver(plain.model, starts: [0]), -expm1(-0.6 * Double(tenths)))
+    let solver = Solver(plain.model, starts: [0])
+    let chance = -expm1(-0.6 * Double(tenths))
     let waited = try solver.expected(plain.rewards, until: Rational(tenths, 10), .least)
     #expect(
       waited.lower <= chance / 6 && chance / 6 <= waited.upper && waited.upper - waited.lower < 1e-6 * waited.lower)
@@ -148,7 +149,8 @@ import Testing
     }
     for words in 1...12 {
       // Consecutive numbers have no common divisor.
-      let (number, common) = (long(words), long(13 - words))
+      let number = long(words)
+      let common = long(13 - words)
       #expect(((number * common) / ((number + 1) * common)).description == "\(number)/\(number + 1)")
       #expect(1 / common + number / common - (number + 1) / common == 0)
     }
@@ -159,8 +161,10 @@ import Testing
     #expect(["", "1/0", "1/", ".5", "1/2/3", "1e3", "+1", "1/-2", "1.5/2"].allSatisfy { Rational($0) == nil })
     var random = SplitMix64(seed: 1)
     for _ in 0..<200 {
-      let (a, b) = (Int.random(in: -1 << 50...1 << 50, using: &random), Int.random(in: 1...1 << 20, using: &random))
-      let (bounds, nearest) = (Rational(a, b).bounds, Double(a) / Double(b))
+      let a = Int.random(in: -1 << 50...1 << 50, using: &random)
+      let b = Int.random(in: 1...1 << 20, using: &random)
+      let bounds = Rational(a, b).bounds
+      let nearest = Double(a) / Double(b)
       #expect([bounds.lower, bounds.upper].contains(nearest) && bounds.upper <= bounds.lower.nextUp)
       // A fused multiplication rounds once, so it has the right sign.
       #expect(fma(bounds.lower, Double(b), -Double(a)) <= 0 && fma(bounds.upper, Double(b), -Double(a)) >= 0)

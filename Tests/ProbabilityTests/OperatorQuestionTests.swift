@@ -18,7 +18,8 @@ import Testing
     let time = Rational([1, 10, 100, 1000][seed / 3 % 4], 3)
     let found = try [Double(1 + seed % 3), .infinity].map { threshold in
       var solver = Solver(plain.model, starts: [0, 1])
-      (solver.effort.fewestStiffSteps, solver.effort.precision) = (threshold, 1e-8)
+      solver.effort.fewestStiffSteps = threshold
+      solver.effort.precision = 1e-8
       return try [
         solver.probability(of: plain.goal(3), within: time, .greatest),
         solver.expected(plain.rewards, at: time, .least),
@@ -37,14 +38,16 @@ import Testing
 
   /// Eight independent parts, whose repairs take from a second to months, have a product as their closed form.
   @Test func tenYearsOfIndependentParts() throws {
-    let (year, repairs) = (31_536_000, [1, 10, 100, 1000, 10_000, 100_000, 1_000_000, 100_000_000])
+    let year = 31_536_000
+    let repairs = [1, 10, 100, 1000, 10_000, 100_000, 1_000_000, 100_000_000]
     let plain = PlainModel(
       chain: (0..<256).map { state in
         (0..<8).map { (state ^ 1 << $0, Rational(1, state >> $0 & 1 == 0 ? 9 * year : repairs[$0])) }
       },
       rewards: (0..<256).map { $0 & 0b1000_0011 == 0b1000_0011 ? 0 : 1 })
     let down = [0, 1, 7].reduce(1.0) { product, part in
-      let (failure, repair) = (1 / Double(9 * year), 1 / Double(repairs[part]))
+      let failure = 1 / Double(9 * year)
+      let repair = 1 / Double(repairs[part])
       return product * failure / (failure + repair) * -expm1(-(failure + repair) * Double(10 * year))
     }
     let found = try Solver(plain.model, starts: [0]).expected(plain.rewards, at: Rational(10 * year), .least)
@@ -76,7 +79,8 @@ import Testing
     var random = SplitMix64(seed: seed)
     var plain = PlainModel(states: 5, choices: 1 + seed % 2, hasRates: seed % 4 == 0, using: &random)
     for state: Int in [3, 4] { plain.states[state] = [.init(branches: [(target: state, weight: Rational(1))])] }
-    let (goal, condition) = (seed % 3 == 0 ? plain.goal(2, 4) : plain.goal(4), plain.goal(4))
+    let goal = seed % 3 == 0 ? plain.goal(2, 4) : plain.goal(4)
+    let condition = plain.goal(4)
     let means: [Rational] = plain.chains.compactMap { chain in
       let chances = chain.probabilities(of: condition)
       let rows: [PlainModel.Choice] = zip(chain.rows, chances).map { row, own in

@@ -74,7 +74,8 @@ struct PlainChain {
   var rows: [PlainModel.Choice]
 
   func successors(of state: Int, until stop: [Bool]? = nil) -> Set<Int> {
-    var (found, open): (Set<Int>, [Int]) = ([state], [state])
+    var found: Set<Int> = [state]
+    var open: [Int] = [state]
     while let next = open.popLast() {
       if stop?[next] ?? false { continue }
       for (target, _) in rows[next].branches where found.insert(target).inserted { open.append(target) }
@@ -88,7 +89,8 @@ struct PlainChain {
       rows.indices.map { state in
         var row = [Rational](repeating: 0, count: rows.count + 1)
         if let value = fixed(state) {
-          (row[state], row[rows.count]) = (1, value)
+          row[state] = 1
+          row[rows.count] = value
           return row
         }
         for (target, weight) in rows[state].branches {

@@ -10,10 +10,19 @@ import Testing
     var effort: Effort {
       var effort = Effort()
       if self != .fractions { effort.exactWork = 0 }
-      if self == .elimination { (effort.eliminationWork, effort.iterationWork) = (1 << 40, 1) }
+      if self == .elimination {
+        effort.eliminationWork = 1 << 40
+        effort.iterationWork = 1
+      }
       // Elimination still gets its turn in the end, since iteration cannot solve a stiff component.
-      if self == .iteration { (effort.eliminationWork, effort.iterationWork) = (1, 8) }
-      if self == .turns { (effort.eliminationWork, effort.iterationWork) = (3, 2) }
+      if self == .iteration {
+        effort.eliminationWork = 1
+        effort.iterationWork = 8
+      }
+      if self == .turns {
+        effort.eliminationWork = 3
+        effort.iterationWork = 2
+      }
       return effort
     }
   }
@@ -42,8 +51,10 @@ import Testing
   @Test(arguments: seeds) func reachingAGoal(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     let plain = PlainModel(states: 6, choices: seed % 3 == 0 ? 1 : 2, hasRates: seed % 5 == 0, using: &random)
-    let (goal, chains) = (plain.goal(4), plain.chains)
-    let (chances, sums) = (chains.map { $0.probabilities(of: goal) }, chains.map { $0.expected(until: goal) })
+    let goal = plain.goal(4)
+    let chains = plain.chains
+    let chances = chains.map { $0.probabilities(of: goal) }
+    let sums = chains.map { $0.expected(until: goal) }
     let surely = plain.goal(4, 5)
     let sureSums = chains.map { $0.expected(until: surely) }
     for (optimum, starts) in [(Optimum.least, [0]), (.greatest, [0]), (.least, [1, 3]), (.greatest, [2, 3])] {
@@ -89,7 +100,8 @@ import Testing
     var random = SplitMix64(seed: seed)
     var plain = PlainModel(states: 5, choices: 2, using: &random)
     for state in 2..<5 { plain.states[state] = [plain.states[state][0]] }
-    let (goal, condition) = (plain.goal(2), plain.goal(3))
+    let goal = plain.goal(2)
+    let condition = plain.goal(3)
     // State 15 has seen both.
     let product = PlainModel(
       (0..<15).map { index in
@@ -141,9 +153,12 @@ import Testing
       [.init(branches: $0[0].branches.map { ($0.target, min($0.weight, Rational(3, 2))) }, reward: $0[0].reward)]
     }
     let time = Rational(2, 3)
-    var (term, value, integral): ([Rational], Rational, Rational) = (plain.states.map { $0[0].reward }, 0, 0)
+    var term: [Rational] = plain.states.map { $0[0].reward }
+    var value: Rational = 0
+    var integral: Rational = 0
     for k in 1...50 {
-      (value, integral) = (value + term[0], integral + term[0] * time / Rational(k))
+      value = value + term[0]
+      integral = integral + term[0] * time / Rational(k)
       term = term.indices.map { state in
         plain.states[state][0].branches.reduce(0) { $0 + $1.weight * (term[$1.target] - term[state]) } * time
           / Rational(k)
@@ -196,7 +211,8 @@ extension RandomModelTests {
   @Test(arguments: seeds) func quantilesAndCountedSteps(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     let plain = PlainModel(states: 5, choices: 2, using: &random)
-    let (solver, goal) = (Solver(plain.model, starts: [0]), plain.goal(3))
+    let solver = Solver(plain.model, starts: [0])
+    let goal = plain.goal(3)
     let all = Rewards(NumberTable.one, in: plain.model)
     for optimum in Optimum.allCases {
       let chances = solver.distribution(ofStepsTo: goal, upTo: 5, optimum)

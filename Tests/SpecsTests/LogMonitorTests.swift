@@ -27,12 +27,12 @@ struct LogMonitorTests {
   }
 
   /// A monitor can run for ever, because it forgets all but its last steps.
-  @Test(.needs(.slow)) func memoryIsBounded() throws {
+  @Test func memoryIsBounded() throws {
     let monitor = try LogMonitor(TwoPhaseCommitLog<1>())
     for event in ["RMPrepare", "TMRcvPrepared"] { try monitor.observe(Self.line(event, "a")) }
     try monitor.observe("{\"event\": \"TMCommit\"}")
     var most = 0
-    for _ in 0..<Scale.size(20_000, nightly: 200_000) {
+    for _ in 0..<Scale.size(small: 17_000, ci: 20_000, nightly: 200_000) {
       try monitor.observe { event in event.is("RMRcvCommitMsg") }
       most = max(most, monitor.follower.tracker.history.nodes.count)
     }

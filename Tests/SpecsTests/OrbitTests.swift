@@ -56,9 +56,9 @@ import Testing
     #expect(orbits(try TwoPhaseCommit<5>().lowered()).count == 314)
   }
 
-  @Test(.needs(.slow)) func largerTwoPhaseCommit() throws {
+  @Test func largerTwoPhaseCommit() throws {
     #expect(orbits(try TwoPhaseCommit<7>().lowered()).count == 920)
-    #expect(orbits(try TwoPhaseCommit<9>().lowered()).count == 2_232)
+    if !Scale.isSmall { #expect(orbits(try TwoPhaseCommit<9>().lowered()).count == 2_232) }
   }
 
   /// The orbits that the reduced search meets are those into which the states of the full one fall, and the orbits have
@@ -119,10 +119,24 @@ import Testing
   }
 
   @Test func smallTwoPhaseCommit() throws { compare(try TwoPhaseCommit<3>().lowered()) }
-  @Test(.needs(.slow)) func paxos() throws { compare(try Paxos<3, 2, 1>().lowered()) }
-  @Test(.needs(.nightly)) func voting() throws { compare(try Voting<3, 2, 2>().lowered()) }
-  @Test(.needs(.nightly)) func raft() throws { compare(try Raft<3>().lowered()) }
-  @Test(.needs(.nightly)) func raftInOrder() throws {
-    compare(try Raft<3>(maxTerm: 1, maxMessages: 3, transport: .fifo).lowered())
+
+  @Test func paxos() throws {
+    compare(try Paxos<2, 2, 1>().lowered())
+    if !Scale.isSmall { compare(try Paxos<3, 2, 1>().lowered()) }
+  }
+
+  @Test func voting() throws {
+    compare(try Voting<2, 2, 1>().lowered())
+    if Scale.isNightly { compare(try Voting<3, 2, 2>().lowered()) }
+  }
+
+  @Test func raft() throws {
+    compare(try Raft<3>(maxTerm: 1, maxEntries: 0).lowered())
+    if Scale.isNightly { compare(try Raft<3>().lowered()) }
+  }
+
+  @Test func raftInOrder() throws {
+    compare(try Raft<2>(maxTerm: 1, maxEntries: 0, maxMessages: 2, transport: .fifo).lowered())
+    if Scale.isNightly { compare(try Raft<3>(maxTerm: 1, maxMessages: 3, transport: .fifo).lowered()) }
   }
 }

@@ -13,7 +13,7 @@ import Testing
   /// Those that fail by what never happens, which no walk shows.
   static let failingForEver = ["messages lost for ever", "two of three stop"]
 
-  @Test(.needs(.slow), arguments: Scale.isNightly ? failing : [failing[0]])
+  @Test(arguments: Scale.isNightly ? failing : [failing[0]])
   func findsTheBugOfRaft(name: String) throws {
     let model = try #require(Raft<3>.models.first { $0.name == name })
     guard case .violates(let property) = model.expectation.outcome else { throw Unexpected() }

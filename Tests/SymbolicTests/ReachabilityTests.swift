@@ -49,7 +49,8 @@ import Testing
     func successors(of state: [UInt64]) -> [[UInt64]] { rules.compactMap { $0.apply(to: state) } }
 
     var reachable: [[UInt64]] {
-      var (found, index) = (initial, 0)
+      var found = initial
+      var index = 0
       while index < found.count {
         for next in successors(of: found[index]) where !found.contains(next) { found.append(next) }
         index += 1

@@ -83,7 +83,8 @@ struct TermTests {
     }
     for _ in 0..<120 {
       let width = [1, 8, 64].randomElement(using: &random)!
-      let (a, b) = (pairs[width]!.randomElement(using: &random)!, pairs[width]!.randomElement(using: &random)!)
+      let a = pairs[width]!.randomElement(using: &random)!
+      let b = pairs[width]!.randomElement(using: &random)!
       let test = pairs[1]!.randomElement(using: &random)!
       func add(_ term: Term, _ value: (Int) -> UInt64) {
         let width = terms.width(term)
@@ -134,7 +135,8 @@ struct TermTests {
 
   /// What a path knows is true wherever the path is taken, and paths that have met can still be told from each other.
   private func checkConditions(_ terms: Terms, _ pairs: [Int: [Pair]], samples: Int, _ random: inout SplitMix64) {
-    let (truths, numbers) = (pairs[1]!, pairs[64]! + pairs[8]!)
+    let truths = pairs[1]!
+    let numbers = pairs[64]! + pairs[8]!
     for _ in 0..<30 {
       let tests = (0..<4).map { _ in truths.randomElement(using: &random)! }
       // Where a function branches at the first test, and again at the second, three paths come to its end.
@@ -166,7 +168,8 @@ struct TermTests {
       var result = terms.constant(UInt64(paths[0].number), 8)
       for (number, condition) in paths.dropFirst() {
         let (both, isFirst) = whole.joined(condition, terms)
-        (whole, result) = (both, terms.choose(isFirst, result, terms.constant(UInt64(number), 8)))
+        whole = both
+        result = terms.choose(isFirst, result, terms.constant(UInt64(number), 8))
       }
       let end = whole.term(terms)
       var evaluation = Evaluation(of: [result, end], terms)

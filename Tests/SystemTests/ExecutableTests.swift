@@ -5,12 +5,14 @@ import Testing
 
 /// The symbols of executables of other systems, which Zig links here, against those that `llvm-nm` lists.
 @Suite(.timed) struct ExecutableTests {
+  /// The target, the address of its headers in its file, and what precedes a name.
+  static let targets: [(String, UInt64, String)] = [
+    ("aarch64-macos", 0x1_0000_0000, "_"), ("aarch64-linux-gnu -fPIE -pie", 0x40, ""),
+  ]
+
   @Test(
-    .needs(.deep, .python(module: "ziglang", isMandatoryInCI: false), .tool("llvm-nm")),
-    arguments: [
-      // The target, the address of its headers in its file, and what precedes a name.
-      ("aarch64-macos", 0x1_0000_0000, "_"), ("aarch64-linux-gnu -fPIE -pie", 0x40, ""),
-    ] as [(String, UInt64, String)])
+    .needs(.python(module: "ziglang", isMandatoryInCI: false), .tool("llvm-nm")),
+    arguments: Scale.first(1, of: targets))
   func symbols(target: String, headers: UInt64, prefix: String) async throws {
     let workspace = try Workspace()
     try workspace.write(

@@ -28,11 +28,13 @@ import TestSupport
     }
   }
 
-  @Test(.needs(.slow), arguments: Pattern.all)
+  @Test(arguments: Pattern.all)
   func acceptsWhatThePatternSays(pattern: Pattern) throws {
     let automaton = try BuchiAutomaton(pattern.formula)
     let complement = try BuchiAutomaton(pattern.formula.negated)
-    for word in Lasso.all(atoms: pattern.atoms, stem: pattern.atoms < Scale.size(3, nightly: 4) ? 2 : 1, loop: 2) {
+    let stem = pattern.atoms < Scale.size(3, nightly: 4) ? 2 : 1
+    let loop = Scale.isSmall && pattern.atoms >= 3 ? 1 : 2
+    for word in Lasso.all(atoms: pattern.atoms, stem: stem, loop: loop) {
       let holds = pattern.formula.holds(word)
       if automaton.accepts(word) == holds && complement.accepts(word) != holds { continue }
       Issue.record("\(pattern.formula) on \(word) is \(holds): \(automaton), complement \(complement)")
@@ -80,7 +82,8 @@ import TestSupport
 
   /// Formulas for which a conjunct that follows from another one must not be forgotten, since its promise would be.
   @Test func keepsPromises() throws {
-    let (p, q) = (LTL.atom(0), LTL.atom(1))
+    let p = LTL.atom(0)
+    let q = LTL.atom(1)
     let formulas: [LTL] = [
       .always(.next(.eventually(p))), .always(.and(q, .next(.or(q, .eventually(p))))),
       .always(.or(.next(.eventually(p)), .next(.next(.and(q, .eventually(p)))))),

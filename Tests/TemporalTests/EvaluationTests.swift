@@ -19,7 +19,8 @@ import TestSupport
   }
 
   @Test func whatTheOperatorsSay() {
-    let (p, q) = (LTL.atom(0), LTL.atom(1))
+    let p = LTL.atom(0)
+    let q = LTL.atom(1)
     func holds(_ formula: LTL, _ stem: [UInt64], _ loop: [UInt64]) -> Bool { formula.holds(stem: stem, loop: loop) }
     #expect(holds(.eventually(p), [0, 0, 1], [0]))
     #expect(!holds(.eventually(p), [0, 2], [0, 2]))
@@ -43,7 +44,8 @@ import TestSupport
   }
 
   @Test func forms() {
-    let (p, q) = (LTL.atom(0), LTL.atom(1))
+    let p = LTL.atom(0)
+    let q = LTL.atom(1)
     #expect(LTL.leadsTo(p, q).negated == .eventually(.and(p, .always(.not(q)))))
     #expect(LTL.not(.next(.until(p, q))).negated == .next(.until(p, q)))
     #expect(LTL.implies(p, .constant(false)).isPropositional)
@@ -52,7 +54,8 @@ import TestSupport
   }
 
   @Test func descriptions() {
-    let (p, q) = (LTL.atom(0), LTL.atom(1))
+    let p = LTL.atom(0)
+    let q = LTL.atom(1)
     #expect(LTL.leadsTo(p, q).description == "G (!p0 || F p1)")
     #expect(
       LTL.and(.until(p, q), .not(.or(p, q))).description(atoms: ["lost", "sent"]) == "(lost U sent) && !(lost || sent)")

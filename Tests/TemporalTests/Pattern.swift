@@ -18,7 +18,10 @@ struct Pattern: Sendable, CustomStringConvertible {
   }
 
   static let all: [Pattern] = {
-    let (p, q, r, s) = (LTL.atom(0), LTL.atom(1), LTL.atom(2), LTL.atom(3))
+    let p = LTL.atom(0)
+    let q = LTL.atom(1)
+    let r = LTL.atom(2)
+    let s = LTL.atom(3)
     let between = LTL.and(q, .and(.not(r), .eventually(r)))
     let after = LTL.and(q, .not(r))
     let first = LTL.and(p, .not(r))

@@ -82,17 +82,12 @@ package struct Requirement: Sendable {
     return (try? await Outcome.of(URL(filePath: "/bin/sh"), ["-c", line], in: workspace.folder))?.code == 0
   }
 
-  /// For tests that take too long for every run, but not for CI.
-  package static let slow = Requirement(name: "DISTCHECK_CI=1, or DISTCHECK_TEST_SCALE=2 or more") {
-    !Scale.isSmall
-  }
-
-  /// For tests that go deeper than their neighbours, and take too long for CI.
+  /// For integration tests that go deeper than their neighbours, and take too long for CI.
   package static let deep = Requirement(name: "DISTCHECK_TEST_DEEP=1, or DISTCHECK_TEST_SCALE=2 or more") {
     ProcessInfo.processInfo.environment["DISTCHECK_TEST_DEEP"] != nil || Scale.factor > 1
   }
 
-  /// For tests that take minutes without the optimiser.
+  /// For integration tests that take minutes without the optimiser.
   package static let nightly = Requirement(name: "DISTCHECK_TEST_SCALE=\(Scale.nightly) (nightly)") { Scale.isNightly }
 
   static let isCI = !(ProcessInfo.processInfo.environment["DISTCHECK_CI"] ?? "").isEmpty

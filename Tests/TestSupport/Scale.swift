@@ -1,31 +1,49 @@
 import Foundation
 
-/// How much the tests try: `DISTCHECK_TEST_SCALE`, 1 by default. At `Scale.nightly` they try everything.
+/// How many seeds the tests try, and how large their systems are.
+///
+/// There are three levels:
+/// - *Small* is a plain `swift test`. Its build is not optimised, so a test should take at most a few seconds.
+/// - *CI* applies if `DISTCHECK_CI` is set, or if `DISTCHECK_TEST_SCALE` is above 1. The scripts in
+///   `Tests/Scripts/Mutation` rely on the seeds and sizes of this level to detect their seeded bugs.
+/// - *Nightly* applies once `DISTCHECK_TEST_SCALE` reaches `Scale.nightly`, and tries everything.
 package enum Scale {
   package static let nightly = 20
 
+  /// The value of `DISTCHECK_TEST_SCALE`, which multiplies the number of seeds. The default is 1.
   package static let factor: Int = {
     guard let text = ProcessInfo.processInfo.environment["DISTCHECK_TEST_SCALE"] else { return 1 }
     guard let factor = Int(text), factor >= 1 else { fatalError("DISTCHECK_TEST_SCALE=\(text): must be at least 1") }
     return factor
   }()
 
-  /// Whether this is a plain `swift test`, which skips the slow tests and runs each comparison in its small form.
+  /// Whether this is a plain `swift test`, which runs each test in its small form.
   package static var isSmall: Bool { !Requirement.isCI && factor == 1 }
 
   package static var isNightly: Bool { factor >= nightly }
 
-  /// The seeds or cases to try: `count` for each unit of the scale, and all at the nightly scale.
+  /// The seeds or cases to try: the first `count` times `factor`, or all of them at the nightly level.
   package static func first<Cases: Collection>(_ count: Int, of cases: Cases) -> [Cases.Element] {
     Array(cases.prefix(isNightly ? cases.count : count * factor))
   }
 
-  /// A size that is small below the nightly scale.
-  package static func size(_ small: Int, nightly large: Int) -> Int { isNightly ? large : small }
+  /// The same as `first(_:of:)` with the count `ci`, except that a plain `swift test` tries only `small` cases.
+  package static func first<Cases: Collection>(small: Int, ci: Int, of cases: Cases) -> [Cases.Element] {
+    first(isSmall ? small : ci, of: cases)
+  }
+
+  /// A size that changes only at the nightly level.
+  package static func size(_ usual: Int, nightly large: Int) -> Int { isNightly ? large : usual }
+
+  /// A size for each level. Without a nightly size, the nightly level uses the size for CI.
+  package static func size(small: Int, ci: Int, nightly large: Int? = nil) -> Int {
+    isSmall ? small : size(ci, nightly: large ?? ci)
+  }
 
   /// How many seeds must lead to some outcome, so that a random test is not vacuous.
   ///
-  /// Small samples vary more. So below the nightly scale, a third of the proportional share is enough.
+  /// Small samples vary more. So below the nightly level, a third of the proportional share is enough. The result does
+  /// not allow for the even smaller samples of `first(small:ci:of:)`.
   ///
   /// - Parameter count: The number for all seeds.
   package static func share(of count: Int) -> Int { isNightly ? count : count * factor / (3 * nightly) }

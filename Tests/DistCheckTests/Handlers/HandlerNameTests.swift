@@ -72,4 +72,34 @@ import Testing
   @Test(arguments: [false, true]) func aCrashBeforeAReplyIsACrash(isOneStep: Bool) throws {
     #expect(try check(Model("crashing", Crashing(isOneStep: isOneStep))).holds)
   }
+
+  /// Fails at the action that drivers for version 0.4.1 do not know.
+  private struct EarlierDriver: Driver {
+    struct UnknownAction: Error {}
+    var effects = 0
+
+    mutating func reset(seed: Int, initial: LogValue) -> Reply {
+      effects = 0
+      return [:]
+    }
+
+    mutating func take(_ action: String, _ arguments: [LogValue]) throws -> Reply {
+      if action.hasSuffix("crash before sending") { throw UnknownAction() }
+      if action == "put.reply" { effects += 1 }
+      return ["state": ["effects": effects]]
+    }
+  }
+
+  @Test func aDriverIsOnlyAskedForACrashBeforeSendingIfItHasAWeight() throws {
+    let model = Model("crashing", Crashing()).faults(crashes: 1)
+    let name = "put.reply: crash before sending"
+    var options = DriveOptions(walks: 10)
+
+    let report = try drive(model, EarlierDriver(), options)
+    #expect(report.agrees, "\(report)")
+    #expect(report.notes.contains { $0.contains("--weight \"\(name)=") })
+
+    options.weights[name] = 1
+    #expect(try drive(model, EarlierDriver(), options).replay?.contains(name) == true)
+  }
 }

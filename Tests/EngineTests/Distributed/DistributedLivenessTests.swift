@@ -10,7 +10,8 @@ import Testing
 @Suite(.timed) struct DistributedLivenessTests {
   /// - Returns: Whether each temporal property has a lasso that goes round, one that stops, or none.
   private func compare(_ label: String, _ ranks: Ranks, _ system: () throws -> TransitionSystem) throws -> [Bool?] {
-    let (result, lowered) = (try ranks.check(system), try system())
+    let result = try ranks.check(system)
+    let lowered = try system()
     let alone = Checker(lowered, bounds: ranks.bounds, options: SearchOptions(threads: 1)).check()
     let label: Comment = "\(label), \(ranks.label)"
     #expect(result.verdict == alone.verdict && result.distinctStates == alone.distinctStates, label)
@@ -64,7 +65,7 @@ import Testing
   }
 
   /// Symmetry, and many messages that are each fair.
-  @Test(.needs(.slow), arguments: Scale.first(3, of: 0..<200)) func nodesWithMessages(seed: Int) throws {
+  @Test(arguments: Scale.first(small: 1, ci: 3, of: 0..<200)) func nodesWithMessages(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var specification = RuledNodes(rules: .random(using: &generator))
     specification.fairness = (0..<6).map { _ in

@@ -23,8 +23,10 @@ import Testing
 
     /// All states are reached, and nothing is wrong.
     mutating func makeWhole() {
-      (table.broken, table.brokenSteps) = ([[]], [])
-      (table.mayStop, table.isOutside) = (table.mayStop.map { _ in true }, table.isOutside.map { _ in false })
+      table.broken = [[]]
+      table.brokenSteps = []
+      table.mayStop = table.mayStop.map { _ in true }
+      table.isOutside = table.isOutside.map { _ in false }
       for state in 0..<table.stateCount { table.actions[1][state][0] = (state + 1) % table.stateCount }
     }
 
@@ -61,7 +63,8 @@ import Testing
       }
       sample.table.actions[1][state][1] = nil
     }
-    (sample.table.initial, sample.table.broken) = ([0], [[count - 1]])
+    sample.table.initial = [0]
+    sample.table.broken = [[count - 1]]
     let ranks = Ranks.random(using: &generator)
     let result = try ranks.check(sample.system)
     #expect(result.depth > 2 * DepthLabel.exact && result.verdict == .violated)
@@ -79,7 +82,8 @@ import Testing
       return seed % 2 == 0 ? system : system.withFaults(FaultBudget(limits: [:], others: 1, total: .max))
     }
     let ranks = Ranks.random(using: &generator)
-    let (result, alone) = (try ranks.check(system), Checker(try system()).check())
+    let result = try ranks.check(system)
+    let alone = Checker(try system()).check()
     if seed % 2 == 0 { #expect(result.distinctStates == specification.orbits(levels: alone.depth), "seed \(seed)") }
     expectSame(result, alone, "seed \(seed), \(ranks.label)")
     #expect(result.faults == alone.faults, "seed \(seed)")
@@ -118,9 +122,9 @@ import Testing
   }
 
   /// Trees are cut anew, give way to uncompressed states, run out of numbers, and go to disk, on each rank at its own time.
-  @Test(.needs(.slow), arguments: Scale.first(4, of: 0..<48)) func storesThatChange(seed: Int) throws {
+  @Test(arguments: Scale.first(small: 2, ci: 4, of: 0..<48)) func storesThatChange(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
-    var sample = Sample(states: 5000...6000, fields: 6...8, using: &generator)
+    var sample = Sample(states: Scale.isSmall ? 800...1000 : 5000...6000, fields: 6...8, using: &generator)
     sample.makeWhole()
     if seed % 8 >= 4 { sample.table.broken = [[(sample.table.initial[0] + 2500) % sample.table.stateCount]] }
     let workspace = try Workspace()
@@ -133,15 +137,18 @@ import Testing
     if seed % 2 == 0 { ranks.options.storage = .compact }
     if seed % 4 == 3 {
       ranks.options.spillFolder = workspace.folder.path
-      (ranks.options.thresholds.itemShare, ranks.options.thresholds.mostTableSlots) = (1 << 22, 2048)
+      ranks.options.thresholds.itemShare = 1 << 22
+      ranks.options.thresholds.mostTableSlots = 2048
     }
-    var (result, alone) = (try ranks.check(sample.system), sample.onOneMachine)
+    var result = try ranks.check(sample.system)
+    var alone = sample.onOneMachine
     if seed % 4 == 3 {
       #expect(result.spilledBytes > 0 || result.distinctStates < 4000, "seed \(seed)")
       #expect(workspace.names().isEmpty)
       // What is found once more after it went to disk counts twice there.
       for k in result.actions.indices {
-        (result.actions[k].coverage.newStates, alone.actions[k].coverage.newStates) = (0, 0)
+        result.actions[k].coverage.newStates = 0
+        alone.actions[k].coverage.newStates = 0
       }
     }
     expectSame(result, alone, "seed \(seed), \(ranks.label)")
@@ -210,9 +217,11 @@ import Testing
     var generator = SplitMix64(seed: 3)
     var sample = Sample(states: 200...200, fields: 4...4, using: &generator)
     sample.makeWhole()
-    let (workspace, other) = (try Workspace(), try Workspace())
+    let workspace = try Workspace()
+    let other = try Workspace()
     var ranks = Ranks(2, batch: 3, credits: 3)
-    (ranks.options.checkpoint, ranks.bounds.maxDepth) = (CheckpointOptions(folder: workspace.folder.path), 5)
+    ranks.options.checkpoint = CheckpointOptions(folder: workspace.folder.path)
+    ranks.bounds.maxDepth = 5
     let unshared = try ranks.check(
       adjust: { if $1 == 1 { $0.options.checkpoint?.folder = other.folder.path } }, sample.system)
     #expect(

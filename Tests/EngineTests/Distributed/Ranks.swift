@@ -29,7 +29,9 @@ struct Ranks {
   /// 1 to 5 ranks, and 1 to 3 of everything else.
   static func random(using generator: inout SplitMix64) -> Ranks {
     func small() -> Int { Int.random(in: 1...3, using: &generator) }
-    let (batch, credits, threads) = (small(), small(), small())
+    let batch = small()
+    let credits = small()
+    let threads = small()
     return Ranks(
       Int.random(in: 1...5, using: &generator), batch: batch, credits: credits, threads: threads,
       storage: SearchOptions.Storage.allCases.randomElement(using: &generator)!)

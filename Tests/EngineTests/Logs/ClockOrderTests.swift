@@ -20,10 +20,10 @@ import Testing
     var order: LogOrder { .partial() }
 
     func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
-      let (node, clock) = (try line["node"].as(Spec.Node.self), try line["clock"].elements.map { try $0.integer })
-      (event.process, event.clock) = (
-        try line["node"].name, Dictionary(uniqueKeysWithValues: clock.indices.map { ("\($0)", clock[$0]) })
-      )
+      let node = try line["node"].as(Spec.Node.self)
+      let clock = try line["clock"].elements.map { try $0.integer }
+      event.process = try line["node"].name
+      event.clock = Dictionary(uniqueKeysWithValues: clock.indices.map { ("\($0)", clock[$0]) })
       event.is("Count", node)
       event.after("count", is: UInt8(try line["count"].integer)) { s in s.count[node] }
     }
@@ -31,7 +31,8 @@ import Testing
 
   @Test(arguments: Scale.first(30, of: 0..<1000)) func arrowsAreTheDirectCauses(seed: Int) throws {
     var random = SplitMix64(seed: seed)
-    var (clocks, events) = (Array(repeating: [0, 0, 0, 0], count: 4), [(node: Int, clock: [Int])]())
+    var clocks = Array(repeating: [0, 0, 0, 0], count: 4)
+    var events = [(node: Int, clock: [Int])]()
     for _ in 0..<6 + seed % 40 {
       let node = [0, 0, 0, 1, 1, 1, 2, 3].randomElement(using: &random)!
       for sender in events.shuffled(using: &random).prefix(Int.random(in: 0...2, using: &random)) {
@@ -41,16 +42,16 @@ import Testing
       events.append((node, clocks[node]))
     }
     events.shuffle(using: &random)
-    let (workspace, isWrong) = (try Workspace(), seed % 2 == 0)
+    let workspace = try Workspace()
+    let isWrong = seed % 2 == 0
     let lines = events.enumerated().map {
       #"{"node":\#($1.node),"clock":\#($1.clock),"count":\#(isWrong && $0 == 0 ? 99 : $1.clock[$1.node])}"#
     }
     let path = try workspace.write("log", lines.joined(separator: "\n")).path
-    var (request, thresholds) = (
-      Request.Verification(log: .init(paths: [path], names: [path], configurations: []), mapping: "m"),
-      VerificationThresholds()
-    )
-    (request.wantsTimeline, thresholds.lookahead) = (true, 1 + seed % 3)
+    var request = Request.Verification(log: .init(paths: [path], names: [path], configurations: []), mapping: "m")
+    var thresholds = VerificationThresholds()
+    request.wantsTimeline = true
+    thresholds.lookahead = 1 + seed % 3
     let report = try LogVerification.report(
       of: try Counting().lowered(), request, specification: "s", pattern: nil, thresholds: thresholds
     ) { MappedLog(Mapping()) }

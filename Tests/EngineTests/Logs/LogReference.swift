@@ -149,7 +149,8 @@ struct LogReference {
     result.sets.append(Set(states.keys))
     result.meetsBroken = states.values.contains(false)
     if !states.values.contains(true) {
-      (result.ending, result.line) = (.broken, 0)
+      result.ending = .broken
+      result.line = 0
       return result
     }
     for (index, line) in lines.enumerated() {
@@ -166,11 +167,13 @@ struct LogReference {
       states = next
       result.sets.append(Set(states.keys))
       if states.isEmpty {
-        (result.ending, result.line) = (.rejected, index + 1)
+        result.ending = .rejected
+        result.line = index + 1
         return result
       }
       if !states.values.contains(true) {
-        (result.ending, result.line) = (.broken, index + 1)
+        result.ending = .broken
+        result.line = index + 1
         return result
       }
     }

@@ -12,7 +12,10 @@ import Testing
     for seed in Scale.first(150, of: 0..<3000) {
       var generator = SplitMix64(seed: 700_000 + seed)
       var table = randomTable(using: &generator)
-      if seed % 3 > 0 { (table.broken, table.brokenSteps) = ([], []) }
+      if seed % 3 > 0 {
+        table.broken = []
+        table.brokenSteps = []
+      }
       let system = try TableSpecification<Narrow>(table: table).lowered()
       let hidden = Reference.Hidden.random(using: &generator)
       let lines = Reference.Line.random(of: table, count: Int.random(in: 0...12, using: &generator), hidden, &generator)
@@ -111,11 +114,13 @@ import Testing
 
   /// Events of several processes: accepted where some order that the constraints allow is accepted.
   @Test func partialOrders() throws {
-    var (accepted, rejected) = (0, 0)
+    var accepted = 0
+    var rejected = 0
     for seed in Scale.first(75, of: 0..<1500) {
       var generator = SplitMix64(seed: 800_000 + seed)
       var table = randomTable(using: &generator)
-      (table.broken, table.brokenSteps) = ([], [])
+      table.broken = []
+      table.brokenSteps = []
       let system = try TableSpecification<Narrow>(table: table).lowered()
       let count = Int.random(in: 1...6, using: &generator)
       var lines = Reference.Line.random(of: table, count: count, Reference.Hidden(actions: [], limit: 0), &generator)
@@ -157,7 +162,8 @@ import Testing
     for seed in Scale.first(15, of: 0..<300) {
       var generator = SplitMix64(seed: 900_000 + seed)
       var table = randomTable(using: &generator)
-      (table.broken, table.brokenSteps) = ([], [])
+      table.broken = []
+      table.brokenSteps = []
       let system = try TableSpecification<Narrow>(table: table).lowered()
       let hidden = Reference.Hidden.random(using: &generator)
       let lines = Reference.Line.random(of: table, count: 8, hidden, &generator)

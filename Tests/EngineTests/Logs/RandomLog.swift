@@ -28,11 +28,12 @@ struct RandomLog {
     hiddenLimit = generator.chance(0.3) ? Int.random(in: 1...2, using: &generator) : 0
     isTotal = generator.chance(0.35)
     if !isTotal, generator.chance(0.5) { skew = [0, 1, 2, 4].randomElement(using: &generator)! }
-    let (hasClocks, hasMessages) = (!isTotal && generator.chance(0.3), !isTotal && generator.chance(0.4))
-    let (namesNodes, showsValues) = (
-      [1, 1, 0.7, 0].randomElement(using: &generator)!, Double.random(in: 0...1, using: &generator)
-    )
-    var (state, clocks) = (NodeRules.State(), [[Int]](repeating: [0, 0, 0], count: 3))
+    let hasClocks = !isTotal && generator.chance(0.3)
+    let hasMessages = !isTotal && generator.chance(0.4)
+    let namesNodes = [1, 1, 0.7, 0].randomElement(using: &generator)!
+    let showsValues = Double.random(in: 0...1, using: &generator)
+    var state = NodeRules.State()
+    var clocks = [[Int]](repeating: [0, 0, 0], count: 3)
     var sent: [Int] = []
     for step in 0..<Int.random(in: 1...22, using: &generator) {
       for _ in 0..<hiddenLimit where generator.chance(0.3) { _ = walk(&state, actions: 0..<1, &generator) }
@@ -55,7 +56,10 @@ struct RandomLog {
       if hasMessages, generator.chance(0.5) {
         line.receives = [generator.chance(0.1) ? 1000 + step : sent.randomElement(using: &generator) ?? 1000 + step]
       }
-      if hasMessages, generator.chance(0.5) { (line.sends, sent) = ([step], sent + [step]) }
+      if hasMessages, generator.chance(0.5) {
+        line.sends = [step]
+        sent.append(step)
+      }
       lines.append(line)
     }
     if generator.chance(0.55), let index = lines.indices.randomElement(using: &generator), lines[index].action != nil {
@@ -133,7 +137,8 @@ struct LogOracle {
   }
 
   private func isBefore(_ first: Int, _ second: Int) -> Bool {
-    let (one, other) = (lines[first], lines[second])
+    let one = lines[first]
+    let other = lines[second]
     if log.isTotal || one.process == other.process { return first < second }
     if let skew = log.skew, one.time! < other.time! - skew { return true }
     if one.action != nil, other.action != nil, let own = one.clock, own[one.process] <= other.clock![one.process] {

@@ -9,10 +9,10 @@ import Testing
 
 /// Random logs in files, verified with every strategy and with thresholds of 1, 2 and 3, against `LogOracle`.
 @Suite(.timed) struct RandomLogTests {
-  @Test(.needs(.slow)) func agreeWithTheOracle() throws {
+  @Test func agreeWithTheOracle() throws {
     let workspace = try Workspace()
     var counts: [String: Int] = [:]
-    for seed in Scale.first(100, of: 0..<2000) {
+    for seed in Scale.first(small: 10, ci: 100, of: 0..<2000) {
       var generator = SplitMix64(seed: 1_200_000 + seed)
       let log = RandomLog(using: &generator)
       let paths = try files(of: log, in: workspace, &generator)
@@ -21,8 +21,10 @@ import Testing
       for strategy in [Request.Verification.Strategy.automatic, .breadth, .depth] {
         for isTight in [false, true] {
           var request = Request.Verification(log: .init(paths: paths, names: paths, configurations: []), mapping: "m")
-          (request.strategy, request.triesAllOrders) = (strategy, generator.chance(0.3))
-          (request.wantsTimeline, request.countsCoverage) = (generator.chance(0.2), generator.chance(0.2))
+          request.strategy = strategy
+          request.triesAllOrders = generator.chance(0.3)
+          request.wantsTimeline = generator.chance(0.2)
+          request.countsCoverage = generator.chance(0.2)
           // Some lines receive a message that no line sends.
           request.allowedGaps = [.missingLines]
           request.explains = strategy == .breadth && generator.chance(0.3)
@@ -33,15 +35,21 @@ import Testing
         }
       }
     }
+
+    #expect(counts["total accepted", default: 0] + counts["partial accepted", default: 0] > 0, "\(counts)")
+    if !Scale.isSmall { expectEveryOutcome(in: counts) }
+    // Trials are no proof, and here they are cut to one, two or three events, with hardly any confirmation.
+    #expect(counts["missed by trials", default: 0] * 100 <= counts["reduced", default: 0], "\(counts)")
+    print("random logs: \(counts.sorted { $0.key < $1.key })")
+  }
+
+  private func expectEveryOutcome(in counts: [String: Int]) {
     for kind in ["accepted", "rejected", "violated", "inconclusive"] + (Scale.isNightly ? ["spec-error"] : []) {
       for order in ["total", "partial"] {
         #expect(counts["\(order) \(kind)", default: 0] > 0, "\(order) \(kind): \(counts)")
       }
     }
     #expect(counts["reduced", default: 0] > 0 && counts["changed to depth", default: 0] > 0, "\(counts)")
-    // Trials are no proof, and here they are cut to one, two or three events, with hardly any confirmation.
-    #expect(counts["missed by trials", default: 0] * 100 <= counts["reduced", default: 0], "\(counts)")
-    print("random logs: \(counts.sorted { $0.key < $1.key })")
   }
 
   private static func tight(_ generator: inout SplitMix64) -> VerificationThresholds {

@@ -34,7 +34,8 @@ struct NodeRules {
     var rules = NodeRules()
     let overflow = generator.chance(0.3) ? 0.25 : 0
     for _ in 0..<actionCount {
-      let (readsShared, readsOwner) = (generator.chance(0.3), generator.chance(0.2))
+      let readsShared = generator.chance(0.3)
+      let readsOwner = generator.chance(0.2)
       let writesShared = generator.chance(0.3)
       let table = (0..<27).map { _ -> Effect? in
         guard generator.chance(0.75) else { return nil }
@@ -56,7 +57,8 @@ struct NodeRules {
     let row = Self.row(local: state.local[node], shared: state.shared, owner: state.owner, node: node)
     guard let effect = effects[action][row] else { return nil }
     var next = state
-    (next.local[node], next.shared) = (effect.local, effect.shared ?? state.shared)
+    next.local[node] = effect.local
+    next.shared = effect.shared ?? state.shared
     if let owns = effect.owns { next.owner = owns ? node : nil }
     return next
   }
