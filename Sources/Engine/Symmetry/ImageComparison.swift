@@ -50,7 +50,7 @@ struct ImageComparison {
     let checks = PropertyChecks(system)
     outsideConditions = memory.copy(of: (checks.invariants + checks.goals).map { .passRetained(Condition($0.holds)) })
     mask = memory.copy(of: symmetry.mask)
-    salts = memory.copy(of: (0..<symmetry.words).map { hash(UInt64($0)) })
+    salts = memory.copy(of: (0...symmetry.words).map { hash(UInt64($0 + 1)) })
     images = memory.allocate(capacity)
     states = memory.allocate((capacity + 1) * symmetry.words)
     scratch = memory.allocate(symmetry.words)
@@ -64,21 +64,33 @@ struct ImageComparison {
     memory.deallocate()
   }
 
-  /// - Parameter permutations: The permutations, stored one after another in the format that `Permuter` uses.
-  func agrees(_ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count total: Int) -> Bool {
+  /// - Parameters:
+  ///   - permutations: The permutations, stored one after another in the format that `Permuter` uses.
+  ///   - samplesOutside: Whether each successor outside the constraint is compared with one of its images, instead of
+  ///     all. The permutations then take turns.
+  func agrees(
+    _ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count total: Int, samplesOutside: Bool
+  ) -> Bool {
     let count = findImages(of: state, under: permutations, count: total)
     let expected = evaluate(states)
     var agreesOutside = true
+    var turn = Int(digest(states, 0) % UInt64(total))
+
     if expected.isExplored {
       forEachStep(of: states) { successor, label in
         // A successor outside the constraint is never explored, so this is the only chance to compare it with its images.
         // A permutation that leaves the state as it is can still change that successor.
         let outside = evaluateOutside(successor)
-        for index in 0..<(outside == nil ? count : total) {
+        for index in 0..<total {
+          let isSummed = index < count
+          let isCompared = outside != nil && (!samplesOutside || index == turn)
+          guard isSummed || isCompared else { continue }
+
           permute(successor, into: scratch, as: images[index])
-          images[index].steps &+= digest(scratch, label)
-          if outside != nil && evaluateOutside(scratch) != outside { agreesOutside = false }
+          if isSummed { images[index].steps &+= digest(scratch, label) }
+          if isCompared && evaluateOutside(scratch) != outside { agreesOutside = false }
         }
+        turn = turn + 1 == total ? 0 : turn + 1
       }
     }
     guard agreesOutside else { return false }
@@ -152,12 +164,25 @@ struct ImageComparison {
     }
   }
 
-  /// Hashes a state. Unlike in `hash`, the words are mixed independently, so the processor can overlap the work. Each
-  /// word is mixed twice, because a single multiplication is nearly linear.
+  /// Hashes a state with NH, the almost universal hash function of UMAC (Black and others, 1999). It needs one
+  /// multiplication for two words, and the processor can overlap them.
   @inline(__always)
   private func digest(_ state: UnsafePointer<UInt64>, _ label: UInt64) -> UInt64 {
-    var sum = label
-    for word in 0..<salts.count { sum &+= mix(mix(salts[word], state[word]), 0) }
-    return hash(sum)
+    var sum: UInt128 = 0
+    func add(_ first: UInt64, _ second: UInt64) {
+      sum &+= UInt128(truncatingIfNeeded: first) &* UInt128(truncatingIfNeeded: second)
+    }
+
+    let words = mask.count
+    var word = 0
+    while word &+ 1 < words {
+      add(state[word] &+ salts[word], state[word &+ 1] &+ salts[word &+ 1])
+      word &+= 2
+    }
+    if word < words { add(state[word] &+ salts[word], salts[words]) }
+
+    let low = UInt64(truncatingIfNeeded: sum)
+    let high = UInt64(truncatingIfNeeded: sum >> 64)
+    return hash(mix(mix(label, low), high))
   }
 }
