@@ -56,11 +56,14 @@ public func drive<S: Specification>(_ specification: S, _ driver: some Driver, _
 public func drive(
   _ model: Model, _ driver: some Driver, _ options: DriveOptions = DriveOptions(), beside others: Models = []
 ) throws -> DriveReport {
-  let system = try model.lowered()
+  var system = try model.lowered()
+  let note = system.removeAddedCrashes(unlessNamedIn: options)
+
   let campaign = Campaign(system, options) { false }
   campaign.sources = others.sources(for: system, seed: options.seed)
   var report = try campaign.run([LocalDriver(driver)])
   report.model = model.name
+  if let note { report.notes.append(note) }
   return report
 }
 

@@ -91,7 +91,7 @@ import Testing
   }
 
   @Test func aDriverIsOnlyAskedForACrashBeforeSendingIfItHasAWeight() throws {
-    let model = Model("crashing", Crashing()).faults(crashes: 1)
+    let model = Model("crashing", Crashing())
     let name = "put.reply: crash before sending"
     var options = DriveOptions(walks: 10)
 

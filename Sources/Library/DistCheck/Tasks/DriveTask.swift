@@ -13,6 +13,8 @@ struct DriveTask: ModelTask {
   func run() throws(Event.Failure) {
     var system = try target.system()
     guard !request.command.isEmpty else { return channel.send(.line(system.exampleRequests.description)) }
+
+    let note = system.removeAddedCrashes(unlessNamedIn: request.options)
     if let states = try interpreter()?.initialStates(system.layout) {
       system.initialStates = states.map { system.canonical($0) }
     }
@@ -41,6 +43,7 @@ struct DriveTask: ModelTask {
 
     report.specification = specification
     report.model = target.program.logEntry?.name ?? model.name
+    if let note { report.notes.append(note) }
     channel.send(.driven(report))
   }
 
