@@ -27,6 +27,60 @@ INLINE uint64_t number_in(ce_numbers numbers, ce_numbers bits, bool isFast) {
   return bits.high == 0 ? low : low | extract_word(numbers.high, bits.high, isFast) << __builtin_popcountll(bits.low);
 }
 
+// MARK: The numbers of a part in many states
+
+// Without PEXT, it takes a loop over the runs of adjacent bits to extract a number. So that loop runs once for a group of
+// states, and the inner loop over the states is vectorised. The number of a part has at most 32 bits.
+
+enum { STATE_GROUP = 64, LEAST_STATE_GROUP = 4 };
+
+/// Up to `STATE_GROUP` numbered states, from which `numbers_in` extracts the numbers of parts.
+typedef struct {
+  const ce_numbers *states;
+  size_t count;
+  bool isTransposed;
+  uint32_t quarters[4][STATE_GROUP];
+} state_group;
+
+INLINE void begin_group(state_group *group, const ce_numbers *states, size_t count, bool isFast) {
+  group->states = states;
+  group->count = count;
+  group->isTransposed = !isFast && count >= LEAST_STATE_GROUP;
+  if (!group->isTransposed) return;
+
+  if (count < STATE_GROUP) __builtin_memset(group->quarters, 0, sizeof group->quarters);
+  for (size_t s = 0; s < count; s++) {
+    group->quarters[0][s] = (uint32_t)states[s].low;
+    group->quarters[1][s] = (uint32_t)(states[s].low >> 32);
+    group->quarters[2][s] = (uint32_t)states[s].high;
+    group->quarters[3][s] = (uint32_t)(states[s].high >> 32);
+  }
+}
+
+/// Writes the number that each state of a group has in some bits. `numbers` has room for `STATE_GROUP` of them.
+INLINE void numbers_in(const state_group *group, ce_numbers bits, uint32_t *restrict numbers, bool isFast) {
+  if (isFast || !group->isTransposed) {
+    for (size_t s = 0; s < group->count; s++) numbers[s] = (uint32_t)number_in(group->states[s], bits, isFast);
+    return;
+  }
+
+  for (size_t s = 0; s < STATE_GROUP; s++) numbers[s] = 0;
+  unsigned position = 0;
+  for (size_t quarter = 0; quarter < 4; quarter++) {
+    uint64_t mask = (uint32_t)((quarter < 2 ? bits.low : bits.high) >> quarter % 2 * 32);
+    while (mask != 0) {
+      const unsigned start = (unsigned)__builtin_ctzll(mask);
+      const unsigned length = (unsigned)__builtin_ctzll(~(mask >> start));
+      const uint64_t ones = (1ull << length) - 1;
+      for (size_t s = 0; s < STATE_GROUP; s++) numbers[s] |= (group->quarters[quarter][s] >> start & (uint32_t)ones) << position;
+      position += length;
+      mask &= ~(ones << start);
+    }
+  }
+}
+
+// MARK: Memos
+
 /// The first of the two slots where a search for a tag begins.
 INLINE size_t home(uint64_t tag, size_t bits) { return tag * 0x9E3779B97F4A7C15ull >> (64 - bits) & ~(size_t)1; }
 
@@ -55,7 +109,9 @@ INLINE size_t record_words(const ce_tables *tables) {
   return (TALLY_WORDS * tables->tallyCount + tables->projectionCount + tables->partCount + 3) & ~(size_t)3;
 }
 
-/// Writes the keys of the projections of some states into records, and behind them the numbers of their parts.
+_Static_assert((int)CE_DESCENT_BATCH <= (int)STATE_GROUP, "a batch of sources is one group");
+
+/// Writes the keys of the projections of a batch of states into records, and after them the numbers of their parts.
 INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, size_t count, uint64_t *records, bool isFast) {
   const size_t stride = record_words(tables), projectionCount = tables->projectionCount;
   uint64_t *first = records + TALLY_WORDS * tables->tallyCount;
@@ -70,10 +126,18 @@ INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, s
     *end = (typeof(*end)){tables->parts[p].bits, tables->parts[p].projections, projectionCount + p};
     if ((end->bits.low | end->bits.high) != 0) end++;
   }
+  // With PEXT, it is faster to extract a number again than to store it.
+  uint32_t extracted[CE_MOST_DIMENSIONS][STATE_GROUP];
+  if (!isFast) {
+    state_group group;
+    begin_group(&group, states, count, isFast);
+    for (typeof(end) part = varied; part < end; part++) numbers_in(&group, part->bits, extracted[part - varied], isFast);
+  }
   // The keys of a part with thousands of values are seldom in the processor's cache.
   for (typeof(end) part = varied; part < end; part++)
     for (size_t s = 0; s < count && __builtin_popcountll(part->bits.low) + __builtin_popcountll(part->bits.high) > 9; s++) {
-      const uint64_t *keys = part->projections + number_in(states[s], part->bits, isFast) * projectionCount;
+      const uint64_t number = isFast ? number_in(states[s], part->bits, true) : extracted[part - varied][s];
+      const uint64_t *keys = part->projections + number * projectionCount;
       __builtin_prefetch(keys);
       __builtin_prefetch(keys + CE_PROJECTION_GROUP - 1);
     }
@@ -83,7 +147,8 @@ INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, s
       four_words a = 0, b = 0, c = 0;
       const ce_numbers numbers = *state;
       for (typeof(end) part = varied; part < end; part++) {
-        const uint64_t number = dimensions[part->place] = number_in(numbers, part->bits, isFast);
+        const uint64_t number = isFast ? number_in(numbers, part->bits, true) : extracted[part - varied][state - states];
+        dimensions[part->place] = number;
         const four_words *keys = (const four_words *)(part->projections + number * projectionCount + projection);
         a |= keys[0], b |= keys[1], c |= keys[2];
       }

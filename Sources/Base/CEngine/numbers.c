@@ -10,11 +10,32 @@ INLINE ce_numbers deposited(uint64_t number, ce_numbers bits, bool isFast) {
 
 ce_numbers ce_deposit_number(uint64_t number, ce_numbers bits) { return deposited(number, bits, ce_has_fast_bmi2()); }
 
+/// Writes the numbers in the bits of one half to every second word.
+static void extract_half(const state_group *group, ce_numbers bits, uint64_t *halves) {
+  if (__builtin_popcountll(bits.low) + __builtin_popcountll(bits.high) > 32) {
+    for (size_t s = 0; s < group->count; s++) halves[2 * s] = number_in(group->states[s], bits, false);
+    return;
+  }
+
+  uint32_t numbers[STATE_GROUP];
+  numbers_in(group, bits, numbers, false);
+  for (size_t s = 0; s < group->count; s++) halves[2 * s] = numbers[s];
+}
+
 void ce_extract_halves(const ce_numbers *states, size_t count, ce_numbers first, ce_numbers second, uint64_t *halves) {
-  const bool isFast = ce_has_fast_bmi2();
-  for (size_t k = 0; k < count; k++) {
-    halves[2 * k] = number_in(states[k], first, isFast);
-    halves[2 * k + 1] = number_in(states[k], second, isFast);
+  if (ce_has_fast_bmi2()) {
+    for (size_t k = 0; k < count; k++) {
+      halves[2 * k] = number_in(states[k], first, true);
+      halves[2 * k + 1] = number_in(states[k], second, true);
+    }
+    return;
+  }
+
+  for (size_t done = 0; done < count; done += STATE_GROUP) {
+    state_group group;
+    begin_group(&group, states + done, count - done < STATE_GROUP ? count - done : STATE_GROUP, false);
+    extract_half(&group, first, halves + 2 * done);
+    extract_half(&group, second, halves + 2 * done + 1);
   }
 }
 
@@ -22,18 +43,22 @@ void ce_extract_halves(const ce_numbers *states, size_t count, ce_numbers first,
 
 /// Takes the least of the images with the least rank. Mostly one image has that rank, and the others are never put together.
 INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t count, size_t imageCount, bool isFast) {
-  enum { GROUP = 64 };
+  enum { GROUP = STATE_GROUP };
   const size_t partCount = tables->partCount;
   size_t firsts[CE_MOST_DIMENSIONS][GROUP];
   uint32_t choices[GROUP];
   for (size_t size = 0; count > 0; states += size, count -= size) {
     size = count < GROUP ? count : GROUP;
+    state_group group;
+    begin_group(&group, states, size, isFast);
     for (size_t p = 0; p < partCount; p++) {
       const ce_numbers bits = tables->parts[p].bits;
       const uint64_t *ranks = tables->parts[p].ranks;
       const bool isRanked = p < tables->rankedPartCount;
+      uint32_t extracted[GROUP];
+      if (!isFast) numbers_in(&group, bits, extracted, false);
       for (size_t s = 0; s < size; s++) {
-        firsts[p][s] = number_in(states[s], bits, isFast) * imageCount;
+        firsts[p][s] = (isFast ? number_in(states[s], bits, true) : extracted[s]) * imageCount;
         if (isRanked) __builtin_prefetch(ranks + firsts[p][s]), __builtin_prefetch(ranks + firsts[p][s] + imageCount - 1);
       }
     }
@@ -71,16 +96,20 @@ INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t cou
   }
 }
 
-FAST static void least_images_fast(const ce_tables *tables, ce_numbers *states, size_t count) {
+INLINE void any_least_images(const ce_tables *tables, ce_numbers *states, size_t count, bool isFast) {
   // Three identities are by far the most frequent case.
-  if (tables->imageCount == 6) return least_images(tables, states, count, 6, true);
-  least_images(tables, states, count, tables->imageCount, true);
+  if (tables->imageCount == 6) return least_images(tables, states, count, 6, isFast);
+  least_images(tables, states, count, tables->imageCount, isFast);
+}
+
+FAST static void least_images_fast(const ce_tables *tables, ce_numbers *states, size_t count) {
+  any_least_images(tables, states, count, true);
 }
 
 void ce_least_images(const ce_tables *tables, ce_numbers *states, size_t count) {
   if (tables->imageCount == 0) return;
   if (is_fast()) return least_images_fast(tables, states, count);
-  least_images(tables, states, count, tables->imageCount, false);
+  any_least_images(tables, states, count, false);
 }
 
 // MARK: Counters
