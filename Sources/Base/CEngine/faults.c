@@ -42,7 +42,12 @@ bool ce_is_in_trial(void) { return innermost != NULL && !innermost->wantsFrames;
 #define ALTERNATE_STACK (64 * 1024)
 static _Thread_local bool hasAlternateStack = false;
 
+#if defined(__aarch64__)
+// Here a trap is SIGTRAP. SIGILL means that the processor lacks an instruction, which is not the specification's fault.
+static const int caught[] = {SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT};
+#else
 static const int caught[] = {SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT};
+#endif
 enum { caughtCount = sizeof caught / sizeof caught[0] };
 static struct sigaction previous[caughtCount];
 static pthread_once_t installation = PTHREAD_ONCE_INIT;

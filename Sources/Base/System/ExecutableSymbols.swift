@@ -64,7 +64,17 @@ package struct ExecutableSymbols {
 
   private mutating func add(nameAt name: Int, _ address: Int, _ distance: UInt64) {
     guard address > 0, name < file.count, let end = file[name...].firstIndex(of: 0), end > name else { return }
+    guard !isMappingSymbol(name..<end) else { return }
     all.append((String(decoding: file[name..<end], as: UTF8.self), UInt64(address) &+ distance))
+  }
+
+  /// On arm64, `$x` and `$d` mark where code and data begin, optionally with a suffix after a dot. They share their
+  /// addresses with real symbols, and would hide these.
+  private func isMappingSymbol(_ name: Range<Int>) -> Bool {
+    let start = name.lowerBound
+    guard name.count >= 2, file[start] == UInt8(ascii: "$") else { return false }
+    guard file[start + 1] == UInt8(ascii: "x") || file[start + 1] == UInt8(ascii: "d") else { return false }
+    return name.count == 2 || file[start + 2] == UInt8(ascii: ".")
   }
 
   /// A little-endian number, or 0 if it is beyond the end of the file.

@@ -41,5 +41,8 @@ package enum Platform {
   #endif
 
   /// Flags that compile a specification for this machine's processor only.
-  package static let nativeProcessorFlags = ["-Xcc", isARM ? "-mcpu=native" : "-march=native"]
+  ///
+  /// On arm64, `-mcpu=native` can choose SVE instructions that the system has disabled. The default target already has
+  /// the vector instructions that a specification can use.
+  package static let nativeProcessorFlags: [String] = isARM ? [] : ["-Xcc", "-march=native"]
 }

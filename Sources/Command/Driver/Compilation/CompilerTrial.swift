@@ -37,6 +37,9 @@ package struct CompilerTrial: Sendable {
   /// The compilers with which all tests have passed.
   package static let testedVersions: [String] = ["Swift version 6.3.1 (swift-6.3.1-RELEASE)"]
 
+  /// The target for which they have passed. The same compiler generates other code for another processor.
+  package static let testedTarget: String = "x86_64-unknown-linux-gnu"
+
   /// The environment variable that names the stages to leave out. Setting it replaces the trial.
   private static let variable: String = "DISTCHECK_WITHOUT_STAGES"
   static let given: Set<CompilerStage>? = ProcessInfo.processInfo.environment[variable].map(stages)
@@ -92,7 +95,13 @@ package struct CompilerTrial: Sendable {
     }
   }
 
-  package var isTested: Bool { get async { await toolchain.version.map(Self.testedVersions.contains) ?? false } }
+  package var isTested: Bool { get async { Self.isTested(versionText: await toolchain.versionText) } }
+
+  /// - Parameter versionText: The output of `swiftc --version`.
+  package static func isTested(versionText: String) -> Bool {
+    guard let version = Toolchain.version(in: versionText), testedVersions.contains(version) else { return false }
+    return versionText.split(separator: "\n").contains("Target: \(testedTarget)")
+  }
 
   package func remember(_ omitted: Set<CompilerStage>) {
     Self.known.withLock { $0 = omitted }
@@ -142,7 +151,8 @@ package struct CompilerTrial: Sendable {
 
     let lastLine = errors.split(separator: "\n").last?.trimmingPrefix("distcheck: ")
     let cause = lastLine.map { ": \($0)" } ?? ""
-    let advice = await isTested ? "" : "; try \(Self.testedVersions[0]), with which distcheck is tested"
+    let isTestedVersion = await toolchain.version.map(Self.testedVersions.contains) ?? false
+    let advice = isTestedVersion ? "" : "; try \(Self.testedVersions[0]), with which distcheck is tested"
     return CommandError(
       .internalError, "a small model cannot be checked with \(toolchain.compiler.path)\(cause)\(advice)")
   }

@@ -12,7 +12,10 @@ struct SymbolTable {
       let symbols = ExecutableSymbols(file, headers: headers)
     else { return nil }
     // Code that is compiled with the specification can have a copy of the same name in the library.
-    for (name, address) in symbols.all { (addresses[name], names[address]) = (address, name) }
+    for (name, address) in symbols.all {
+      addresses[name] = address
+      names[address] = name
+    }
   }
 
   func address(of symbol: String) -> UInt64? { addresses[symbol] }
