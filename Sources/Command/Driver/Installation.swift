@@ -1,4 +1,5 @@
 import DistCheckReporting
+import DistCheckSystem
 import Foundation
 
 /// Locates the parts of this distcheck: under the prefix of an installed copy, or in the checkout that it was built
@@ -6,6 +7,29 @@ import Foundation
 package enum Installation {
   /// The folder of the executable. An installed one is in `PREFIX/lib/distcheck`.
   static let folder = Bundle.main.executableURL?.resolvingSymlinksInPath().deletingLastPathComponent()
+
+  static let executable: String = Bundle.main.executablePath ?? ""
+
+  /// The object files of this module that the executable was linked from. Nil outside a build folder, and if the module
+  /// has been compiled again since then.
+  static var driverObjects: [String]? {
+    guard let module = folder?.appending(path: "DistCheckDriver").path, let linked = modificationTime(of: executable)
+    else { return nil }
+
+    // Swift Build makes one object file, and the package manager's native build system makes one for each source.
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: "\(module).build")) ?? []
+    let separate = names.filter { $0.hasSuffix(".o") }.sorted().map { "\(module).build/\($0)" }
+    let objects = separate.isEmpty ? ["\(module).o"] : separate
+
+    let areLinked = objects.allSatisfy { modificationTime(of: $0).map { $0 <= linked } ?? false }
+    return areLinked ? objects : nil
+  }
+
+  private static func modificationTime(of path: String) -> Duration? {
+    var status = stat()
+    guard stat(path, &status) == 0 else { return nil }
+    return Duration(status.modificationTime)
+  }
 
   /// A build folder can be anywhere, so only the path of this file leads to the checkout.
   static let checkout = URL(fileURLWithPath: #filePath).appending(path: "../../../..").standardized

@@ -10,9 +10,9 @@ import Foundation
 /// uses it. If the folder cannot be used, this command uses a private temporary folder instead.
 final class SpecificationCache: @unchecked Sendable {
   /// The limits on the number of entries and on the total size of their programs. The least recently used entries are
-  /// evicted first.
+  /// evicted first. A program that is linked with a debug build of the library is much larger.
   private static let mostEntries = 1000
-  private static let mostBytes = 4 << 30
+  private static let mostBytes: Int = (Product.isOptimized ? 4 : 8) << 30
 
   /// The cache that this command uses.
   static let shared = Result { try SpecificationCache() }.mapError(CommandError.init)
@@ -49,13 +49,14 @@ final class SpecificationCache: @unchecked Sendable {
     lock.withLock { isPrivate || !ModuleCache.isDefaultUsable ? current.appending(path: ModuleCache.folderName) : nil }
   }
 
-  /// A string that changes when the compiler or the contents of distcheck's files change. The timestamps of those files
-  /// do not affect it.
+  /// A string that changes when the compiler or the contents of `Toolchain.programInputs` change. The timestamps of
+  /// those files do not affect it.
   func identity(of toolchain: Toolchain) -> String {
     lock.withLock {
-      let identity =
-        toolchainIdentity
-        ?? "\(toolchain.compilerIdentity)\ndistcheck \(ContentDigest.of(toolchain.files, rememberedIn: current))"
+      if let toolchainIdentity { return toolchainIdentity }
+
+      let digest = ContentDigest.of(toolchain.programInputs, rememberedIn: current)
+      let identity = "\(toolchain.compilerIdentity)\ndistcheck \(digest)"
       toolchainIdentity = identity
       return identity
     }

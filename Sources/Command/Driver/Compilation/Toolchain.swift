@@ -25,20 +25,25 @@ package struct Toolchain: Sendable {
     optimizer = companion("clang")
   }
 
-  /// The parts of distcheck that go into a program. How that is compiled is up to this executable, too.
-  var files: [String] { [Bundle.main.executablePath ?? ""] + library.files }
+  /// The executable and the library.
+  var files: [String] { [Installation.executable] + library.files }
+
+  /// The parts of distcheck that determine a program: the library, and the code that compiles specifications.
+  ///
+  /// In a build folder, that code has its own object files. So a change to another part of the command, such as its help
+  /// text, leaves the compiled specifications valid.
+  var programInputs: [String] { (Installation.driverObjects ?? [Installation.executable]) + library.files }
 
   /// The version is implied, because a compiler reads only its own modules. Behind a version manager, this path stays
   /// the same for all toolchains, so the cache also checks a program's `SwiftRuntime`.
   var compilerIdentity: String { compiler.resolvingSymlinksInPath().path }
 
   /// `Swift version 6.3.1 (swift-6.3.1-RELEASE)`; nil if the compiler does not say.
-  package var version: String? {
-    get async {
-      (try? await ChildProcess(compiler.path, ["--version"], role: .disposable).run()).flatMap {
-        Self.version(in: $0.output)
-      }
-    }
+  package var version: String? { get async { Self.version(in: await versionText) } }
+
+  /// What the compiler prints about its version and its target; empty if it cannot be run.
+  var versionText: String {
+    get async { (try? await ChildProcess(compiler.path, ["--version"], role: .disposable).run())?.output ?? "" }
   }
 
   static func version(in text: String) -> String? {
