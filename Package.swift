@@ -137,11 +137,8 @@ let package = Package(
     .target(name: "TestSupport", dependencies: ["DistCheckTemporal"], path: "Tests/TestSupport"),
     .testTarget(name: "CommandLineTests", dependencies: ["DistCheckCommandLine", "TestSupport"], exclude: ["Reports"]),
     .testTarget(
-      name: "CommandTests", dependencies: ["DistCheckDriver", "DistCheckReporting", "TestSupport"],
-      exclude: ["Calls", "Shapes", "Translations"]),
-    .testTarget(
       name: "DistCheckTests", dependencies: ["DistCheck", "DistCheckKernel", "DistCheckEngine", "TestSupport"]),
-    .testTarget(name: "DocumentationTests", dependencies: ["DistCheck", "Specs", "TestSupport"]),
+    .testTarget(name: "DriverTests", dependencies: ["DistCheckDriver", "DistCheckReporting", "TestSupport"]),
     .testTarget(
       name: "EngineTests",
       dependencies: [
@@ -160,10 +157,8 @@ let package = Package(
     .testTarget(name: "LogsTests", dependencies: ["DistCheckLogs", "TestSupport"], exclude: ["Corpus"]),
     .testTarget(name: "MessagesTests", dependencies: ["DistCheckMessages", "DistCheckReporting", "TestSupport"]),
     .testTarget(name: "ProbabilityTests", dependencies: ["DistCheckProbability", "TestSupport"]),
-    .testTarget(
-      name: "PromiseTests", dependencies: ["TestSupport"], exclude: ["Distributed", "Released"]),
-    // Imports nothing of the library: it has its own idea of what a specification means.
-    .testTarget(name: "RandomSpecificationTests", dependencies: ["TestSupport"]),
+    // These run the executable. So do the many more tests in the package Tests/Integration.
+    .testTarget(name: "SmokeTests", dependencies: ["TestSupport"], exclude: ["Specifications"]),
     .testTarget(
       name: "SpecsTests",
       dependencies: [
@@ -177,75 +172,54 @@ let package = Package(
   swiftLanguageModes: [.v6]
 )
 
-// CONTRIBUTING.md describes these variables.
-let isCI: Bool = Context.environment["DISTCHECK_CI"] != nil
-let optimizesEngine: Bool = Context.environment["DISTCHECK_OPTIMIZED_ENGINE"] != nil
-let hasDebugInfo: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
-// Swift Build fails on a debug build of a whole module, and a manifest cannot ask for the build system.
+// Swift Build fails on a debug build of a whole module, and a manifest cannot ask which build system is used.
 #if compiler(>=6.4) || os(macOS)
   let isIncremental: Bool = true
 #else
   let isIncremental: Bool = Context.environment["DISTCHECK_INCREMENTAL"] != nil
 #endif
 
-/// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
-let engine: Set<String> = [
-  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Prover", "Reductions", "Runtime", "Search",
-  "Simulation",
-  "StateSpace", "System", "Temporal",
-]
-
-/// The modules that are compiled as a whole by default. In batches, the first build takes at least a fifth longer.
+/// The modules that a debug build compiles as a whole. In batches of files, the first build takes a fifth longer.
 let largeModules: Set<String> = [
   "", "AnySize", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Search", "Symmetry",
   "Tables",
 ]
 
-func swiftSettings(of target: Target) -> [SwiftSetting] {
-  let name = String(target.name.trimmingPrefix("DistCheck"))
+extension Target {
+  var shortName: String { String(name.trimmingPrefix("DistCheck")) }
+  var isC: Bool { name.hasPrefix("CDistCheck") }
+}
+
+func swiftSettings(of target: Target, isWhole: Bool) -> [SwiftSetting] {
+  let name = target.shortName
   var flags: [String] = []
   // The inner loops of a search are optimised in the build of `swift run`, too.
   if name == "Symmetry" || name == "Tables" { flags.append("-O") }
-  // An evaluation error leaves the code of the tables by a jump, which must not strand a record of an exclusive access.
+  // An evaluation error leaves the transition cache by a jump, which must not strand the record of an exclusive access.
   if name == "Tables" { flags.append("-enforce-exclusivity=unchecked") }
   // These modules only parse options and write files.
   if name == "CommandLine" || name == "Exports" { flags.append("-Onone") }
 
-  // The compiler's checks of its own work take 7% of a debug build, and debug information 15%.
-  var debug = ["-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none", "-index-ignore-system-modules"]
-  if !hasDebugInfo { debug += ["-Xfrontend", "-gnone"] }
-  // Each batch of files reads its whole module again. Without batches no build is incremental, and the compiler remarks on that.
-  let whole = ["-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
-  let isLarge = largeModules.contains(name) || target.type == .test
-  debug += !isIncremental && (isCI || optimizesEngine || isLarge) ? whole : ["-driver-batch-size-limit", "200"]
-  if optimizesEngine && engine.contains(name) { debug += ["-O", "-DOPTIMIZED"] }
+  // The compiler's checks of its own work take 7% of a debug build, and debug information takes 15%.
+  var debug = ["-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none", "-Xfrontend", "-gnone"]
+  debug.append("-index-ignore-system-modules")
+  if isWhole && !isIncremental {
+    debug += ["-wmo", "-num-threads", "2", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
+  } else {
+    // Each batch of files reads its whole module again, so the batches are large.
+    debug += ["-driver-batch-size-limit", "200"]
+  }
   if name == "Search" { debug += ["-assert-config", "Debug"] }
 
-  // The macros of Swift 6.3's testing library expand to code that has warnings.
-  let warnings: [SwiftSetting] = isCI && target.type != .test ? [.treatAllWarnings(as: .error)] : []
-  return [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))] + warnings
+  return [.unsafeFlags(flags), .unsafeFlags(debug, .when(configuration: .debug))]
 }
 
+// Flags that only contributors need are in .ci/settings.swift.
 for target in package.targets {
-  if target.name.hasPrefix("CDistCheck") {
+  if target.isC {
     target.cSettings = [.unsafeFlags(["-O2"])]
   } else {
-    target.swiftSettings = swiftSettings(of: target)
+    let isLarge = largeModules.contains(target.shortName) || target.type == .test
+    target.swiftSettings = swiftSettings(of: target, isWhole: isLarge)
   }
-}
-
-// `swift test` builds all tests, whatever its filter. This leaves one test target, and what that needs.
-if let only = Context.environment["DISTCHECK_ONLY_TESTS"] {
-  // These tests run the command. As a dependency, it would hold up their compilation, and repeat it after every change.
-  let runsCommand = ["CommandTests", "DocumentationTests", "PromiseTests", "RandomSpecificationTests"].contains(only)
-  var needed: Set = runsCommand ? [only, "distcheck-cli"] : [only]
-  for _ in package.targets {
-    for dependency in package.targets.filter({ needed.contains($0.name) }).flatMap(\.dependencies) {
-      if case .targetItem(let name, _) = dependency { needed.insert(name) }
-      if case .byNameItem(let name, _) = dependency { needed.insert(name) }
-    }
-  }
-  package.targets.removeAll { !needed.contains($0.name) }
-  if !needed.contains("distcheck-cli") { package.products = [] }
-  if needed.isDisjoint(with: ["DistCheckCommandLine", "DistCheckProbability"]) { package.dependencies = [] }
 }

@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
-        # The linter compares with a release, and some stages ask what has changed.
+        # The linter compares with a release, and one stage asks which specification was changed last.
         with: { fetch-depth: 0 }
       - run: git config --global --add safe.directory "$PWD" && apt-get update && apt-get install -y python3-pip
       - uses: mamba-org/setup-micromamba@v2
@@ -45,6 +45,7 @@ jobs:
       - run: swift --version
       # Here a test whose tool is missing is shown as skipped. `.ci/run` installs all tools, on Debian.
       - run: swift test
+      - run: swift test --package-path Tests/Integration
       # The installed copy, as users' workflows get it.
       - if: ${{ !cancelled() }}
         uses: ./.github/actions/check

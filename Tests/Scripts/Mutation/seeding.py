@@ -6,6 +6,7 @@ that seed-faults and seed-engine-faults share one build. `python3 Tests/Scripts/
 """
 
 import contextlib
+import functools
 import os
 import re
 import runpy
@@ -38,6 +39,8 @@ static long seededFault;
 __attribute__((constructor)) static void seed(void) { seededFault = atol(getenv("DISTCHECK_FAULT") ?: "0"); }
 """
 DRIVER = "Sources/Command/Driver/"
+# These tests only run the executable, so one build of them serves all copies.
+INTEGRATION = ROOT / "Tests/Integration"
 
 
 def all_faults() -> list[Fault]:
@@ -78,23 +81,42 @@ def build(faults: Sequence[Fault], copy: Path) -> None:
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_bytes(content)
             file.chmod(0o755 if os.access(ROOT / name, os.X_OK) else 0o644)
-    command = ["swift", "build", "--build-tests", "--build-system", "native"]
-    built = subprocess.run(command, cwd=copy, env=os.environ | SETTINGS, text=True, capture_output=True, check=False)
-    if built.returncode != 0:
-        sys.exit((built.stdout + built.stderr)[-3000:])
+    for package in (copy, INTEGRATION):
+        command = ["swift", "build", "--build-tests", "--build-system", "native"]
+        built = subprocess.run(command, cwd=package, text=True, capture_output=True, check=False)
+        if built.returncode != 0:
+            sys.exit((built.stdout + built.stderr)[-3000:])
 
 
 SETTINGS = {"DISTCHECK_CI": "1", "DISTCHECK_TEST_SCALE": "1", "NO_COLOR": "1", "SWIFT_BACKTRACE": "enable=no"}
 
 
+@functools.cache
+def test_names(runner: Path) -> list[str]:
+    command = [str(runner), "--testing-library", "swift-testing", "--list-tests"]
+    return subprocess.check_output(command, text=True).splitlines()
+
+
+def runner_of(copy: Path, pattern: str) -> Path:
+    """The test executable that has a matching test: that of the copy, or that of the integration tests."""
+    runners = [
+        copy / ".build/debug/distcheckPackageTests.xctest",
+        INTEGRATION / ".build/debug/IntegrationPackageTests.xctest",
+    ]
+    for runner in runners:
+        if any(re.search(pattern, name) for name in test_names(runner)):
+            return runner
+    sys.exit(f"no test matches {pattern}")
+
+
 @contextlib.contextmanager
 def output_of_tests(copy: Path, pattern: str, variables: dict[str, str]) -> Iterator[Iterator[str]]:
     """The lines that the matching tests print. They are killed once nobody reads on."""
-    runner = copy / ".build/debug/distcheckPackageTests.xctest"
+    executable = {"DISTCHECK_TEST_EXECUTABLE": str((copy / ".build/debug/distcheck").resolve())}
     process = subprocess.Popen(
-        [str(runner), "--testing-library", "swift-testing", "--filter", pattern],
+        [str(runner_of(copy, pattern)), "--testing-library", "swift-testing", "--filter", pattern],
         cwd=copy,
-        env={**os.environ, **SETTINGS, **variables},
+        env={**os.environ, **SETTINGS, **executable, **variables},
         errors="replace",
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -151,6 +173,10 @@ def run(
         if test not in passing and (found := noticed(copy, {}, test)):
             sys.exit(f"without any fault, {found} fails")
         passing.add(test)
+        # What one fault has left next to a compiled specification must not affect the next fault.
+        for prefix in ("compared", "sieve", "reduction"):
+            for note in copy.glob(f".build/debug/test-cache/*/{prefix}-*"):
+                note.unlink()
         return noticed(copy, {"DISTCHECK_FAULT": str(seeded.index(fault) + 1)}, test)
 
     unnoticed = []

@@ -1,0 +1,36 @@
+// The flags that only contributors need. `.ci/cached` appends this file to the Package.swift of its copy of the checkout.
+// CONTRIBUTING.md describes the variables.
+
+/// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
+let engine: Set<String> = [
+  "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Prover", "Reductions", "Runtime", "Search",
+  "Simulation", "StateSpace", "System", "Temporal",
+]
+let isForDebugger: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
+
+for target in package.targets where !target.isC {
+  var settings = swiftSettings(of: target, isWhole: true)
+  if isForDebugger {
+    settings.append(.unsafeFlags(["-Xfrontend", "-g"]))
+  } else if engine.contains(target.shortName) {
+    settings.append(.unsafeFlags(["-O", "-DOPTIMIZED"], .when(configuration: .debug)))
+  }
+
+  // The macros of Swift 6.3's testing library expand to code that has warnings.
+  if target.type != .test { settings.append(.treatAllWarnings(as: .error)) }
+  target.swiftSettings = settings
+}
+
+// `swift test` builds all tests, whatever its filter. This leaves one in-process test target, and what that needs.
+if let only = Context.environment["DISTCHECK_ONLY_TESTS"] {
+  var needed: Set<String> = [only]
+  for _ in package.targets {
+    for dependency in package.targets.filter({ needed.contains($0.name) }).flatMap(\.dependencies) {
+      if case .targetItem(let name, _) = dependency { needed.insert(name) }
+      if case .byNameItem(let name, _) = dependency { needed.insert(name) }
+    }
+  }
+
+  package.targets.removeAll { !needed.contains($0.name) }
+  package.products = []
+}
