@@ -140,6 +140,21 @@ import Testing
     #expect(output.contains(/◆ bounded +unknown +"careless"/) && !output.contains("no model"), "\(output)")
   }
 
+  @Test func aSearchThatNeverStartedDoesNotSayThatAPropertyHoldsInNoModel() throws {
+    let broken = try #require(Report(try storedLines("good")[3]))
+    let interrupted = RunEvent.NotChecked(
+      specification: "good.swift", model: "small", constants: [], values: [], exitCode: 20, message: "interrupted")
+
+    var output = ""
+    let summary = SummaryRecorder(paths: ["good.swift"], style: .plain, options: .init()) { output += $0 + "\n" }
+    summary.record(.checked(broken, .init(values: [], isChosen: false)))
+    summary.record(.notChecked(interrupted))
+    summary.record(.ended(passed: 1, failed: 0))
+
+    #expect(output.contains(/◆ bounded +unknown +"careless"/) && !output.contains("no model"), "\(output)")
+    #expect(output.contains(/\? small +inconclusive/), "\(output)")
+  }
+
   // MARK: Exports
 
   @Test func everyExportShowsSkippedWork() {

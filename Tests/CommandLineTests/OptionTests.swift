@@ -41,54 +41,54 @@ import Testing
       "a.swift --lossy bitstate=9999G",
       "--lossy bitstate=9999G: must be bits=8 to bits=32, bitstate, or bitstate with a size such as 256M"
     ),
-    ("a.swift --list --self-check", "--list and --self-check exclude each other"),
-    ("a.swift --replay x --self-check", "--replay and --self-check exclude each other"),
-    ("a.swift --list --lossy bits=32", "--list and --lossy exclude each other"),
-    ("a.swift --replay x --lossy bits=32", "--replay and --lossy exclude each other"),
-    ("a.swift --list --replay x", "--list and --replay exclude each other"),
-    ("a.swift --list --timeout 1", "--list and --timeout exclude each other"),
-    ("a.swift --list --coverage", "--list and --coverage exclude each other"),
-    ("a.swift --list --symmetry", "--list and --symmetry exclude each other"),
-    ("a.swift --list -D n=1", "--list and -D exclude each other"),
-    ("a.swift --replay x --max-states 5", "--replay and --max-states exclude each other"),
-    ("a.swift --replay x --witness y", "--replay and --witness exclude each other"),
+    ("a.swift --list --self-check", "--list and --self-check cannot be used together"),
+    ("a.swift --replay x --self-check", "--replay and --self-check cannot be used together"),
+    ("a.swift --list --lossy bits=32", "--list and --lossy cannot be used together"),
+    ("a.swift --replay x --lossy bits=32", "--replay and --lossy cannot be used together"),
+    ("a.swift --list --replay x", "--list and --replay cannot be used together"),
+    ("a.swift --list --timeout 1", "--list and --timeout cannot be used together"),
+    ("a.swift --list --coverage", "--list and --coverage cannot be used together"),
+    ("a.swift --list --symmetry", "--list and --symmetry cannot be used together"),
+    ("a.swift --list -D n=1", "--list and -D cannot be used together"),
+    ("a.swift --replay x --max-states 5", "--replay and --max-states cannot be used together"),
+    ("a.swift --replay x --witness y", "--replay and --witness cannot be used together"),
     ("a.swift --strategy sideways", "--strategy sideways: must be breadth-first, depth-first or iterative-deepening"),
-    ("a.swift --list --strategy depth-first", "--list and --strategy exclude each other"),
+    ("a.swift --list --strategy depth-first", "--list and --strategy cannot be used together"),
     ("a.swift a.swift --model counter", "--model, -D, --replay and --with need a single specification"),
     ("a.swift --faults crash", "--faults crash: write none, a number up to 254, or kinds such as crash=1,loss=any"),
-    ("a.swift --fewest-faults 0", "--fewest-faults 0: must be 1 to 64"),
+    ("a.swift --fewest-faults 0", "--fewest-faults 0: must be between 1 and 64"),
     ("new", "Missing expected argument '<name>'"),
     ("a.swift --direct-every 0", "--direct-every 0: must be at least 1"),
     ("a.swift --table-rows 0", "--table-rows 0: must be at least 1"),
-    ("a.swift --timeout 1 --timeout=2", "--timeout: is given twice"),
-    ("fallacies a.swift --model a --model b", "--model: is given twice"),
-    ("outcomes a.swift --model a --model b", "--model: is given twice"),
-    ("a.swift --json --json", "--json: is given twice"),
-    ("a.swift --max-states 5 --max-depth 5 --max-states 6", "--max-states: is given twice"),
+    ("a.swift --timeout 1 --timeout=2", "--timeout: can be given only once"),
+    ("fallacies a.swift --model a --model b", "--model: can be given only once"),
+    ("outcomes a.swift --model a --model b", "--model: can be given only once"),
+    ("a.swift --json --json", "--json: can be given only once"),
+    ("a.swift --max-states 5 --max-depth 5 --max-states 6", "--max-states: can be given only once"),
   ])
   func refused(line: String, message: String) throws {
     #expect(try refusal(of: line) == "\(message) (see distcheck --help)")
   }
 
   @Test(arguments: [
-    ("a.swift --no-self-check --self-check", "--self-check and --no-self-check exclude each other"),
-    ("a.swift --no-self-check --list", "--list and --no-self-check exclude each other"),
-    ("a.swift --no-self-check --replay x", "--replay and --no-self-check exclude each other"),
-    ("a.swift --show leader --list", "--list and --show exclude each other"),
+    ("a.swift --no-self-check --self-check", "--self-check and --no-self-check cannot be used together"),
+    ("a.swift --no-self-check --list", "--list and --no-self-check cannot be used together"),
+    ("a.swift --no-self-check --replay x", "--replay and --no-self-check cannot be used together"),
+    ("a.swift --show leader --list", "--list and --show cannot be used together"),
     ("a.swift --continue", "--continue needs --checkpoint"),
     ("a.swift --checkpoint-every 1s", "--checkpoint-every needs --checkpoint"),
     ("a.swift --checkpoint c --checkpoint-every often", "--checkpoint-every often: write a time such as 30s or 5m"),
     ("a.swift a.swift --checkpoint c", "--checkpoint needs a single specification"),
     (
       "a.swift --lossy bitstate --checkpoint c",
-      "--lossy and --checkpoint exclude each other: a lossy search keeps only hashes of states"
+      "--lossy and --checkpoint cannot be used together: a lossy search keeps only hashes of states"
     ),
     ("resume", "Missing expected argument '<folder>'"),
-    ("prove a.swift --model a --model b", "--model: is given twice"),
+    ("prove a.swift --model a --model b", "--model: can be given only once"),
     ("log a.swift --length 0", "--length 0: must be at least 1"),
-    ("log a.swift --tour --mutate", "--tour and --mutate exclude each other"),
-    ("log a.swift --tour --seed 1", "--tour has nothing random: leave out --seed"),
-    ("log a.swift --max-states 5", "--max-states is for --tour"),
+    ("log a.swift --tour --mutate", "--tour and --mutate cannot be used together"),
+    ("log a.swift --tour --seed 1", "--tour is not random: leave out --seed"),
+    ("log a.swift --max-states 5", "--max-states needs --tour"),
     ("simulate", "Missing expected argument '<path>'"),
   ])
   func refusedByACommand(line: String, message: String) throws {
@@ -104,12 +104,12 @@ import Testing
     ("--seed=-1", "--seed -1: must be at least 0"),
     ("--seed x", "The value 'x' is invalid for '--seed <seed>'"),
     ("--timeout soon", "--timeout soon: write a time such as 90, 90s, 5m or 2h"),
-    ("--minimize", "--minimize compares shortest counterexamples, and random walks do not find those"),
-    ("--change-points 3", "--change-points is for --strategy pct"),
+    ("--minimize", "--minimize chooses among the shortest counterexamples, which random walks do not find; use distcheck check"),
+    ("--change-points 3", "--change-points needs --strategy pct"),
     ("--strategy pct --change-points=-1", "--change-points -1: must be at least 0"),
     ("--strategy pct --change-points 1001", "--change-points 1001: must be at most 1,000"),
-    ("--json --statistics", "--json has the statistics already: leave out --statistics"),
-    ("--json --full", "--json shows whole states already: leave out --full"),
+    ("--json --statistics", "--json already includes the statistics: leave out --statistics"),
+    ("--json --full", "--json already includes whole states: leave out --full"),
   ])
   func refusedSimulation(options: String, message: String) throws {
     #expect(try refusal(of: "simulate a.swift \(options)") == "\(message) (see distcheck --help)")
@@ -162,7 +162,7 @@ import Testing
     ("--tables always --sieve always", "--sieve always and --tables always"),
   ])
   func conflictingFeatures(options: String, names: String) throws {
-    #expect(try refusal(of: "a.swift \(options)").hasPrefix("\(names) exclude each other: "))
+    #expect(try refusal(of: "a.swift \(options)").hasPrefix("\(names) cannot be used together: "))
   }
 
   @Test(arguments: [
@@ -178,10 +178,10 @@ import Testing
     ("=1", "write -D name=value, -D name=3...6 or -D name=1,3,5"),
     ("n=", "write -D name=value, -D name=3...6 or -D name=1,3,5"),
     ("n=5...3", "the range is empty"),
-    ("n=1,,3", "a value of the list is missing"),
+    ("n=1,,3", "the list has an empty value"),
     ("n=1...3,2", "a value is given twice"),
-    ("n=1...600,601...1200", "a sweep has at most 1,000 values"),
-    ("n=1...1001", "a sweep has at most 1,000 values"),
+    ("n=1...600,601...1200", "a sweep can have at most 1,000 values"),
+    ("n=1...1001", "a sweep can have at most 1,000 values"),
   ])
   func constant(setting: String, reason: String) throws {
     let error = try #require(throws: CommandError.self) { try ConstantSetting.all([setting]) }

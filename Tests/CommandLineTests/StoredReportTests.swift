@@ -28,11 +28,11 @@ import Testing
 
   @Test func whatWasLeftOutIsNotSaidToHold() throws {
     let output = try replay("safety", columns: 200).output
-    #expect(output.contains(/\n  \? node 0–1 counts +was skipped: --safety checks only safety properties\n/))
+    #expect(output.contains(/\n  \? node N counts \(N = 0–1\) +was skipped: --safety checks only safety properties\n/))
     #expect(output.contains(/\n  ✓ small +holds\*/) && output.contains("Only safety was checked: "))
     let stopped = try replay("stopped")
     #expect(stopped.code == 20 && stopped.output.contains(/\n  \? no deadlock +was not fully checked in any model\n/))
-    #expect(stopped.output.contains("models: 0 passed, 0 failed, 4 open"))
+    #expect(stopped.output.contains("models: 0 passed, 0 failed, 4 inconclusive"))
   }
 
   @Test(arguments: [60, 80, 120]) func theUnexpectedComesLastAndInFull(columns: Int) throws {

@@ -116,7 +116,7 @@ import TestSupport
   }
 
   @Test func faults() {
-    expectFault("the bag does not contain the element that is removed") {
+    expectFault("cannot remove an element that is not in the bag") {
       var bag = Bag<2, Color>()
       bag.insert(.red)
       bag.remove(.blue)

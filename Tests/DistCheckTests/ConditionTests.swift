@@ -116,18 +116,18 @@ import Testing
   }
 
   @Test(arguments: [
-    ("a == 1 and b == 1", "before \"and\""), ("a = 1", "compare with =="), ("a", "neither true nor false"),
+    ("a == 1 and b == 1", "before \"and\""), ("a = 1", "use == to compare"), ("a", "not a Boolean condition"),
     ("", "expected"),
-    ("phase == .bussy", "not one of idle, busy, b"), ("c == 1", "no field \"c\"; there are a, b"),
+    ("phase == .bussy", "not one of idle, busy, b"), ("c == 1", "no field \"c\"; the fields are a, b"),
     ("a == phase", "not a number"),
     ("role[7] == .idle", "7 is not one of n0, n1, n2"), ("phase < .busy", "not a number"),
     ("a == 1 == flag", "expected"),
-    ("votes.isSubset(of: votes)", "not understood"), ("a == nil", "not a number"),
+    ("votes.isSubset(of: votes)", "not supported"), ("a == nil", "not a number"),
     ("network contains ack", "ack is not"),
     ("reply == .vote(trem: 1)", "fields term, granted"), ("seen.trem == 1", "no field \"trem\""),
     ("owner == role[n0]", "not one of"),
-    (String(repeating: "(", count: 100), "too deeply"), ("log[0].term == 1", "counts from 1"),
-    ("flag ? a : b", "?: is not"),
+    (String(repeating: "(", count: 100), "too deeply"), ("log[0].term == 1", "is indexed from 1"),
+    ("flag ? a : b", "?: operator is not"),
   ])
   func refuses(text: String, reason: String) {
     let mistake = #expect(throws: FieldCondition.Mistake.self) { try condition(text) }

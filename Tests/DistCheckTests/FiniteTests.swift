@@ -46,7 +46,7 @@ import Testing
 
   @Test func identityOutOfRange() {
     for index in [-1, 3, 256, Int.max, Int.min] {
-      expectFault("there is no identity \(index): they are 0 to 2") { _ = Three(index) }
+      expectFault("there is no identity \(index); valid indices are 0 to 2") { _ = Three(index) }
     }
   }
 
@@ -133,7 +133,7 @@ import Testing
     let colors: [Color] = [.red, .green, .blue]
     #expect(maps == colors.flatMap { last in colors.map { [$0, last] } })
     #expect(Map<Bool, 2, Color>.allValues.map { $0.ordinal } == Array(0..<9))
-    expectFault("the maps from 64 keys to 2 values are too many to choose from") {
+    expectFault("there are too many maps from 64 keys to 2 values to enumerate") {
       _ = Map<ID<Node, 64>, 64, Bool>.allValues.count
     }
   }

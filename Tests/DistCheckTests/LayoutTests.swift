@@ -55,7 +55,7 @@ import Testing
   @Test func limits() {
     #expect(
       refusal(of: Limits<ID<Node, 65>>(part: ID(uncheckedOrdinal: 0)))
-        == "State.part: there can be 1 to 64 identities of a kind, not 65")
+        == "State.part: an ID type must have 1 to 64 identities, not 65")
     #expect(
       refusal(of: Limits<Bounded<0, 65_536>>(part: Bounded(uncheckedOrdinal: 0)))
         == "State.part: 0...65536 has more than 65,536 values")

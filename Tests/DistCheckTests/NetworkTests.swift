@@ -105,7 +105,7 @@ import TestSupport
         var network = Network<2, Message>(transport)
         for k: UInt8 in 0..<3 { network.send(.ping(k), from: 0, to: 1) }
       }
-      expectFault("the network does not contain the message that is removed") {
+      expectFault("cannot remove a message that is not in the network") {
         var network = Network<2, Message>(transport)
         network.send(.stop, from: 0, to: 1)
         network.remove(Message(from: 1, to: 0, .stop))

@@ -43,8 +43,8 @@ import Testing
   @Test func deadlock() throws {
     #expect(
       try check(Model("", Doors())).counterexample?.reasons == [
-        "worker[w0] waits at \"enter\", and could go on if isOpen[w0] were true",
-        "worker[w1] waits at \"enter\", and could go on if isOpen[w1] were true", "porter.busy waits at \"sleep\"",
+        "worker[w0] waits at \"enter\", and could continue if isOpen[w0] were true",
+        "worker[w1] waits at \"enter\", and could continue if isOpen[w1] were true", "porter.busy waits at \"sleep\"",
       ])
   }
 

@@ -108,10 +108,10 @@ import TestSupport
 
   @Test func logFaults() {
     let empty = Log<2, Color>()
-    expectFault("a log with 0 entries has none at index 1") { _ = empty[1] }
-    expectFault("a log with 1 entries has none at index 0") { _ = filled(1)[0] }
-    expectFault("a log with 1 entries has none at index -1") { _ = filled(1)[-1] }
-    expectFault("a log with 1 entries has none at index 2") {
+    expectFault("a log of length 0 has no entry at index 1") { _ = empty[1] }
+    expectFault("a log of length 1 has no entry at index 0") { _ = filled(1)[0] }
+    expectFault("a log of length 1 has no entry at index -1") { _ = filled(1)[-1] }
+    expectFault("a log of length 1 has no entry at index 2") {
       var log = filled(1)
       log[2] = .blue
     }
@@ -125,13 +125,13 @@ import TestSupport
   }
 
   @Test func queueFaults() {
-    expectFault("an empty queue has nothing to dequeue") {
+    expectFault("cannot dequeue from an empty queue") {
       var queue = Queue<1, Color>()
       queue.dequeue()
     }
-    expectFault("a queue of 0 elements has none at position 0") { _ = filled(0)[0] }
-    expectFault("a queue of 1 elements has none at position 1") { _ = filled(1)[1] }
-    expectFault("a queue of 1 elements has none at position -1") { _ = filled(1)[-1] }
+    expectFault("a queue of length 0 has no element at position 0") { _ = filled(0)[0] }
+    expectFault("a queue of length 1 has no element at position 1") { _ = filled(1)[1] }
+    expectFault("a queue of length 1 has no element at position -1") { _ = filled(1)[-1] }
     expectFault("a queue of capacity 1 is full") { _ = filled(2) }
 
     func filled(_ count: Int) -> Queue<1, Color> {

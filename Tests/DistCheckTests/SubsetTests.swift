@@ -95,6 +95,6 @@ import TestSupport
         }
       })
     #expect(result.distinctStates == 8 && result.generatedStates == 1 + 8 * 8)
-    expectFault("the subsets of 21 elements are too many to choose from") { _ = ID<Node, 21>.Set.count }
+    expectFault("there are too many subsets of 21 elements to enumerate") { _ = ID<Node, 21>.Set.count }
   }
 }

@@ -187,7 +187,7 @@ private func reset(_ node: Place) -> Instance {
     #expect(
       reason(always(taken("Up", Place(0), true, true))) == "property \"p\": action Up has 2 parameters, not 3")
     #expect(
-      reason(always(taken("Up", true)))?.hasPrefix("property \"p\": parameter 0 of action Up is ID<") == true)
+      reason(always(taken("Up", true)))?.hasPrefix("property \"p\": parameter 0 of action Up has type ID<") == true)
     #expect(reason(always(enabled("Jump", true))) == "property \"p\": action Jump has 0 parameters, not 1")
     #expect(reason(always(!taken("Drop", Place(0)))) == nil)
   }

@@ -81,7 +81,7 @@ import Testing
     #expect(result.fault?.place == "distcheck")
     #expect(
       result.fault?.fault.message.hasPrefix(
-        "a state that is stored is restored as another one; this is a fault of distcheck, not of the specification")
+        "a stored state was read back incorrectly; this is a bug in distcheck, not in the specification")
         ?? false)
   }
 }

@@ -38,9 +38,9 @@ private enum Kind: CaseIterable {
   var message: String {
     switch self {
     case .fullLog: "a log of capacity 2 is full"
-    case .badIdentity: "there is no identity 3: they are 0 to 2"
+    case .badIdentity: "there is no identity 3; valid indices are 0 to 2"
     case .memory: "invalid memory access"
-    case .recursion: "stack exhausted (endless recursion?)"
+    case .recursion: "stack overflow (infinite recursion?)"
     default: "arithmetic overflow, index out of range or failed precondition"
     }
   }

@@ -148,7 +148,7 @@ import Testing
     system.isSymmetric = true
     let property = Checker(system).check().properties[0]
     #expect(property.verdict == .inconclusive)
-    #expect(property.temporal?.obstacle?.hasPrefix("the fair instances of an action do not follow") == true)
+    #expect(property.temporal?.obstacle?.hasPrefix("an action's fairness is not symmetric") == true)
   }
 
   /// A lasso of the walks is one of the specification; and with so few states, walks find one if there is any.

@@ -74,7 +74,7 @@ import Testing
     system.deadValues.fields = [DeadField(name: "flag", offset: 0, change: .reset([0]), isLive: never)]
     let result = Checker(system).check()
     #expect(result.isEngineFault && result.distinctStates > 20_000)
-    #expect(result.fault?.fault.message.contains("the field flag is not dead") == true)
+    #expect(result.fault?.fault.message.contains("the field flag is still in use") == true)
   }
 
   /// The action reports more room than it was given, so the engine counts fewer than no successors.

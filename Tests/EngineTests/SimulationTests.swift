@@ -255,22 +255,13 @@ import TestSupport
     } properties: {
       Always("not there") { s in s.x != 5 || s.y != 4 }
     }
-    let options = SimulationOptions(strategy: strategy, seed: 1, depth: 500, walks: 10_000)
-    let result = try Self.withoutShorteningTimeout { try simulate(system, options) }
+    var options = SimulationOptions(strategy: strategy, seed: 1, depth: 500, walks: 10_000)
+    // The usual limit can pass while other tests have the processor. Without it, the result depends only on the seed.
+    options.shorteningTimeLimit = .seconds(3600)
+
+    let result = try simulate(system, options)
     #expect(result.counterexample?.steps.count == 10)
     #expect(try #require(result.origin).length > 10)
-  }
-
-  /// Shortening stops after two seconds on the wall clock, which can pass while other tests have the processor.
-  /// Otherwise the result depends only on the seed. So a simulation is repeated if, and only if, it took that long.
-  private static func withoutShorteningTimeout(_ body: () throws -> SimulationResult) rethrows -> SimulationResult {
-    for _ in 1..<20 {
-      let start = ContinuousClock.now
-      let result = try body()
-      // The result's own time covers the walks, but not the shortening.
-      if ContinuousClock.now - start - result.elapsed < .seconds(2) { return result }
-    }
-    return try body()
   }
 
   // MARK: Faults

@@ -122,7 +122,7 @@ import TestSupport
     let first = try FolderLock(folder.path, for: .spill)
     let second = #expect(throws: FileError.self) { try FolderLock(folder.path, for: .spill) }
     #expect(second?.isRefusal == true)
-    #expect(second?.reason == "another search is going on here, process \(getpid())")
+    #expect(second?.reason == "another search is using this folder (process \(getpid()))")
     withExtendedLifetime(try FolderLock(folder.path, for: .checkpoint)) {}  // another matter
     withExtendedLifetime(first) {}
   }

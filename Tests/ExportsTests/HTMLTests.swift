@@ -133,6 +133,46 @@ import Testing
     #expect(title == "labels on 1,1 arrows, 0 clipped")
   }
 
+  /// The arrows lie on top of each other, and none of them belongs to the selected step.
+  @Test(.needs(.browser)) func everyArrowHasALabel() async throws {
+    var trace = Fixture.trace
+    let messages = (1...70).map {
+      Interaction.Message(sender: "Server 0", receiver: "Server 1", text: "vote(term: \($0))")
+    }
+    trace.steps[1].interaction.sent = messages
+    trace.steps[2].interaction.received = messages
+    let recorder = RunRecorder()
+    recorder.record(.checked(Fixture.report(named: "crowded", trace: trace), .init(values: [], isChosen: true)))
+
+    let probe = """
+      <script>
+      const countOf = selector => document.querySelectorAll(selector).length;
+      document.title = [".message", ".label", ".loop", ".loop-label"].map(countOf).join(" ");
+      </script>
+      """
+    let probed = HTMLPage(recorder.run).text.replacing(/'sha256-[^']*'/, with: "'unsafe-inline'") + probe
+    let title = try await document(at: "#model=1&step=5", of: probed).firstMatch(of: /<title>(.*)<\/title>/)?.1
+    #expect(title == "70 70 1 1")
+  }
+
+  @Test func everyArrowOfATimelineNamesItsSource() {
+    func moment(_ process: String, line: Int, causes: [Int]) -> VerificationReport.Moment {
+      let place = VerificationReport.Place(file: "\(process).log", line: line, text: "")
+      return VerificationReport.Moment(process: process, place: place, title: "Step", kind: .fits, causes: causes)
+    }
+    var report = VerificationReport(
+      specification: "votes.swift", mapping: nil, logs: ["a.log", "b.log", "c.log"], verdict: .accepted,
+      strategy: "breadth")
+    report.timeline = [
+      moment("a", line: 3, causes: []), moment("c", line: 7, causes: []), moment("b", line: 1, causes: [0, 1]),
+    ]
+
+    let timeline = TimelinePage.text(of: report)
+    let labels: [String] = timeline.matches(of: /class="label \w+"[^>]*>([^<]*)/).map { String($0.1) }
+    #expect(timeline.ranges(of: "class=\"arrow\"").count == 2)
+    #expect(labels == ["from a.log:3", "from c.log:7"])
+  }
+
   @Test(.needs(.browser)) func opensAtTheFailure() async throws {
     #expect(try await document(at: "").contains("<output>5 of 5</output>"))
   }

@@ -123,7 +123,7 @@ import Testing
   @Test func markdownWithinALimit() {
     let text = run.markdown(limit: 30_000)
     #expect(text.utf8.count < 30_000)
-    #expect(text.hasSuffix("left out, for want of room.\n"))
+    #expect(text.hasSuffix("left out, to fit the size limit.\n"))
   }
 }
 

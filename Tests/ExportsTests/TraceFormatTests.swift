@@ -35,7 +35,7 @@ import Testing
            │─────────── no ───────────✗│ sent at 2
         4. │ Lose(0→1 no) (fault: loss)
         5. │ Rest                      │
-        stops here for ever
+        stops here forever
         """)
   }
 
@@ -46,7 +46,7 @@ import Testing
       trace.steps[2].interaction.received[0].text = name
       trace.steps[1].interaction.sent[0].text = name
       trace.steps[2].interaction.process = "Server 100"
-      #expect(trace.lanes(width: width).allSatisfy { $0.count <= max(width, "stops here for ever".count) })
+      #expect(trace.lanes(width: width).allSatisfy { $0.count <= max(width, "stops here forever".count) })
     }
   }
 
@@ -87,7 +87,7 @@ import Testing
           p0-xp1: no, sent at 2
           Note over p0,p1: 4. Lose(0→1 no) (fault: loss)
           Note over p0,p1: 5. Rest
-          Note over p0,p1: stops here for ever
+          Note over p0,p1: stops here forever
 
         """)
   }
@@ -119,7 +119,7 @@ import Testing
   @Test func dot() {
     let lines = TraceFormat.dot.text(exhibit).split(separator: "\n")
     #expect(lines.contains(#"  s2 -> s3 [label="Receive(0→1 vote)\l"]"#))
-    #expect(lines.contains(#"  s5 -> s5 [style=dashed, label="stops here for ever\l"]"#))
+    #expect(lines.contains(#"  s5 -> s5 [style=dashed, label="stops here forever\l"]"#))
   }
 
   @Test func json() {

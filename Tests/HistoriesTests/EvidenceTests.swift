@@ -81,6 +81,6 @@ import Testing
     let script = (0..<40).map { "\($0) txn [[:r \($0) nil] [:w \(($0 + 1) % 40) 1]]" }.joined(separator: ";")
     let lines = try Script.history(script).report("serializable").text().prefix { !$0.contains("Anomalies") }
     let shown = lines.count { $0.contains(#/^ +T\d+ → T\d+:/#) }
-    #expect(shown < 40 && lines.contains("    … \(40 - shown) more edges left out; --json has all"), "\(lines)")
+    #expect(shown < 40 && lines.contains("    … \(40 - shown) more edges not shown; use --json to see all"), "\(lines)")
   }
 }

@@ -113,24 +113,24 @@ import Testing
   @Test(arguments: [
     (
       "[{:type :invoke, :f :read, :process 0}\n {:type :ok", 2,
-      "the file ends in the midst of the event that begins here"
+      "the file ends in the middle of the event that begins here"
     ),
     ("\n[{:type :invoke, :f :read, :process 0}\n", 2, "the list that begins here is not closed: is the file cut off?"),
-    ("[{:type :invoke,\n :f [:read}\n :process 0}]", 2, "} closes what [ has opened (column 11)"),
-    ("{:type :invoke, :f :read, :process 0}}", 1, "a closing bracket has no opening one"),
+    ("[{:type :invoke,\n :f [:read}\n :process 0}]", 2, "} does not match the opening [ (column 11)"),
+    ("{:type :invoke, :f :read, :process 0}}", 1, "a closing bracket has no matching opening bracket"),
     ("{:type :invoke, :f :read, :process}", 1, "the last key of a map has no value (column 35)"),
-    ("{\"type\": \"invoke\"", 1, "it ends in the midst of an object (column 18)"),
+    ("{\"type\": \"invoke\"", 1, "the text ends in the middle of an object (column 18)"),
     (
       "{:type :ok, :f :read, :process 3}\n{:type :invoke, :f :read, :process 3}", 1,
-      "process 3 has no operation that could end: it never began, or ended before"
+      "process 3 has no pending operation to complete: it was never invoked, or has already completed"
     ),
     (
       "[{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value {0 1, 1 1}}\n"
         + "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 7}]", 3,
-      "what this read of a bank returned is no map of balances"
+      "a read of a bank must return a map of balances"
     ),
-    ("hello", 1, "this is no history in JSON, EDN, CSV, or the text of Jepsen, Plume or AWDIT"),
-    ("w 1 2\nx 1 2", 2, "this is neither r KEY VALUE, w KEY VALUE, a line of - nor one of ="),
+    ("hello", 1, "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT"),
+    ("w 1 2\nx 1 2", 2, "expected r KEY VALUE, w KEY VALUE, or a separator line of - or ="),
   ])
   func errors(text: String, line: Int, reason: String) {
     #expect(throws: LogError(reason, file: "text", line: line)) { try RecordedHistory(parsing: text) }
@@ -138,24 +138,24 @@ import Testing
 
   /// Mistakes in events, each in the last line.
   @Test(arguments: [
-    (["invoke write 1", "invoke read null"], "process 0 begins an operation while that of line 1 is not over"),
+    (["invoke write 1", "invoke read null"], "process 0 invokes an operation while its operation from line 1 is still pending"),
     (
       ["invoke write 1", "ok write 1", "ok write 1"],
-      "process 0 has no operation that could end: it never began, or ended before"
+      "process 0 has no pending operation to complete: it was never invoked, or has already completed"
     ),
     (
       ["invoke write 1", "ok write 1", "invoke push 1"],
-      "the operation push does not belong to a register, kv or cas-register, which earlier lines have; see --type, "
+      "the operation push is not valid for a register, kv or cas-register, which earlier lines imply; see --type, "
         + "--function and --ignore"
     ),
-    (["invoke write 1", "ok read 1"], "\"read\" ends what began in line 1 as write"),
-    (["invoke add null"], "the operation has no value; if its field has another name, say --field value=NAME"),
+    (["invoke write 1", "ok read 1"], "the operation completes as \"read\", but was invoked as write in line 1"),
+    (["invoke add null"], "the operation has no value; if the field has a different name, pass --field value=NAME"),
     (
       ["invoke jump 1"],
-      "there is no operation \"jump\"; say what it does, as in --function jump=write, or --ignore jump"
+      "unknown operation \"jump\"; map it to a known one, as in --function jump=write, or pass --ignore jump"
     ),
     (["begin write 1"], "the type \"begin\" is not one of invoke, ok, fail and info"),
-    (["invoke txn [[\"w\",\"x\"]]"], "[w x] is no part of a transaction, such as [r x nil] or [w x 1]"),
+    (["invoke txn [[\"w\",\"x\"]]"], "[w x] is not a valid transaction step, such as [r x nil] or [w x 1]"),
   ])
   func mistakes(events: [String], reason: String) {
     let lines = events.map { event in

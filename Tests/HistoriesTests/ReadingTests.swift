@@ -66,9 +66,9 @@ import Testing
     ("0 write [1 1]; 1 read [1 nil] -> [1 1]; 0 write 5", "--keys"),
     ("0 add 1; 0 read nil -> [1]; 0 read nil -> 1", "--type"),
     ("0 add nil ?", "--field value=NAME"),
-    ("0 write nil -> 3", "its first line is to say what it writes"),
-    ("0 enqueue 1 -> false", "its type is fail"),
-    ("0 txn [[:r :x nil]] -> [[:r :y 1]]", "ends with other reads and writes"),
+    ("0 write nil -> 3", "record the written value in the invocation"),
+    ("0 enqueue 1 -> false", "record it with type fail"),
+    ("0 txn [[:r :x nil]] -> [[:r :y 1]]", "completes with different reads and writes"),
   ])
   func errorsNameTheRemedy(script: String, text: String) {
     let error = #expect(throws: LogError.self) { try Script.history(script) }
@@ -155,7 +155,7 @@ import Testing
       {:index 2, :process 0.0, :type :ok, :f :write, :value 1, :error #"a\\d+", :result 3}
       """
     let remarks = try RecordedHistory(parsing: text).remarks
-    #expect(remarks.count == 2 && remarks[0].contains("not used: k, result.") && remarks[1].contains("line 2"))
+    #expect(remarks.count == 2 && remarks[0].contains("Unused fields: k, result.") && remarks[1].contains("line 2"))
   }
 
   @Test func secondLine() throws {

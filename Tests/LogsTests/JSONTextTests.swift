@@ -57,7 +57,7 @@ import Testing
       line: 7)
     let line = record.root
     #expect(try line["i"].integer == .max)
-    #expect(message { _ = try line["big"].integer } == "l.ndjson:7: big: 9223372036854775808 has more than 64 bits")
+    #expect(message { _ = try line["big"].integer } == "l.ndjson:7: big: 9223372036854775808 does not fit in 64 bits")
     #expect(message { _ = try line["n"].integer } == "l.ndjson:7: n: 1.5 is not an integer")
     #expect(message { _ = try line["s"].boolean } == "l.ndjson:7: s: \"x\" is neither true nor false")
     #expect(message { _ = try line["a"][1].integer } == "l.ndjson:7: a[1]: the field is missing")

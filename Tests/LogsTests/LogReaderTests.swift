@@ -57,7 +57,7 @@ import Testing
     #expect(cut.values == ["1:1"])
     #expect(cut.error?.hasPrefix("cut.ndjson:2: the last line is cut off: ") == true, "\(cut.error ?? "")")
     let wrong = read(try write("wrong.ndjson", Data("{\"n\":1}\n{\"n\":x}\n{\"n\":2}\n".utf8)))
-    #expect(wrong.error == "wrong.ndjson:2: it is no JSON (column 6)")
+    #expect(wrong.error == "wrong.ndjson:2: invalid JSON syntax (column 6)")
     let binary = read(try write("binary.ndjson", Data((0..<5000).map { UInt8(truncatingIfNeeded: $0 &* 37) })))
     #expect(binary.values.isEmpty)
   }
@@ -75,7 +75,7 @@ import Testing
     // As ShiViz has them: the clock stands in the line after the event.
     let two = try write("two.log", Data("sent 5\na {\"a\":1}\nnoise\nsent 6\nb {\"b\":1}\n".utf8))
     #expect(read(two, .pattern("sent (?<n>\\d+)\\n(?<host>\\w+) (?<clock>.*)")).values == ["1:5", "4:6"])
-    #expect(read(path, .pattern("(")).error?.contains("is no regular expression") == true)
+    #expect(read(path, .pattern("(")).error?.contains("is not a valid regular expression") == true)
     #expect(read(path, .pattern("n=\\d")).error?.contains("has no named group") == true)
   }
 
@@ -92,7 +92,7 @@ import Testing
     _ = try reader.next(into: record)
     #expect(try record.root["m"]["a"][1].integer == 2)
     let other = read(try write("u.itf.json", Data("{\"n\":1}".utf8)), .itf)
-    #expect(other.error == "u.itf.json: it is no ITF trace: it has no array \"states\"")
+    #expect(other.error == "u.itf.json: the file is not an ITF trace: it has no \"states\" array")
   }
 
   @Test func informalIntegersOfAnySize() throws {
@@ -123,12 +123,12 @@ import Testing
     try record.read(Array(#"["b", "a", "b", 7]"#.utf8), file: "f", line: 1)
     let numbers = try record.root.elements.prefix(3).map { try $0.number(in: table) }
     #expect(numbers == [0, 1, 0])
-    #expect(throws: LogError("\"7\" would be number 3 of RM, and there are 2: b, a", path: "[3]", file: "f", line: 1)) {
+    #expect(throws: LogError("\"7\" is one name too many for RM, whose size is 2; the names so far are b, a", path: "[3]", file: "f", line: 1)) {
       try record.root[3].number(in: table)
     }
     #expect(throws: LogError.self) { try table.declare(["a", "b", "c"]) }
     try table.declare(["a", "c", "a"])
-    #expect(throws: LogError("\"b\" is not one of RM: a, c", path: "[0]", file: "f", line: 1)) {
+    #expect(throws: LogError("\"b\" is not one of the names declared for RM: a, c", path: "[0]", file: "f", line: 1)) {
       try record.root[0].number(in: table)
     }
   }

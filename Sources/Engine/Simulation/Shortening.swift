@@ -19,9 +19,10 @@ final class Shortening {
   private let expansion: GoalExpansion
   private let packing: Packing
   private var work: Int = Shortening.budget
-  private let deadline = ContinuousClock.now + Shortening.timeLimit
+  private let deadline: ContinuousClock.Instant
 
-  init(_ system: TransitionSystem, _ goal: ExecutionGoal) {
+  init(_ system: TransitionSystem, _ goal: ExecutionGoal, timeLimit: Duration? = nil) {
+    deadline = ContinuousClock.now + (timeLimit ?? Shortening.timeLimit)
     self.system = system
     expansion = GoalExpansion(system, goal)
     packing = system.packing

@@ -16,7 +16,10 @@ extension Simulation {
 
     var execution = Execution(finding, of: system)
     result.origin = SimulationResult.Origin(walk: finding.walk + 1, length: execution.length)
-    if options.shortens, let shorter = Shortening(system, execution.goal).shortened(execution) { execution = shorter }
+    if options.shortens {
+      let shortening = Shortening(system, execution.goal, timeLimit: options.shorteningTimeLimit)
+      if let shorter = shortening.shortened(execution) { execution = shorter }
+    }
 
     var trace = execution.trace(of: system)
     switch execution.goal {

@@ -31,7 +31,7 @@ import Testing
 
   @Test func twoExplicitRequestsAreRefused() {
     let message = plan(demanding: [.checkpoints, .lossyStorage]).refusal?.message()
-    #expect(message == "--lossy and --checkpoint exclude each other: a lossy search keeps only hashes of states")
+    #expect(message == "--lossy and --checkpoint cannot be used together: a lossy search keeps only hashes of states")
   }
 
   @Test func aFeatureThatIsOffRulesNothingOut() {

@@ -58,55 +58,55 @@ import Testing
       4,
       of: [
         Mistake(
-          .action, "Action(\"Grant\", for: Client.self) { s, c in s.holder == nil }", "18: an action has a guard and an"
+          .action, "Action(\"Grant\", for: Client.self) { s, c in s.holder == nil }", "18: an action with a guard"
         ),
         Mistake(.helper, "func same(_ a: Request, _ b: Request) -> Bool { a != b }", "24: to compare your own struct"),
         Mistake(
-          .action, "Action(\"Grant\", receiving: \\.network) { s, m in true }", "18: an action has a guard and an"),
+          .action, "Action(\"Grant\", receiving: \\.network) { s, m in true }", "18: an action with a guard"),
         Mistake(
           .action, "Action(\"Grant\") { s, c in s.holder == nil } then: { s, c in s.holder = c }",
-          "18: the parameters of the closures have no types"),
+          "18: the types of the closures' parameters are unknown"),
         Mistake(
           .action, "Action(\"Grant\", for: Client.self) { s, c, d in true } then: { s, c, d in s.holder = c }",
-          "18: guard and effect have the state, then"),
+          "18: the guard and the effect take the state, then"),
         Mistake(
           .action, "Action(\"Grant\", for: Client.self) { s in true } then: { s in s.holder = nil }",
-          "18: guard and effect have the state, then"),
+          "18: the guard and the effect take the state, then"),
         Mistake(
           .action, "Action(\"Grant\", for: Client.self) { s, c in s.holder = c; return true } then: { s, c in }",
-          "18: guards and properties only read"),
+          "18: guards and properties can only read"),
         Mistake(
           .action, "Action(\"Grant\", for: Client.self) { s, c in s.waits[c] = true; return true } then: { s, c in }",
-          "18: guards and properties only read"),
+          "18: guards and properties can only read"),
         Mistake(
           .action, "Action(\"Grant\", for: Client.self) { s, c in s.waits[c].toggle(); return true } then: { s, c in }",
-          "18: guards and properties only read"),
+          "18: guards and properties can only read"),
         Mistake(
           .action, "Action(\"Grant\") { s in s.tries += 1; return true } then: { s in s.holder = nil }",
-          "18: guards and properties only read"),
+          "18: guards and properties can only read"),
         Mistake(
           .action, "Action(\"Grant\") { s in s.network.removeAll(); return true } then: { s in s.holder = nil }",
-          "18: guards and properties only read"),
-        Mistake(.property, "Always(\"free\") { s in s.holder = nil }", "22: guards and properties say what is true"),
+          "18: guards and properties can only read"),
+        Mistake(.property, "Always(\"free\") { s in s.holder = nil }", "22: a guard or a property must return a Bool"),
         Mistake(
           .action, "Action(\"Grant\", for: Int.self) { s, n in true } then: { s, n in s.holder = nil }",
-          "18: parameters, keys and elements of a Subset are finite"),
+          "18: parameters, keys and Subset elements need a finite"),
         Mistake(
-          .field, "var number = Map<Int, 3, Bool>(false)", "13: parameters, keys and elements of a Subset are finite"),
+          .field, "var number = Map<Int, 3, Bool>(false)", "13: parameters, keys and Subset elements need a finite"),
         Mistake(
           .helper, "func waiting(_ s: borrowing State) -> Int { Client.all.count { s.waits[$0] } }",
-          "24: a helper whose closures use the state takes it as `_ s: State`"),
+          "24: if a helper's closures use the state, declare its parameter as `_ s: State`"),
         Mistake(
-          .field, "func isLow() -> Bool { tries < limit }", "13: constants of the specification are out of reach"),
-        Mistake(.field, "var log: [Int] = []", "13: a state has no arrays"),
+          .field, "func isLow() -> Bool { tries < limit }", "13: State cannot read the specification's constants"),
+        Mistake(.field, "var log: [Int] = []", "13: a state cannot contain arrays"),
         Mistake(
           .action, "Action(\"Set\") { s in true } then: { s in s.tries = limit }",
-          "18: say that it is one, Bounded(number)"
+          "18: convert the Int with Bounded(number)"
         ),
         Mistake(
           .action, "Action(\"Grant\", each: { s in s.network }) { s, m in true } then: { s, m in }",
-          "18: each: and receiving: name a stored property"),
-        Mistake(.field, "var large = Network<clients + 2, Request>(.unordered)", "13: what stands in angle brackets"),
+          "18: each: and receiving: take a key path"),
+        Mistake(.field, "var large = Network<clients + 2, Request>(.unordered)", "13: angle brackets take a number"),
         Mistake(
           .property, "Temporal(\"u\", now { s in s.tries == 0 } until now { s in s.tries == 1 })",
           "22: until, weakUntil and release are functions"),

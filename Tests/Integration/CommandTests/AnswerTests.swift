@@ -67,7 +67,7 @@ import Testing
     #expect(outcome.code == 75)
     #expect(
       outcome.errors.hasSuffix(
-        "distcheck: tick.swift: good: the specification writes to a descriptor that is not its own\n"))
+        "distcheck: tick.swift: good: the specification writes to a file descriptor that it does not own\n"))
     #expect(outcome.output.isEmpty)
   }
 
@@ -81,8 +81,8 @@ import Testing
   @Test(arguments: [
     ("exit", "tick.swift: good: the specification ended its own process (exit code 0)"),
     ("_exit", "tick.swift: good: the specification ended its own process (exit code 3)"),
-    ("SIGTERM", "ended by signal 15: by the specification itself"),
-    ("SIGKILL", "ended by signal 9: by the specification itself, or the system, for want of memory"),
+    ("SIGTERM", "killed by signal 15, sent by the specification itself"),
+    ("SIGKILL", "killed by signal 9, sent by the specification itself or the system, which may have run out of memory"),
   ])
   func endsItself(way: String, message: String) async throws {
     let outcome = try await run(misbehaving: way)
@@ -97,7 +97,7 @@ import Testing
       "tick.swift", specification(models: "Model(\"run \\(getpid())\", Tick()); Model(\"x\", Tick())"))
     let outcome = try await workspace.run("tick.swift", "--no-self-check")
     #expect(outcome.code == 75)
-    #expect(outcome.errors.contains("the specification does not list the same models in every run: \"run "))
+    #expect(outcome.errors.contains("the list of models must be the same in every run, but \"run "))
   }
 
   /// Not what the compiler would take for a list of its arguments, or for an option.

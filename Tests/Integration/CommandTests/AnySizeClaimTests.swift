@@ -18,13 +18,13 @@ import Testing
   ) async throws {
     let outcome = try await prove("-D twist=\(twist)")
     #expect(
-      outcome.code == 12 && outcome.output.contains("it breaks at nodes=4; short searches find nothing"), "\(outcome)")
+      outcome.code == 12 && outcome.output.contains("it is violated at nodes=4; short searches found no violation"), "\(outcome)")
   }
 
   @Test(arguments: ["--model given", "--model changed", "--model borrowed", "--model given -D nodes=4", "-D quorum=2"])
   func aGivenConstantKeepsItsValue(options: String) async throws {
     let outcome = try await prove(options)
-    #expect(outcome.code == 12 && outcome.output.contains("it breaks at nodes=4"), "\(outcome)")
+    #expect(outcome.code == 12 && outcome.output.contains("it is violated at nodes=4"), "\(outcome)")
     #expect(outcome.output.contains("quorum keeps this model's value at every size"))
   }
 
@@ -42,13 +42,13 @@ import Testing
   ])
   func aConstantOfUnknownOriginIsRefused(model: String, line: String) async throws {
     let outcome = try await prove("--model '\(model)'", adding: line)
-    #expect(outcome.code == 20 && outcome.errors.contains("not known whether the model gives quorum"), "\(outcome)")
+    #expect(outcome.code == 20 && outcome.errors.contains("cannot tell whether the model sets quorum"), "\(outcome)")
   }
 
   @Test(arguments: [
     ("pinned", "only for nodes = 2"), ("bounded", "only for nodes ≤ 3"), ("empty", "only for nodes ≤ 3"),
-    ("halves", "for the sizes that it assumes"), ("declared", "for the sizes that it assumes"),
-    ("odd", "for the sizes that it assumes"),
+    ("halves", "for the sizes that its assumptions allow"), ("declared", "for the sizes that its assumptions allow"),
+    ("odd", "for the sizes that its assumptions allow"),
   ])
   func theHeadlineNamesTheSizes(twist: String, extent: String) async throws {
     let outcome = try await prove("-D twist=\(twist)")
@@ -78,7 +78,7 @@ import Testing
 
   @Test func aSizeCountsAsSearchedWhateverItsCapacity() async throws {
     let outcome = try await run(onRoomy: "prove --any-size --no-inference --model own")
-    #expect(outcome.output.contains("it breaks at nodes=4; short searches find nothing"), "\(outcome)")
+    #expect(outcome.output.contains("it is violated at nodes=4; short searches found no violation"), "\(outcome)")
   }
 
   /// `Outer` lists a type with other names for its sizes, and a type of its own name. `Spaced` lists itself, and its
@@ -131,11 +131,11 @@ import Testing
 
   @Test func largeSizesAreLoweredToo() async throws {
     let outcome = try await prove("-D twist=nine -D nodes=10")
-    #expect(outcome.code == 12 && outcome.output.contains("it breaks at nodes=9"), "\(outcome)")
+    #expect(outcome.code == 12 && outcome.output.contains("it is violated at nodes=9"), "\(outcome)")
   }
 
   @Test func aSizeAtWhichTheSearchFailsIsNotCalledClean() async throws {
     let outcome = try await prove("-D twist=crowded -D nodes=4")
-    #expect(outcome.output.contains("it breaks at nodes=4\n    not searched: nodes=3"), "\(outcome)")
+    #expect(outcome.output.contains("it is violated at nodes=4\n    not searched: nodes=3"), "\(outcome)")
   }
 }

@@ -65,7 +65,7 @@ import Testing
   @Test(arguments: [("mistake=1", 3), ("mistake=2", 3), ("transport=unordered.duplicating", 2)])
   func aCopyTooManyIsFound(constant: String, nodes: Int) async throws {
     let outcome = try await prove(constant)
-    #expect(outcome.code == 12 && outcome.output.contains("it breaks at nodes=\(nodes)"), "\(outcome)")
+    #expect(outcome.code == 12 && outcome.output.contains("it is violated at nodes=\(nodes)"), "\(outcome)")
   }
 
   private static let ledger = #"""
@@ -140,7 +140,7 @@ import Testing
 
   @Test func aWrongReaderOfABroadcastIsFound() async throws {
     let outcome = try await prove(variant: 4)
-    #expect(outcome.code == 12 && outcome.output.contains("it breaks at nodes=3"), "\(outcome)")
+    #expect(outcome.code == 12 && outcome.output.contains("it is violated at nodes=3"), "\(outcome)")
     #expect(outcome.output.contains("a complete search finds no violation at nodes=1; nodes=2"))
   }
 
@@ -148,7 +148,7 @@ import Testing
   @Test(.needs(.deep)) func withoutAnAnswerTheVerdictForOneSizeStays() async throws {
     let outcome = try await prove(variant: 5)
     #expect(outcome.code == 20 && outcome.output.contains("proves \"four sets\" for this size only"), "\(outcome)")
-    #expect(outcome.output.contains("no answer for all sizes whether \"four sets\" holds after Add"))
+    #expect(outcome.output.contains("Z3 could not decide for all sizes whether \"four sets\" holds after Add"))
   }
 
   @Test func aSecondTransportIsRefusedWhereItIsMade() async throws {

@@ -101,7 +101,7 @@ import Testing
 
   @Test(arguments: 1...7) func whatBreaksAtFourIsFound(variant: Int) async throws {
     let outcome = try await prove(variant: variant)
-    #expect(outcome.code == 12 && outcome.output.contains("it breaks at n=4"), "\(outcome)")
+    #expect(outcome.code == 12 && outcome.output.contains("it is violated at n=4"), "\(outcome)")
   }
 
   @Test(arguments: zip(10...16, [26, 5, 7, 29, 30, 31, 32])) func whatIsNotUnderstoodIsRefused(variant: Int, line: Int)

@@ -75,15 +75,15 @@ import Testing
   @Test func whatIgnoresTheOrderIsProved() async throws {
     let outcome = try await prove(variant: 0)
     #expect(outcome.code == 0 && outcome.output.contains("not part of this proof: \"… crashes\""), "\(outcome)")
-    #expect(outcome.output.contains("a proof lets faults happen any number of times"))
+    #expect(outcome.output.contains("the proof allows any number of faults"))
   }
 
   @Test(
     arguments: zip(
       1...8,
       [
-        "how often", "its rounds", "how often", "this sequence", "of identities", "its rounds", "its rounds",
-        "its rounds",
+        "how often", "its iterations", "how often", "this sequence", "of identities", "its iterations", "its iterations",
+        "its iterations",
       ]))
   func whatCanSeeAnOrderOrCopiesIsRefused(variant: Int, reason: String) async throws {
     let outcome = try await prove(variant: variant)
@@ -98,7 +98,7 @@ import Testing
 
   @Test func aMaximumThatOnlyThreeNodesReachIsFound() async throws {
     let outcome = try await prove(variant: 9)
-    #expect(outcome.code == 12 && outcome.output.contains("it breaks at nodes=3"), "\(outcome)")
-    #expect(outcome.output.contains("a proof lets faults happen any number of times"))
+    #expect(outcome.code == 12 && outcome.output.contains("it is violated at nodes=3"), "\(outcome)")
+    #expect(outcome.output.contains("the proof allows any number of faults"))
   }
 }

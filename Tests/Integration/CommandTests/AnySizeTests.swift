@@ -107,7 +107,7 @@ import Testing
   @Test func threeVotesAreTooFewFromSixNodesOn() async throws {
     let outcome = try await prove(variant: 1, "--no-inference")
     #expect(
-      outcome.code == 12 && outcome.output.contains("it breaks at nodes=6") && outcome.output.contains("7. Vote"),
+      outcome.code == 12 && outcome.output.contains("it is violated at nodes=6") && outcome.output.contains("7. Vote"),
       "\(outcome)")
   }
 
@@ -180,7 +180,7 @@ import Testing
     #expect(outcome.code == 0 && outcome.errors.isEmpty && !outcome.output.contains("overflow or fail"), "\(outcome)")
     #expect(outcome.output.contains("step keeps this model's value"))
     let broken = try await workspace.run("prove", "token.swift", "--any-size", "-D", "step=2")
-    #expect(broken.code == 12 && broken.output.contains("it breaks at nodes=4, last=2"), "\(broken)")
+    #expect(broken.code == 12 && broken.output.contains("it is violated at nodes=4, last=2"), "\(broken)")
   }
 
   @Test func aTypeInABranchExcludesNoSize() async throws {

@@ -79,7 +79,7 @@ import Testing
     ("step", "property \"grows\"", 3, "n: 2, holder: nil", "Up(false): true", "Up(false): false"),
     ("constraint", "state constraint", 10, "n: 9, holder: nil", "true", "false"),
     ("mayStop", "mayStop", 1, "n: 0, holder: nil", "false", "true"),
-    ("endless", "action Up", 6, "n: 5, holder: nil", "Up(false): n: 5 → 6", "does not come to its end"),
+    ("endless", "action Up", 6, "n: 5, holder: nil", "Up(false): n: 5 → 6", "does not terminate"),
   ]
 
   @Test(arguments: differences)
@@ -87,8 +87,8 @@ import Testing
     model: String, place: String, depth: Int, state: String, optimized: String, unoptimized: String
   ) async throws {
     let message =
-      "\(place) is not the same in an unoptimized build (depth \(depth), \(state)): "
-      + "optimized: \(optimized); unoptimized: \(unoptimized)"
+      "\(place) behaves differently in an unoptimised build (depth \(depth), \(state)): "
+      + "optimised: \(optimized); unoptimised: \(unoptimized)"
     let outcome = try await run("--model \(model)")
     #expect(outcome.code == 75)
     #expect(outcome.errors.isEmpty)
@@ -106,8 +106,8 @@ import Testing
   @Test func failsInOneBuildOnly() async throws {
     let outcome = try await run("--model fails")
     #expect(outcome.code == 75)
-    #expect(outcome.output.contains("action Up is not the same in an unoptimized build (depth 5, n: 4, holder: nil): "))
-    #expect(outcome.output.contains("unoptimized: failure: "))
+    #expect(outcome.output.contains("action Up behaves differently in an unoptimised build (depth 5, n: 4, holder: nil): "))
+    #expect(outcome.output.contains("unoptimised: failure: "))
   }
 
   /// A violation does not wait.
@@ -132,7 +132,7 @@ import Testing
       for child in ${children:?}; do kill -0 $child 2> /dev/null && echo "$child is left"; done
       """, environment: Workspace.optimized + Hooks.waiting)
     #expect(outcome.output == "20\n")
-    #expect(outcome.errors == "distcheck: interrupted before the comparison with an unoptimized build was done\n")
+    #expect(outcome.errors == "distcheck: interrupted before the comparison with an unoptimised build had finished\n")
   }
 
   /// Sizes and constants are those of the model that is searched; a sweep compares its first combination.
@@ -143,7 +143,7 @@ import Testing
     let outcome = try await run("--model always -D most=8...9 --json")
     #expect(outcome.code == 75)
     let first = try #require(outcome.output.split(separator: "\n").first)
-    #expect(first.contains("\"spec-error\"") && first.contains("is not the same in an unoptimized build"))
+    #expect(first.contains("\"spec-error\"") && first.contains("behaves differently in an unoptimised build"))
   }
 
   // MARK: The unoptimised build
@@ -182,7 +182,7 @@ import Testing
     #expect(outcome.output.contains("counter: holds\n"))
     #expect(
       outcome.errors.contains(
-        /^distcheck: counter.swift: the Swift compiler failed on it \(signal 6\); what it said is in .*compiler-\w+.txt\ndistcheck: so verdicts were not compared .*\n$/
+        /^distcheck: counter.swift: the Swift compiler crashed on this file \(signal 6\); its output is in .*compiler-\w+.txt\ndistcheck: the verdicts were not compared .*\n$/
       ))
     #expect(try await run(unoptimized: script, in: workspace, "--no-self-check").code == 0)
 

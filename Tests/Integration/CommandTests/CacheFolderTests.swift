@@ -39,7 +39,7 @@ import Testing
     let outcome = try await run()
     #expect(outcome.code == 64)
     #expect(
-      outcome.errors.hasPrefix("distcheck: \(cache): holds photo-0.jpg, so it is no cache of compiled specifications; ")
+      outcome.errors.hasPrefix("distcheck: \(cache): contains photo-0.jpg, so it is not a distcheck cache; ")
     )
     #expect(outcome.errors.split(separator: "\n").count == 1)
     #expect(workspace.entries() == names)
@@ -116,8 +116,8 @@ import Testing
     let outcome = try await workspace.run(
       "counter.swift", "--no-self-check", environment: ["DISTCHECK_CACHE": place, "TMPDIR": temporary.path])
     expectHolds(outcome)
-    #expect(outcome.errors.contains("no place for compiled specifications: "))
-    #expect(outcome.errors.hasSuffix("; a temporary folder is used; set DISTCHECK_CACHE\n"))
+    #expect(outcome.errors.contains("cannot cache compiled specifications here: "))
+    #expect(outcome.errors.hasSuffix("; using a temporary folder instead; set DISTCHECK_CACHE to choose a folder\n"))
     #expect(workspace.names(in: "temporary").filter { $0.hasPrefix("distcheck-") }.isEmpty)
     #expect(try workspace.contents(of: "a file") == "mine")
   }

@@ -13,7 +13,7 @@ import Testing
     let outcome = try await workspace.run(path("Tests/Integration/CommandTests/Calls/verdicts"), "--optimize", "never")
     #expect(outcome.code == 0 && outcome.output.contains("all as expected"), "\(outcome.output)\(outcome.errors)")
     for remark in [
-      "lost messages of put", "more than one request at a time in add", "node.number has its default",
+      "lost messages on put", "more than one request at a time in add", "a crash resets node.number",
       "ask: timeout never happens",
     ] {
       #expect(outcome.output.contains(remark))
@@ -28,12 +28,12 @@ import Testing
 
   @Test func misusesAreReportedWithTheirLines() async throws {
     let expected: [(code: Int, text: String, line: Int)] = [
-      (75, "stands in no loop", 17), (75, "tests in line 18", 29), (75, "tests in line 19", 29),
+      (75, "is not inside a loop", 17), (75, "tests on line 18", 29), (75, "tests on line 19", 29),
       (65, "several targets", 20),
       (65, "of type Bool", 21), (65, "waits for 3 replies", 22), (65, "Handle of the same method", 23),
-      (65, "directly in its Role", 24), (65, "Branch", 25), (65, "other processes", 26), (75, "replied already", 30),
-      (75, "isDone is both", 34), (0, "OnCrash has no effect", 16), (0, "takes no reply", 37),
-      (65, "has to begin first", 38), (65, "ForEach around it", 41), (65, "would overwrite", 43),
+      (65, "top level of its Role", 24), (65, "Branch", 25), (65, "other processes", 26), (75, "already replied", 30),
+      (75, "isDone is both", 34), (0, "OnCrash has no effect", 16), (0, "receives none", 37),
+      (65, "outside its ForEach", 38), (65, "enclosing ForEach", 41), (65, "would overwrite", 43),
     ]
     for (index, (code, text, line)) in expected.enumerated() {
       let outcome = try await workspace.run(

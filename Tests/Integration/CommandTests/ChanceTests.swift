@@ -68,13 +68,13 @@ import Testing
 
   @Test func fairnessIsAssumedOnlyWhereItIsDeclared() async throws {
     let fair = try await run("chance.swift", "--model", "fair", "--model", "heads at once")
-    #expect(fair.code == 0 && fair.output.contains("the fairness of the actions was assumed"), "\(fair.output)")
-    #expect(fair.output.contains("tosses: 4, the least"))
+    #expect(fair.code == 0 && fair.output.contains("declared fairness was assumed"), "\(fair.output)")
+    #expect(fair.output.contains("tosses: 4, the minimum"))
     let unfair = try await run("chance.swift", "--model", "unfair")
     #expect(unfair.code == 12 && unfair.output.contains("from 0 to 1; expected that it is at least 1"))
     #expect(unfair.output.contains("no fairness was assumed") && unfair.output.contains("take Toggle"))
     let biased = try await run("chance.swift", "--model", "unfair", "-D", "bias=1/4")
-    #expect(biased.code == 75 && biased.output.contains("depends on which identity is which"), "\(biased.output)")
+    #expect(biased.code == 75 && biased.output.contains("swapping identities changes its value"), "\(biased.output)")
   }
 
   @Test func aSchedulerIsShownAndReplayed() async throws {
@@ -99,20 +99,20 @@ import Testing
 
   @Test func aRewardThatWasNotSeenMayBeNegative() async throws {
     let cut = try await run("chance.swift", "-D", "shape=refund", "-D", "limit=2")
-    #expect(cut.code == 20 && cut.output.contains("assumes that nothing is negative"), "\(cut.output)")
+    #expect(cut.code == 20 && cut.output.contains("assumes that no value is negative"), "\(cut.output)")
   }
 
   @Test func quantitiesNeedOneStartAndOneBudget() async throws {
     let start = try await run("chance.swift", "--from", "any outcome")
-    #expect(start.code == 64 && start.errors.contains("it can end in 2 states"), "\(start.errors)")
+    #expect(start.code == 64 && start.errors.contains("can end in 2 different states"), "\(start.errors)")
     let fewest = try await run("chance.swift", "-D", "shape=faulty", "--fewest-faults", "1")
     #expect(fewest.code == 20 && fewest.output.contains("--fewest-faults computes no quantities"), "\(fewest.output)")
   }
 
   @Test(arguments: [
     ("sum", "the weights sum to 9/10, not to 1"), ("negative", "the weight -1/2 is negative"),
-    ("above", "the probability 3/2 is not from 0 to 1"), ("rate", "the rate -1/1 is negative"),
-    ("mixed", "is enabled together with Timed"), ("many", "too many outcomes"), ("guarded", "only an effect can draw"),
+    ("above", "the probability 3/2 is not between 0 and 1"), ("rate", "the rate -1/1 is negative"),
+    ("mixed", "at the same time as Timed"), ("many", "too many outcomes"), ("guarded", "only allowed in an effect"),
     ("overflow", "Draw(drew(4))"),
   ])
   func badWeights(way: String, message: String) async throws {

@@ -148,7 +148,7 @@ import Testing
       #expect(resumed.report?["stopReason"] as? String == "max-states")
     } else {
       #expect(!outcome.output.contains("continue with"))
-      #expect(outcome.output.contains("    no checkpoint could be written: saved: a bound was reached "))
+      #expect(outcome.output.contains("    no checkpoint could be written: saved: the search reached a bound "))
     }
   }
 
@@ -238,19 +238,19 @@ import Testing
     var magic = intact
     magic[0] ^= 1
     var cases: [(Data, String)] = [
-      (intact.prefix(intact.count - 8), "the checkpoint is torn: its checksum is wrong"),
-      (intact.prefix(intact.count / 2 / 8 * 8), "the checkpoint is torn: its checksum is wrong"),
-      (intact.prefix(intact.count - 3), "the checkpoint is torn"), (intact.prefix(16), "the checkpoint is torn"),
-      (Data(), "the checkpoint is torn"), (intact + Data(count: 8), "the checkpoint is torn: its checksum is wrong"),
-      (format, "the checkpoint is of another version of distcheck (format \(format[8]))"),
-      (magic, "is no checkpoint"), (Data("this is a text, and no checkpoint at all".utf8), "is no checkpoint"),
+      (intact.prefix(intact.count - 8), "the checkpoint is incomplete or damaged: its checksum is wrong"),
+      (intact.prefix(intact.count / 2 / 8 * 8), "the checkpoint is incomplete or damaged: its checksum is wrong"),
+      (intact.prefix(intact.count - 3), "the checkpoint is incomplete or damaged"), (intact.prefix(16), "the checkpoint is incomplete or damaged"),
+      (Data(), "the checkpoint is incomplete or damaged"), (intact + Data(count: 8), "the checkpoint is incomplete or damaged: its checksum is wrong"),
+      (format, "the checkpoint was written by another version of distcheck (format \(format[8]))"),
+      (magic, "is not a checkpoint"), (Data("this is a text, and no checkpoint at all".utf8), "is not a checkpoint"),
     ]
     var generator = SplitMix64(seed: 1)
     for _ in 0..<4 {
       var flipped = intact
       flipped[Int.random(in: 16..<intact.count, using: &generator)] ^=
         UInt8(1) << UInt8.random(in: 0..<8, using: &generator)
-      cases.append((flipped, "the checkpoint is torn: its checksum is wrong"))
+      cases.append((flipped, "the checkpoint is incomplete or damaged: its checksum is wrong"))
     }
     for (data, message) in cases {
       try data.write(to: file)
@@ -279,7 +279,7 @@ import Testing
     try workspace.write("long.swift", Fixture.long.source)
     let again = try await run("long.swift --model narrow --checkpoint saved")
     #expect(again.code == 64)
-    #expect(again.errors == "distcheck: saved: contains a checkpoint already; continue with: distcheck resume saved\n")
+    #expect(again.errors == "distcheck: saved: already contains a checkpoint; continue with: distcheck resume saved\n")
     #expect(Numbers(try await run("resume saved --json"))?.distinct == Long.states)
   }
 
@@ -296,7 +296,7 @@ import Testing
     try intact.prefix(intact.count - 8).write(to: file)
     let short = try await run("resume saved")
     #expect(short.code == 64)
-    #expect(short.errors.hasPrefix("distcheck: \(path): is shorter than it was: \(intact.count - 8) bytes instead of "))
+    #expect(short.errors.hasPrefix("distcheck: \(path): has been truncated: it has \(intact.count - 8) bytes instead of "))
     #expect(short.errors.split(separator: "\n").count == 1)
     try FileManager.default.removeItem(at: file)
     let gone = try await run("resume saved")
@@ -307,7 +307,7 @@ import Testing
     try flipped.write(to: file)
     let changed = try await run("resume saved")
     #expect(changed.code == 64)
-    #expect(changed.errors == "distcheck: \(path): is not what it was: its checksum is wrong\n")
+    #expect(changed.errors == "distcheck: \(path): has changed since it was written: its checksum is wrong\n")
     #expect(changed.output.isEmpty)
     try intact.write(to: file)
     #expect(Numbers(try await run("resume saved --json"))?.distinct == 4_477_456)
@@ -320,9 +320,9 @@ import Testing
     ("../long.swift --checkpoint saved", 64, "--checkpoint: ../long.swift has 6 models; name one with --model"),
     (
       "../long.swift --model narrow -D limit=3...4 --checkpoint saved", 64,
-      "--checkpoint and a sweep exclude each other"
+      "--checkpoint and a sweep cannot be used together; give each -D constant a single value"
     ),
-    ("../long.swift --model narrow --checkpoint ../long.swift", 70, "../long.swift: is no folder"),
+    ("../long.swift --model narrow --checkpoint ../long.swift", 70, "../long.swift: is not a folder"),
     ("../long.swift --model narrow --spill ../long.swift/disk", 70, "../long.swift/disk: Not a directory"),
     ("../long.swift --model narrow --checkpoint /proc/saved", 70, "/proc: No such file or directory"),
   ])

@@ -35,11 +35,11 @@ import Testing
 
   /// Refused without a compiler.
   @Test(arguments: [
-    ("let x = 1", "is not a specification: no struct in it is declared as one, \"struct Name: Specification\""),
-    ("", "is not a specification: no struct in it is declared as one, \"struct Name: Specification\""),
+    ("let x = 1", "is not a specification: it does not declare a \"struct Name: Specification\""),
+    ("", "is not a specification: it does not declare a \"struct Name: Specification\""),
     (
       "// struct A: Specification {}",
-      "is not a specification: no struct in it is declared as one, \"struct Name: Specification\""
+      "is not a specification: it does not declare a \"struct Name: Specification\""
     ),
     (
       "struct A<T>: Specification {}", "A: the generic parameter \"T\" is not an integer; write \"let n: Int\""
@@ -92,7 +92,7 @@ import Testing
     let outcome = try await workspace.run("a.swift", "--no-self-check")
     #expect(
       outcome.errors
-        == "distcheck: a.swift: is not a specification: no struct in it is declared as one, \"struct Name: Specification\"\n"
+        == "distcheck: a.swift: is not a specification: it does not declare a \"struct Name: Specification\"\n"
     )
   }
 

@@ -69,7 +69,7 @@ import Testing
     #expect(logs.count == 1)
     #expect(
       outcome.errors
-        == "distcheck: counter.swift: the Swift compiler failed on it (\(cause)); what it said is in \(cache)/\(log)\n")
+        == "distcheck: counter.swift: the Swift compiler crashed on this file (\(cause)); its output is in \(cache)/\(log)\n")
     #expect(try workspace.contents(of: "cache/\(log)").hasPrefix("Basic Block does not have terminator!\n"))
     #expect(workspace.entries() == [log])
   }

@@ -222,8 +222,8 @@ import Testing
       if code == 64 {
         #expect(
           outcome.errors
-            == "distcheck: carried.swift: model \"given\": the constant \"leader\" cannot keep its value: there is no 2 in "
-            + "ID<Kind, 2>; write a model of that size, or give the constant a value with -D\n")
+            == "distcheck: carried.swift: model \"given\": the constant \"leader\" cannot be resized: 2 is not a "
+            + "value of ID<Kind, 2>; declare a model with the new sizes, or set the constant with -D\n")
       }
     }
   }

@@ -18,10 +18,10 @@ import Testing
   }
 
   @Test(arguments: [
-    ("true", "--memory 1G --threads 1", "continues from the checkpoint"),
-    ("true", "--safety", "begins anew: the checkpoint was written without --safety"),
-    ("truncate -s -8 saved/checkpoint", "", "begins anew: the checkpoint is torn"),
-    (": > saved/checkpoint", "", "begins anew: the checkpoint is empty"),
+    ("true", "--memory 1G --threads 1", "resuming the search"),
+    ("true", "--safety", "starting a new search: the checkpoint was written without --safety"),
+    ("truncate -s -8 saved/checkpoint", "", "starting a new search: the checkpoint is incomplete or damaged"),
+    (": > saved/checkpoint", "", "starting a new search: the checkpoint is empty"),
     ("rm saved/items", "", "saved/items: No such file"),
   ])
   func endsWithAllStates(between: String, options: String, says: String) async throws {
@@ -45,7 +45,7 @@ import Testing
 
   @Test func failsAtABound() async throws {
     let outcome = try await workspace.search("\(search) --max-depth 5")
-    #expect(outcome.code == 70 && outcome.errors.contains("no further: it has the same bound"))
+    #expect(outcome.code == 70 && outcome.errors.contains("no further: it would stop at the same"))
   }
 
   @Test func leavesAnotherUsersCheckpoint() async throws {
@@ -60,7 +60,7 @@ import Testing
     let outcome = try await workspace.search(
       "../long.swift --model wide -D limit=63 --optimize always --no-self-check --continue --checkpoint saved --memory 16M --threads 1"
     )
-    #expect(outcome.code == 70 && outcome.errors.contains("no further: the memory is full"), "\(outcome.errors)")
+    #expect(outcome.code == 70 && outcome.errors.contains("no further: the search ran out of memory"), "\(outcome.errors)")
   }
 
   /// actionlint does not look into the steps of an action, so they are made those of a workflow.

@@ -89,8 +89,8 @@ import Testing
     #expect(outcome.errors.isEmpty)
     #expect(
       outcome.output.contains(
-        "\(place): it is not deterministic: evaluated twice in the same state it gave two results; choice belongs in an "
-          + "action's parameters (depth \(depth), n: \(depth - 1), mark: "))
+        "\(place): it is not deterministic: it gave different results when evaluated twice in the same state; "
+          + "to model a choice, use an action's parameters (depth \(depth), n: \(depth - 1), mark: "))
   }
 
   @Test(arguments: ["--lossy bits=24", "--strategy depth-first", "--strategy iterative-deepening", "--storage full"])

@@ -178,7 +178,7 @@ import Testing
     try #require(reports.count == 3, "\(outcome.errors)")
     #expect(try workspace.contents(of: "code") == "20\n")
     #expect(reports[0]["stopReason"] as? String == "timeout")
-    #expect(outcome.errors.contains("the search continues from the checkpoint"))
+    #expect(outcome.errors.contains("resuming the search from the checkpoint"))
     for (report, size) in zip(reports.dropFirst(), [2, 1]) {
       #expect(report["verdict"] as? String == "holds")
       #expect(
@@ -202,7 +202,7 @@ import Testing
     expectOneLine(try await shell(apart(".", "--max-depth 3")), code: 64, "have different options")
     expectOneLine(try await shell(apart("empty")), code: 64, "verdicts.swift: no such file")
     expectOneLine(
-      try await shell("ranks 2 verdicts.swift --reduce"), code: 64, "--distributed and --reduce exclude each other")
+      try await shell("ranks 2 verdicts.swift --reduce"), code: 64, "--distributed and --reduce cannot be used together")
   }
 
   @Test func withoutTheRightMPI() async throws {

@@ -15,14 +15,14 @@ import Testing
     ("effect", 34, "action Effect(0)", "arithmetic overflow"),
     ("log", 35, "action Log(0)", "a log of capacity 1 is full (log)"),
     ("queue", 36, "action Queue", "a queue of capacity 2 is full (queue)"),
-    ("dequeue", 37, "action Dequeue", "an empty queue has nothing to dequeue"),
+    ("dequeue", 37, "action Dequeue", "cannot dequeue from an empty queue"),
     ("bag", 38, "action Bag", "a bag of capacity 3 is full (bag)"),
-    ("bagRemove", 39, "action BagRemove", "the bag does not contain the element that is removed"),
+    ("bagRemove", 39, "action BagRemove", "cannot remove an element that is not in the bag"),
     ("set", 40, "action Set", "a set of capacity 4 is full (set)"),
     ("network", 41, "action Network", "a network of capacity 5 is full (network)"),
-    ("networkRemove", 43, "action NetworkRemove", "the network does not contain the message that is removed"),
-    ("index", 45, "action Index", "a log with 0 entries has none at index 2"),
-    ("identity", 47, "action Identity", "there is no identity 255: they are 0 to 1"),
+    ("networkRemove", 43, "action NetworkRemove", "cannot remove a message that is not in the network"),
+    ("index", 45, "action Index", "a log of length 0 has no entry at index 2"),
+    ("identity", 47, "action Identity", "there is no identity 255; valid indices are 0 to 1"),
     ("precondition", 48, "action Precondition", "precondition failure: big"),
     ("division", 52, "action Division", "Division by zero"),
     ("unwrap", 53, "action Unwrap", "Unexpectedly found nil while unwrapping an Optional value"),
@@ -71,7 +71,7 @@ import Testing
   @Test func endlessRecursion() async throws {
     let outcome = try await Library.run(.faults, "--model", "recursion")
     #expect(outcome.code == 75)
-    #expect(outcome.output.contains("action Recursion: stack exhausted (endless recursion?)\n"))
+    #expect(outcome.output.contains("action Recursion: stack overflow (infinite recursion?)\n"))
     #expect(outcome.errors.isEmpty)
   }
 
@@ -91,7 +91,7 @@ import Testing
     let report = try #require(try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
     #expect(report["verdict"] as? String == "spec-error")
     let error = try #require(report["error"] as? [String: Any])
-    #expect(error["message"] as? String == "a log with 0 entries has none at index 2")
+    #expect(error["message"] as? String == "a log of length 0 has no entry at index 2")
     #expect(error["place"] as? String == "action Index")
     #expect(error["line"] as? Int == 45)
     #expect(error.keys.sorted() == ["line", "message", "place", "trace"])

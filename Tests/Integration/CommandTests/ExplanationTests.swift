@@ -83,7 +83,7 @@ import Testing
     #expect(
       outcome.output.contains(
         """
-            conditions with one outcome in 21 states:
+            conditions that never varied in 21 states:
               line 19 s.inside.count == 2: never true, Steal
               line 27 s.tries[0] == s.tries[1]: never evaluated, "patience"
 
@@ -135,7 +135,7 @@ import Testing
     let action = outcome.output.split(separator: "  counter: ").first { $0.hasPrefix("X is enabled") }
     #expect(action?.contains("every property still holds") == false, "\(outcome.output)")
     #expect(
-      outcome.output.contains("Root cannot be explained: it uses floating point; calculate with integers (line 51)"),
+      outcome.output.contains("Root cannot be explained: it uses floating point; use integers instead (line 51)"),
       "\(outcome.output)")
   }
 
@@ -143,7 +143,7 @@ import Testing
     let outcome = try await run("--model holds --why-not Entr")
     #expect(outcome.code == 64)
     #expect(
-      outcome.errors.contains("--why-not Entr: there is none; there are Enter, Leave, Steal, \"mutual exclusion\""))
+      outcome.errors.contains("--why-not Entr: no action or property has this name; choose from Enter, Leave, Steal, \"mutual exclusion\""))
   }
 }
 

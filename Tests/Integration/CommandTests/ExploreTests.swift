@@ -61,7 +61,7 @@ import Testing
     let outcome = try await workspace.shell("printf '3\\nq\\n' | \"$distcheck\" explore failing.swift --terminal")
     #expect(outcome.code == 0, "\(outcome.errors)")
     #expect(outcome.output.contains("1 Over  fails: 10 is above 3"))
-    #expect(outcome.output.contains("2 Loop  fails: it did not come to its end"))
+    #expect(outcome.output.contains("2 Loop  fails: it did not terminate"))
     #expect(outcome.output.contains("\nStep\n  count: 1 → 2\n"))
   }
 
@@ -100,7 +100,7 @@ import Testing
       outside = {"model": "nobody asks", "titles": ["Ask(0)"]}
       assert not json.loads(send(page + "look", {"model": "nobody asks"})[1])["steps"][0]["withinConstraint"]
       assert "go back first" in json.loads(send(page + "look", {**outside, "condition": "phase[0] == holding"})[1])["error"]
-      assert "no token" in json.loads(send(page + "look", {"token": "!"})[1])["error"]
+      assert "not a valid token" in json.loads(send(page + "look", {"token": "!"})[1])["error"]
       assert json.loads(send(page + "look", {"model": "none"})[1])["error"].startswith("lock.swift: no model")
       root = page[:page.index("/", 8) + 1]
       assert send(root)[0] == 403 and send(root + "guess/")[0] == 403
@@ -129,7 +129,7 @@ import Testing
     let actions = try await workspace.run("graph", "lock.swift", "--actions")
     #expect(actions.output.contains("label=\"Grant"))
     let wrong = try await workspace.run("graph", "lock.swift", "--by", "phases")
-    #expect(wrong.code == 64 && wrong.errors.contains("there is no field \"phases\"; there are phase[0], phase[1]"))
+    #expect(wrong.code == 64 && wrong.errors.contains("there is no field \"phases\"; choose from phase[0], phase[1]"))
   }
 
   @Test func watch() async throws {
@@ -155,7 +155,7 @@ import Testing
     #expect(outcome.output.contains("  holds → violates \"exclusive\"\n  violates \"exclusive\" in new.swift:\n"))
     #expect(
       outcome.output.contains("\n    because phase[0] = holding and phase[1] = holding\n  properties: + exclusive\n"))
-    #expect(outcome.output.contains("\n  1 state is new; a shortest way to one, in new.swift:\n"))
+    #expect(outcome.output.contains("\n  1 state is new; a shortest path to one, in new.swift:\n"))
     let same = try await workspace.run("diff", "lock.swift", "lock.swift", "--model", "fair")
     #expect(same.output == "fair: the same, holds\n")
   }

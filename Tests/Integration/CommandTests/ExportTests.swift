@@ -124,11 +124,11 @@ import Testing
     let workspace = try Workspace()
     try workspace.write("folder/kept", "")
     for (arguments, reason) in [
-      (["--html", "folder"], "--html folder: is no file"), (["--junit", "/dev/null"], "--junit /dev/null: is no file"),
-      (["--sarif", "none/a"], "--sarif none/a: there is no folder \(workspace.folder.path)/none"),
-      (["--html", "a", "--markdown", "a"], "--markdown a: is the file of --html already"),
-      (["--trace-format", "itf", "--json"], "exclude each other: both are for standard output"),
-      (["--html", "a", "--list"], "--list and --html exclude each other"),
+      (["--html", "folder"], "--html folder: is not a regular file"), (["--junit", "/dev/null"], "--junit /dev/null: is not a regular file"),
+      (["--sarif", "none/a"], "--sarif none/a: the folder \(workspace.folder.path)/none does not exist"),
+      (["--html", "a", "--markdown", "a"], "--markdown a: --html already writes to this file"),
+      (["--trace-format", "itf", "--json"], "cannot be used together: both write to standard output"),
+      (["--html", "a", "--list"], "--list and --html cannot be used together"),
     ] {
       let line = "exec \"$distcheck\" counter.swift \(arguments.joined(separator: " "))"
       let outcome = try await workspace.shell(line)

@@ -73,7 +73,7 @@ import Testing
     @Test func interruptedBeforeClangHasReadAnything() async throws {
       let outcome = try await run(clang: "-O1) kill -INT $PPID; sleep 1000", "--optimize always")
       #expect(outcome.code == 20)
-      #expect(outcome.output.contains("counters.swift: interrupted while it was compiled"))
+      #expect(outcome.output.contains("counters.swift: interrupted during compilation"))
     }
 
     /// The unoptimised build is still in the cache, and needs the library for its next comparison.

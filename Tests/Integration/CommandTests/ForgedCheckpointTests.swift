@@ -92,7 +92,7 @@ import Testing
     try FileManager.default.setAttributes([.posixPermissions: 0o666], ofItemAtPath: file.path)
     let refused = try await workspace.run("resume", "saved")
     #expect(refused.code == 64)
-    #expect(refused.errors.contains("saved/checkpoint: belongs to user \(geteuid()) and has mode 666; with --trust "))
+    #expect(refused.errors.contains("saved/checkpoint: belongs to user \(geteuid()) and has mode 666; resuming would "))
     let outcome = try await workspace.search("resume saved --trust --json")
     #expect(Numbers(outcome)?.distinct == Long.states)
   }
@@ -103,7 +103,7 @@ import Testing
     chown(file.path, 12345, 12345)
     let refused = try await workspace.run("resume", "saved")
     #expect(refused.code == 64)
-    #expect(refused.errors.contains("belongs to user 12345 and has mode 644; with --trust "))
+    #expect(refused.errors.contains("belongs to user 12345 and has mode 644; resuming would "))
     let trusted = try await workspace.search("resume saved --trust --json")
     #expect(trusted.report?["stopReason"] as? String == "max-depth")
   }
@@ -127,7 +127,7 @@ import Testing
     try sealed(body).write(to: file)
     let outcome = try await workspace.run("resume", "saved")
     #expect(outcome.code == 64)
-    #expect(outcome.errors == "distcheck: saved: the checkpoint has notes that this command cannot read\n")
+    #expect(outcome.errors == "distcheck: saved: the checkpoint records options that this version of distcheck cannot read\n")
     #expect(outcome.output.isEmpty)
   }
 

@@ -44,7 +44,7 @@ import Testing
     #expect(try await history("revisions.ndjson --object revisions.swift --model linearizable").code == 0)
     #expect(try await history("loser.ndjson --object revisions.swift --model linearizable").code == 12)
     let unknown = try await history("other.ndjson --object revisions.swift")
-    #expect(unknown.code == 65 && unknown.errors.contains("other.ndjson:8: the type knows no operation \"erase\""))
+    #expect(unknown.code == 65 && unknown.errors.contains("other.ndjson:8: the object type has no operation \"erase\""))
     #expect(
       try await history("other.ndjson --object revisions.swift --model linearizable --function erase=delete").code == 0)
   }
@@ -71,7 +71,7 @@ import Testing
       }
       """)
     for (name, code, text) in [
-      ("next", 0, ""), ("trap", 75, "failed"), ("peek", 75, "changed its state"), ("spin", 20, "does not return"),
+      ("next", 0, ""), ("trap", 75, "crashed"), ("peek", 75, "changed its state"), ("spin", 20, "does not return"),
     ] {
       try workspace.write(
         "h.csv", "process,type,f,key,value\n0,invoke,next,x,\n0,ok,next,x,1\n0,invoke,\(name),y,\n0,ok,\(name),y,1\n")

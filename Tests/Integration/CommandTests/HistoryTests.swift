@@ -40,21 +40,21 @@ import Testing
   }
 
   @Test(arguments: [
-    ("cut.edn", 65, "cut.edn:1: the file ends in the midst of the event that begins here"),
+    ("cut.edn", 65, "cut.edn:1: the file ends in the middle of the event that begins here"),
     ("none.edn", 64, "none.edn: no such file"),
     (".", 64, ".: is a folder"),
-    ("stale-read.edn --model perfect", 64, "--model perfect: is not one of linearizable, sequential, "),
+    ("stale-read.edn --model perfect", 64, "--model perfect: unknown model; use one of linearizable, sequential, "),
     ("stale-read.edn --model serializable", 64, "--model serializable: stale-read.edn is a history of type register"),
     ("stale-read.edn --type heap", 64, "--type heap: is not one of register, kv, "),
-    ("stale-read.edn --type queue", 65, "the operation write does not belong to a queue, which --type says"),
+    ("stale-read.edn --type queue", 65, "the operation write is not valid for a queue, which --type specifies"),
     ("stale-read.edn --timeout soon", 64, "--timeout soon: write a time such as 90, 90s, 5m or 2h"),
-    ("stale-read.edn cut.edn --svg a.svg", 64, "--svg: draws one history; give one file"),
+    ("stale-read.edn cut.edn --svg a.svg", 64, "--svg draws a single history; give only one file"),
     ("stale-read.edn --svg none/a.svg", 70, "--svg none/a.svg: cannot be written: "),
     ("stale-read.edn --field thread=t", 64, "--field thread=t: write FIELD=NAME"),
     ("stale-read.edn --function a=jump", 64, "--function a=jump: write NAME=FUNCTION"),
     ("stale-read.edn --keys maybe", 64, "--keys maybe: write pairs or none"),
     ("stale-read.edn --field process=client", 65, "the event has no field client"),
-    ("- -", 64, "-: standard input can be read once"),
+    ("- -", 64, "-: standard input can be read only once"),
   ])
   func refusals(arguments: String, code: Int32, text: String) async throws {
     let outcome = try await workspace.shell("\"$distcheck\" history \(arguments)")
@@ -73,7 +73,7 @@ import Testing
   /// Without the limit, the reading would never end.
   @Test func readingHearsTheTimeLimit() async throws {
     let outcome = try await workspace.shell("yes '' | \"$distcheck\" history - --timeout 1")
-    #expect(outcome.code == 20 && outcome.output.contains("the reading was stopped at line"), "\(outcome.output)")
+    #expect(outcome.code == 20 && outcome.output.contains("reading was stopped at line"), "\(outcome.output)")
   }
 
   /// A pop returns what nobody pushed, and then forty time-outs make the search for a sequential order explode.
@@ -83,7 +83,7 @@ import Testing
     try workspace.write("stack.csv", lines.joined(separator: "\n"))
     let outcome = try await workspace.shell("\"$distcheck\" history stack.csv --memory 48M --timeout 10m")
     #expect(outcome.code == 20 && outcome.output.hasPrefix("stack.csv: violates linearizability"), "\(outcome.output)")
-    #expect(outcome.output.contains("open       sequential") && outcome.output.contains("not enough memory"))
+    #expect(outcome.output.contains("open       sequential") && outcome.output.contains("ran out of memory"))
     #expect(outcome.output.ranges(of: "Violates linearizability").count == 1)
   }
 

@@ -15,7 +15,7 @@ import Testing
     try workspace.write("spec.swift", source)
     let found = try await workspace.shell("exec \"$distcheck\" prove spec.swift -D nodes=3...4 --timeout 1h")
     #expect(found.code == 0, "\(found.output)\(found.errors)")
-    #expect(found.output.contains("that were found for nodes=3 are enough for nodes=3; nodes=4\n"), "\(found.output)")
+    #expect(found.output.contains("found for nodes=3 are enough for nodes=3; nodes=4\n"), "\(found.output)")
     #expect(found.output.hasSuffix("nothing is claimed for other values\n"))
 
     let lemmas = found.output.split(separator: "\n").filter { $0.contains("Inductive(") }
@@ -105,6 +105,6 @@ import Testing
   @Test func questionsOfSeveralProofsAreRefused() async throws {
     let outcome = try await Workspace().shell("exec \"$distcheck\" prove any.swift -D nodes=3...4 --smt questions.smt2")
     #expect(outcome.code == 64)
-    #expect(outcome.errors.contains("--smt: writes the questions of one proof"))
+    #expect(outcome.errors.contains("--smt writes the SMT queries of a single proof"))
   }
 }

@@ -73,14 +73,14 @@ import Testing
       reports.map { ($0["error"] as? Object)?["message"] as? String } == [
         "refused.swift:12: model \"first\": \(reason)", nil, "refused.swift:12: model \"third\": \(reason)",
         "broken.swift: does not compile",
-        "none.swift: is not a specification: no struct in it is declared as one, \"struct Name: Specification\"",
+        "none.swift: is not a specification: it does not declare a \"struct Name: Specification\"",
         "missing.swift: no such file or folder",
       ])
     #expect((reports[2]["constants"] as? Object)?["step"] as? Int == 1)
     // The reason that two models share is told once.
     let lines = outcome.errors.split(separator: "\n")
     #expect(lines.first == "distcheck: refused.swift:12: model \"first\": \(reason)")
-    #expect(lines.dropFirst().first == "distcheck: refused.swift: the same error in model \"third\"")
+    #expect(lines.dropFirst().first == "distcheck: refused.swift: the same error occurs in model \"third\"")
   }
 
   @Test(arguments: [

@@ -59,7 +59,7 @@ import Testing
     #expect(
       outcome.stableOutput.hasSuffix(
         lasso + """
-              this behaviour is excluded by strong fairness of each Grant, here Grant(0)
+              this behaviour would be excluded by strong fairness of each Grant, here Grant(0)
               replay: distcheck lock.swift --replay TOKEN
 
           """))
@@ -75,8 +75,8 @@ import Testing
         """
               2. Ask(0)
                    phase[0]: thinking → waiting
-              stops here for ever
-            this behaviour is excluded by any of
+              stops here forever
+            this behaviour would be excluded by any of
               weak fairness of Ask
               weak fairness of Grant
             replay: distcheck lock.swift --replay TOKEN
@@ -85,8 +85,8 @@ import Testing
     let replayed = try await Library.run(.lock, "--replay", try #require(outcome.token))
     #expect(replayed.output.hasPrefix("lock.swift\n  idle\n"))
     #expect(
-      replayed.output.hasSuffix("      stops here for ever\n    violates \"served\"\n    violates \"free\"\n") == false)
-    #expect(replayed.output.hasSuffix("      stops here for ever\n    violates \"served\"\n"))
+      replayed.output.hasSuffix("      stops here forever\n    violates \"served\"\n    violates \"free\"\n") == false)
+    #expect(replayed.output.hasSuffix("      stops here forever\n    violates \"served\"\n"))
   }
 
   @Test func json() async throws {
@@ -128,16 +128,16 @@ import Testing
             8 distinct, 15 generated, depth 4, TIME, MEMORY
           overtaken: holds (safety; 2 temporal properties left out)
             8 distinct, 15 generated, depth 4, TIME, MEMORY
-            expected violates "served", which was left out
+            expected the model to violate "served", but that property was left out
           idle: holds (safety; 2 temporal properties left out)
             8 distinct, 15 generated, depth 4, TIME, MEMORY
-            expected violates "served", which was left out
+            expected the model to violate "served", but that property was left out
           nobody asks: holds (safety; 2 temporal properties left out)
             1 distinct, 3 generated, depth 1, TIME, MEMORY
             never enabled: Grant (guard at lock.swift:21)
             never enabled: Release (guard at lock.swift:26)
             within the state constraint, which cut off 2 transitions
-        models: 2 passed, 0 failed, 2 open
+        models: 2 passed, 0 failed, 2 inconclusive
 
         """)
     let report = try #require(try await Library.run(.lock, "--safety", "--model", "fair", "--json").report)
@@ -168,7 +168,7 @@ import Testing
     let idle = try await Library.run(.lockVariants, "--model", "idle", "--symmetry")
     #expect(idle.code == 0)
     #expect(idle.output.contains("  idle: violates \"served\" (as expected)\n    5 orbits, "))
-    #expect(idle.output.contains("      stops here for ever\n"))
+    #expect(idle.output.contains("      stops here forever\n"))
   }
 
   /// A search that ends before properties are looked at says so.
@@ -192,13 +192,13 @@ import Testing
   @Test func simulation() async throws {
     try await Library.compiled.wait(for: .lock)
     let outcome = try await Library.workspace.run("simulate", "lock.swift", "--model", "fair", "--walks", "3")
-    #expect(outcome.output.contains("    no fair lasso among the states of the walks violates \"served\", \"free\"\n"))
+    #expect(outcome.output.contains("    no fair loop through the visited states violates \"served\", \"free\"\n"))
     let safety = try await Library.workspace.run(
       "simulate", "lock.swift", "--model", "fair", "--walks", "3", "--safety")
-    #expect(safety.output.contains("these walks have not checked temporal properties"))
+    #expect(safety.output.contains("these walks did not check temporal properties"))
     let lasso = try await Library.workspace.run("simulate", "lock.swift", "--model", "idle", "--walks", "16")
     #expect(lasso.output.contains("  idle: violates \"served\" in random walk 1 (as expected)\n"))
-    #expect(lasso.output.contains("      stops here for ever\n"))
+    #expect(lasso.output.contains("      stops here forever\n"))
   }
 
   // MARK: Mistakes
@@ -208,7 +208,7 @@ import Testing
     ("misspelt", ":30", "the model sets the fairness of \"Gnarl\", but there is no such action"),
     (
       "second", "",
-      "the fairness of action Ask is for each value of parameter 1, which it does not have; the first is 0"
+      "the fairness of action Ask refers to parameter 1, which does not exist; parameters are numbered from 0"
     ),
     ("many", "", "property \"many\": the formula has more than 64 predicates"),
   ])
@@ -302,8 +302,8 @@ import Testing
     #expect(outcome.output.contains("  one: holds\n"))
     #expect(
       outcome.errors == """
-        distcheck: group.swift:8: model "two": the fairness of A (line 7, .weak.together("step")) and B (line 8, \
-        .strong.together("step")) cannot be one assumption, "step": weak and strong fairness are different assumptions
+        distcheck: group.swift:8: model "two": actions A (line 7, .weak.together("step")) and B (line 8, \
+        .strong.together("step")) cannot share the fairness group "step": weak and strong fairness cannot be mixed
 
         """)
   }

@@ -13,12 +13,12 @@ import Testing
   @Test func tooManyNames() async throws {
     let outcome = try await workspace.shell(
       #"awk 'BEGIN { for (;;) print "{\"event\": \"Grant\", \"client\": \"c" n++ "\"}" }' | \#(verify)"#)
-    #expect(outcome.code == 65 && outcome.errors.contains(":65536: client: has more than 65,535"), "\(outcome)")
+    #expect(outcome.code == 65 && outcome.errors.contains(":65536: client: the field has more than 65,535"), "\(outcome)")
   }
 
   @Test func timeRunsOut() async throws {
     let outcome = try await workspace.shell(
       "mkfifo log; exec 3<> log; \(verify) log --timeout 100ms", mostlyWaits: true)
-    #expect(outcome.code == 20 && outcome.errors.contains("while the log was read for its sizes"), "\(outcome)")
+    #expect(outcome.code == 20 && outcome.errors.contains("while reading the log to find the sizes"), "\(outcome)")
   }
 }

@@ -48,6 +48,6 @@ import Testing
       "ticks.swift", "-D", "limit=3000000", "--threads", "1", "--no-self-check", environment: Workspace.optimized)
     #expect(outcome.code == 12, "\(outcome.errors)")
     #expect(outcome.output.contains("… 2,999,801 steps; shown by --full\n"))
-    #expect(outcome.output.hasSuffix("replay: the token is too long for a command line; --json has it\n"))
+    #expect(outcome.output.hasSuffix("replay: the token is too long for a command line; use --json to get it\n"))
   }
 }

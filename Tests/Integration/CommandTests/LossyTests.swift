@@ -14,11 +14,11 @@ import Testing
       ))
     #expect(
       outcome.output.contains(
-        #/    lossy: signatures of 32 bits, [0-9.]+ % full; a new state compared with c of them is missed with probability 1 − \(1 − 1/\(2\^32 − 1\)\)\^c\n/#
+        #/    lossy: 32-bit signatures, [0-9.]+ % full; a new state that is compared with c signatures is missed with probability 1 − \(1 − 1/\(2\^32 − 1\)\)\^c\n/#
       ))
     #expect(
       outcome.output.contains(
-        #/    at least one state was omitted with probability [0-9.e-]+; what only omitted states lead to is not counted\n/#
+        #/    at least one state was omitted with probability [0-9.e-]+; states that are reachable only through omitted states are not counted\n/#
       ))
   }
 
@@ -27,7 +27,8 @@ import Testing
     #expect(outcome.code == 20)
     #expect(
       outcome.output.contains(
-        "    lossy: 3 bits a state of 8,388,608, 0.0 % full; a new state is missed with probability fill^3\n"))
+        "    lossy: 3 bits per state in a table of 8,388,608 bits, 0.0 % full; "
+          + "a new state is missed with probability fill^3\n"))
     let roomy = try await Library.run(.verdicts, "--model", "holds", "--lossy", "bitstate")
     #expect(roomy.code == 20)
   }

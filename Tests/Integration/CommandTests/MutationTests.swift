@@ -56,7 +56,7 @@ import Testing
             counter.swift:15, in Reset
               − isLate(s)
               + true
-              counter: as many states, and 3 more steps between them
+              counter: the same number of states, but 3 more steps between them
 
         """), "\(outcome.output)")
     // One too many is what the property is there for.
@@ -66,7 +66,7 @@ import Testing
 
   @Test func endlessMutantsAreGivenUp() async throws {
     let outcome = try await Self.plain.value
-    let unfinished = try #require(outcome.output.split(separator: "did not come to its end").dropFirst().first)
+    let unfinished = try #require(outcome.output.split(separator: "the search did not finish").dropFirst().first)
     #expect(unfinished.contains("− while s.n > 0 { s.n -= 1 }"), "\(outcome.output)")
   }
 
@@ -86,7 +86,7 @@ import Testing
       try await Self.run(Self.counter(), "--json --line 10 --line 15").report?["mutants"] as? [[String: Any]]
     #expect(Set(mutants?.compactMap { $0["line"] as? Int } ?? []) == [10, 15])
     let refused = try await Self.run(Self.counter(), "--line 1")
-    #expect(refused.code == 64 && refused.errors.contains("--line 1: nothing is changed in that line"))
+    #expect(refused.code == 64 && refused.errors.contains("--line 1: there is nothing to mutate on that line"))
   }
 
   @Test(.needs(.deep)) func functionsOfPropertiesAreNot() async throws {
@@ -145,11 +145,11 @@ import Testing
     #expect(failing.code == 64)
     #expect(
       failing.errors
-        == "distcheck: counter.swift: no model is expected to hold, and only such a model notices a change\n")
+        == "distcheck: counter.swift: no model is expected to hold, so none can detect a mutation; add a model that holds\n")
     let wrong = try await Self.run(Self.counter("s.n < 3"))
     #expect(wrong.code == 12)
     #expect(
       wrong.errors
-        == "distcheck: counter.swift: counter: violates \"bounded\", as it is written; correct that first\n")
+        == "distcheck: counter.swift: counter: violates \"bounded\" without any mutation; fix that first\n")
   }
 }

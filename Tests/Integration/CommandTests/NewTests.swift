@@ -9,7 +9,7 @@ import Testing
   @Test func writesWhatCanBeChecked() async throws {
     let written = try await workspace.run("new", "leader-lease")
     #expect(written.code == 0)
-    #expect(written.output == "leader-lease.swift is written; check it with: distcheck leader-lease.swift\n")
+    #expect(written.output == "created leader-lease.swift; check it with: distcheck leader-lease.swift\n")
     #expect(written.errors.isEmpty)
     let source = try workspace.contents(of: "leader-lease.swift")
     #expect(source.contains("struct LeaderLease<let clients: Int>: Specification {"))
@@ -50,13 +50,13 @@ import Testing
     let alone = try await workspace.run("copy.swift")
     #expect(alone.code == 65 && alone.errors.contains("distcheck new NAME --from"))
     let unknown = try await workspace.run("new", "third", "--from", "paxo")
-    #expect(unknown.code == 64 && unknown.errors.contains("it has fast-paxos, "))
+    #expect(unknown.code == 64 && unknown.errors.contains("similar names: fast-paxos, "))
   }
 
   @Test func leavesOtherFlagsAlone() async throws {
     try workspace.write("compile_flags.txt", "-Wall\n")
     let outcome = try await workspace.run("new", "lease")
-    #expect(outcome.code == 0 && outcome.errors.contains("an editor needs these lines in it: -I "))
+    #expect(outcome.code == 0 && outcome.errors.contains("add these flags, one per line: -I "))
     #expect(try workspace.contents(of: "compile_flags.txt") == "-Wall\n")
   }
 
@@ -64,7 +64,7 @@ import Testing
     try workspace.write("lease.swift", "mine\n")
     let outcome = try await workspace.run("new", "lease.swift")
     #expect(outcome.code == 64)
-    #expect(outcome.errors == "distcheck: lease.swift: exists already; nothing was changed\n")
+    #expect(outcome.errors == "distcheck: lease.swift: already exists; nothing was changed\n")
     #expect(try workspace.contents(of: "lease.swift") == "mine\n")
   }
 

@@ -112,6 +112,6 @@ import Testing
   @Test func doctorRejectsACacheThatOtherCommandsRefuse() async throws {
     try workspace.write("cache/photo.jpg", "")
     let outcome = try await workspace.run("doctor", environment: ["DISTCHECK_CACHE": path("cache")])
-    #expect(outcome.code == 70 && outcome.output.contains(/✗ cache +.*holds photo\.jpg/), "\(outcome)")
+    #expect(outcome.code == 70 && outcome.output.contains(/✗ cache +.*contains photo\.jpg/), "\(outcome)")
   }
 }

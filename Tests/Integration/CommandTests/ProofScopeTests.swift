@@ -99,7 +99,7 @@ import Testing
 
   @Test(arguments: 1...7) func aGhostHidesNoStepFromAProofForAllSizes(variant: Int) async throws {
     let outcome = try await prove(variant: variant, "--any-size")
-    #expect(outcome.code == 12 && outcome.output.contains("it breaks at nodes=4"), "\(outcome)")
+    #expect(outcome.code == 12 && outcome.output.contains("it is violated at nodes=4"), "\(outcome)")
   }
 
   /// An evaluation error ends every search in its first state, so only the induction can notice the violation.

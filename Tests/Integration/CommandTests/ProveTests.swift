@@ -62,7 +62,7 @@ import Testing
     #expect(questions.contains("(check-sat)"))
     let unknown = try await workspace.shell("exec \"$distcheck\" prove lock.swift --property exclusion")
     #expect(unknown.code == 64)
-    #expect(unknown.errors.contains("there is no property \"exclusion\"; there are \"mutual exclusion\""))
+    #expect(unknown.errors.contains("there is no property \"exclusion\"; choose from \"mutual exclusion\""))
   }
 
   /// What was shown until then is said, and the questions are written.
@@ -76,7 +76,7 @@ import Testing
       #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
     }
     #expect(outcome.output.contains("three ballots: stopped by --timeout before "), "\(outcome.output)")
-    #expect(outcome.output.contains("no step was looked at yet for "), "\(outcome.output)")
+    #expect(outcome.output.contains("no step has been checked yet for "), "\(outcome.output)")
     #expect(try workspace.contents(of: "questions.smt2").contains("(check-sat)"))
   }
 
@@ -84,7 +84,7 @@ import Testing
   @Test func assumptionsAreProvedByTheirValues() async throws {
     let outcome = try await prove("--model assuming --property 'somebody is there'")
     #expect(outcome.code == 0, "\(outcome.errors)")
-    #expect(outcome.output.contains("proves \"somebody is there\", which is about constants alone"))
+    #expect(outcome.output.contains("proves \"somebody is there\", which depends only on the constants"))
     let broken = try await prove("--model assuming -D fewest=4")
     #expect(broken.code == 10)
     #expect(broken.errors.contains("the assumption \"somebody is there\" is false"))
@@ -140,7 +140,7 @@ import Testing
   func transportsThatChange(model: String, part: String) async throws {
     let outcome = try await prove("--model \(model)")
     #expect(outcome.code == 20, "\(outcome.output)\(outcome.errors)")
-    #expect(outcome.errors.contains("\(part) has no translation: it has a network with another transport"))
+    #expect(outcome.errors.contains("\(part) cannot be translated into a formula: a network's transport differs"))
   }
 
   /// While Z3 looks for an answer it takes SIGINT for itself.

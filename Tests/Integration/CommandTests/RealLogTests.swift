@@ -104,7 +104,7 @@ import Testing
     }
     let outcome = try await verify("p? --max-states 4000")
     #expect(outcome.code == 12 && outcome.output.contains(": rejected at p3:41\n"), "\(outcome.output)")
-    for part in ["order: 5 processes, ordered by nothing", "commuted in trials", "p0: has no more lines", "41 checked"]
+    for part in ["order: 5 processes, with no order", "commuted in sample runs", "p0: has no more lines", "41 checked"]
     {
       #expect(outcome.output.contains(part), "\(part) in \(outcome.output)")
     }
@@ -130,7 +130,7 @@ import Testing
     try write("a", ["Take a t=1", "Open a t=4", "Give a t=5"])
     try write("b", ["Take b t=3", "Give b t=3.1"])
     let outcome = try await verify("a b", skew: 0.5)
-    #expect(outcome.code == 12 && outcome.output.contains("It would fit with a larger skew"), "\(outcome.output)")
+    #expect(outcome.code == 12 && outcome.output.contains("The log would fit with a larger skew"), "\(outcome.output)")
     #expect(try await verify("a b", skew: 2).code == 0)
   }
 
@@ -163,12 +163,12 @@ import Testing
 
   @Test(
     arguments: [
-      (["Take a t=1"], ["Open b t=2"], 20, "the times order nothing, since the mapping has no skew"),
-      (["Take a receives=x"], ["Open b"], 20, "no line sends 1 of the messages that are received"),
-      (["Take a sends=x"], ["Open b"], 0, "no line receives 1 of the messages that are sent: x at a:1"),
+      (["Take a t=1"], ["Open b t=2"], 20, "the timestamps are ignored, because the mapping sets no skew"),
+      (["Take a receives=x"], ["Open b"], 20, "no line sends 1 of the received messages"),
+      (["Take a sends=x"], ["Open b"], 0, "no line receives 1 of the sent messages: x at a:1"),
       (
         [#"Give a clock={"a":2}"#, #"Take a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 0,
-        "first a:2; their clocks order them"
+        "first at a:2; they were sorted by their clocks"
       ),
       ([#"Take a clock={"a":2}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 12, "rejected at a:2"),
       (
@@ -177,28 +177,28 @@ import Testing
       ),
       (
         [#"Take a clock={"a":1}"#], [#"Take b clock={"a":2,"b":1}"#], 12,
-        "the clock of a ends at 1, but b:1 knows of its event 2"
+        "the clock of a ends at 1, but b:1 refers to its event 2"
       ),
-      ([#"Take a clock={"a":1}"#], [#"Take b clock={"A":1,"b":1}"#], 12, "processes that no other clock names: a, b"),
+      ([#"Take a clock={"a":1}"#], [#"Take b clock={"A":1,"b":1}"#], 12, "processes that appear in no other process's clock: a, b"),
       (
         [#"Take a clock={"a":1}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 65,
         "a is 1 in another line too"
       ),
       (
         [#"Take a clock={"a":1,"z":1}"#], [#"Open b clock={"b":1}"#], 20,
-        "name no process with a line, and order nothing: z"
+        "they match no process in the log: z"
       ),
       (
         ["Open 2"], ["Open 0"], 0,
-        #"Nodes is not declared interchangeable, and its names were numbered as they appear: "2" as 0"#
+        #"Nodes is not declared interchangeable, and its names were numbered in order of appearance: "2" as 0"#
       ),
       (["Take a receives=x", "Give a sends=x"], ["Open b"], 65, "a:2: message x is sent here, but an earlier line"),
-      (["Take a receives=x", "Give a sends=y"], ["Open b receives=y sends=x"], 65, "the order is impossible"),
+      (["Take a receives=x", "Give a sends=y"], ["Open b receives=y sends=x"], 65, "the events form a cycle"),
       (
         ["Take a", #"Give a x="open"#, "Open a"], ["Open b"], 65,
-        "a:2: it has fields that the mapping reads (event, node)"
+        "a:2: the line has fields that the mapping reads (event, node)"
       ),
-      (["Take a"], ["Note b"], 65, "b: nothing was checked: the mapping skips all its 1 lines"),
+      (["Take a"], ["Note b"], 65, "b: nothing was checked: the mapping skips all of the log's 1 line"),
       (["Take a", "Give a node=b"], ["Open b"], 65, "a:2: node: the field occurs twice, with different values"),
     ] as [([String], [String], Int32, String)])
   func isSaid(first: [String], second: [String], code: Int32, text: String) async throws {

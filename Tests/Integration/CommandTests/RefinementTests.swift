@@ -69,12 +69,12 @@ import Testing
               7. Strike
                    hour: 0 → 2
                    minute: 5 → 0
-            Hours does not allow the last step, in which it sees
+            Hours does not allow the last step, which it sees as:
               hour: 0 → 2
 
         """), "\(outcome.output)")
     let late = try await run("clock.swift --model 'begins late'")
-    #expect(late.output.contains("    Hours does not begin with\n      hour: 2\n"), "\(late.output)")
+    #expect(late.output.contains("    Hours does not allow this initial state:\n      hour: 2\n"), "\(late.output)")
   }
 
   @Test func inJSON() async throws {

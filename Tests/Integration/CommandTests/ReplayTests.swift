@@ -46,7 +46,7 @@ import Testing
         """
               3. Index
                    the specification fails here
-            fails: a log with 0 entries has none at index 2
+            fails: a log of length 0 has no entry at index 2
 
         """))
   }

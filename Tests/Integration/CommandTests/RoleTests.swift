@@ -75,7 +75,7 @@ import Testing
 
   @Test func everyCommandCanBeginInTheMiddle() async throws {
     let search = try await workspace.run("lock.swift", "--model", "hasty", "--from", "inside")
-    #expect(search.output.contains("hasty: violates \"alone\" from \"inside\" on"))
+    #expect(search.output.contains("hasty: violates \"alone\" starting from \"inside\""))
     #expect(search.output.contains("2. toss(w1, true)") && !search.output.contains("4. "), "\(search.output)")
     #expect(search.output.contains("replay: distcheck lock.swift --from inside --model hasty --replay "))
     let replayed = try await workspace.run(
@@ -87,7 +87,7 @@ import Testing
 
     let token = try #require(try await workspace.run("lock.swift", "--model", "inside").token)
     let fromToken = try await workspace.run("lock.swift", "--from", token)
-    #expect(fromToken.output.contains("careful: holds from \"\(token)\" on"), "\(fromToken.output)")
+    #expect(fromToken.output.contains("careful: holds starting from \"\(token)\""), "\(fromToken.output)")
 
     let walks = try await workspace.run(
       "simulate", "lock.swift", "--model", "hasty", "--from", "inside", "--walks", "50")
@@ -96,7 +96,7 @@ import Testing
     #expect(explored.output.contains("unlock(w0)"), "\(explored.output)\(explored.errors)")
 
     let refused = try await workspace.run("lock.swift", "--model", "careful", "-D", "workers=1", "--from", token)
-    #expect(refused.code == 64 && refused.errors.contains("nor a token of the model \"careful\""), "\(refused.errors)")
+    #expect(refused.code == 64 && refused.errors.contains("nor a replay token for the model \"careful\""), "\(refused.errors)")
   }
 
   @Test func runsOfTicksAreFolded() async throws {
@@ -177,18 +177,18 @@ import Testing
     arguments: Scale.first(
       2,
       of: [
-        ("{ me in me.coin }", "{ s, me in me.coin }", "14: a condition without a name sees only the locals"),
+        ("{ me in me.coin }", "{ s, me in me.coin }", "14: an unnamed condition can read only the locals"),
         ("struct Locals: Variables", "struct Locals", "8: write struct Locals: Variables"),
         (
           "{ s, me in s.isLocked = false }", "{ s in s.isLocked = false }",
-          "21: a closure of a program has the state and"
+          "21: a closure in a program takes the state and"
         ),
-        ("me.coin = coin", "me.con = coin", "13: me has id and the fields of the locals"),
+        ("me.coin = coin", "me.con = coin", "13: me has only id and the fields of the locals"),
         ("If({ me in me.coin })", "if me.coin", "14: s and me exist only in the closures"),
-        ("me.coin = coin", "s.worker[me.id].coin = coin", "13: only its own program changes the locals"),
+        ("me.coin = coin", "s.worker[me.id].coin = coin", "13: a process's locals can be changed only"),
         (
           "struct State: Variables", "struct State: BitwiseCopyable",
-          "2: a specification has State, actions and initial"
+          "2: a specification needs State, actions and initial"
         ),
       ]))
   func aMistakeGetsItsAdviceAndNoOtherErrors(right: String, wrong: String, advice: String) async throws {

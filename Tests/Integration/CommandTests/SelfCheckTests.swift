@@ -88,7 +88,7 @@ import Testing
         shaky.swift
           none: holds
             201 distinct, 401 generated, depth 201, TIME, MEMORY
-            evaluated twice, in an optimized and in an unoptimized build, without a difference
+            evaluated twice, in an optimised and an unoptimised build, with the same results
 
         """)
   }
@@ -119,8 +119,8 @@ import Testing
     #expect(outcome.errors.isEmpty)
     #expect(
       outcome.output.contains(
-        "\(place): it is not deterministic: evaluated twice in the same state it gave two results; "
-          + "choice belongs in an action's parameters"))
+        "\(place): it is not deterministic: it gave different results when evaluated twice in the same state; "
+          + "to model a choice, use an action's parameters"))
     let json = try await run("--model \(model) --self-check --threads 1 --json")
     #expect(json.code == 75)
     #expect(json.report?["verdict"] as? String == "spec-error")
@@ -142,7 +142,7 @@ import Testing
     #expect(outcome.errors.isEmpty)
     #expect(
       outcome.output.contains(
-        "  \(model): fails: self-check: \(place) is not the same in an unoptimized build, in some state at depth \(depth); or it is not deterministic\n"
+        "  \(model): fails: self-check: \(place) behaves differently in an unoptimised build, in some state at depth \(depth), or is not deterministic\n"
       ))
   }
 }

@@ -53,8 +53,8 @@ import Testing
     ])
     #expect(answers.count == 7)  // the last one wants none
     for (answer, code, message) in [
-      (answers[0], -32700, "it is no JSON"), (answers[1], -32600, "it is no request of JSON-RPC 2.0"),
-      (answers[2], -32601, "there is no method"), (answers[3], -32000, "nothing has begun: call begin"),
+      (answers[0], -32700, "the request is not valid JSON"), (answers[1], -32600, "this is not a JSON-RPC 2.0 request"),
+      (answers[2], -32601, "there is no method"), (answers[3], -32000, "no run has been started; call begin first"),
       (answers[5], -32602, "action: \\\"Asks\\\" is not one of Ask, Grant, Expire, Release"),
       (answers[6], 12, "no behaviour fits"),
     ] { #expect(answer.contains("\"error\":{\"code\":\(code),\"message\":\"\(message)"), "\(answer)") }

@@ -74,35 +74,35 @@ import Testing
 
   @Test func lateRequestsAreNamedAsACauseOfSize() async throws {
     let report = try await text("late read", "--keep-late-requests", "--why-large")
-    #expect(report.contains("late requests of get multiply the states by 2.6"), "\(report)")
+    #expect(report.contains("late requests to get multiply the number of states by 2.6"), "\(report)")
     #expect(!report.contains("get.requests seems"))
   }
 
   @Test(arguments: [
     ("unused budget", "no loss happens", "crashes of"), ("unused budget", "no duplication happens", "no crash happens"),
-    ("by target", "a target that counts twice in write (use deduplicates: false)", "no duplication happens"),
-    ("by target", "which answer to write comes first", "lost messages"),
+    ("by target", "a reply to write being counted twice (use deduplicates: false)", "no duplication happens"),
+    ("by target", "the order in which replies to write arrive", "lost messages"),
     ("own locals", "more than 2 requests at a time in add", "PerRequest: amount"),
-    ("side by side", "the requests in add share the locals that are not @PerRequest: shared", "not modelled"),
+    ("side by side", "concurrent requests to add share the locals that are not @PerRequest: shared", "not modelled"),
     ("no renewals", "a lease of etcd that lasts without renewals", "stalls"),
     ("starved caller", "db for each caller (.weak.eachCaller), here ", "fairness of each db,"),
-    ("starved caller", "read: timeout can happen, but need not", "timeout): never enabled"),
-    ("dead holder", "messages of etcd.api that a crash loses", "lost messages"),
-    ("by number", "into: keeps one reply of each target", "not modelled"),
+    ("starved caller", "read: timeout can happen, but fairness does not require it", "timeout): never enabled"),
+    ("dead holder", "messages on etcd.api that are lost in a crash", "lost messages"),
+    ("by number", "into: keeps only one reply per target", "not modelled"),
     ("resumes", "events of informer that are more than 3 changes behind", "stale reads"),
     ("late read", "never enabled: refuse", "never enabled: get"),
-    ("one fault", "messages of etcd.api that a crash loses", "no fault happens"),
+    ("one fault", "messages on etcd.api that are lost in a crash", "no fault happens"),
     ("late read", "late requests dropped", "never enabled: rare"),
     ("by target", "requests that overlap in put", "overlap in write"),
-    ("late overflow", "get has more requests on their way than its capacity of 2", "other has"),
-    ("outside a handler", "only the body of a Handle", "erased"),
+    ("late overflow", "get has more requests in flight than its capacity of 2", "other has"),
+    ("outside a handler", "only the body of a multi-step Handle", "erased"),
   ])
   func aReportSays(model: String, wanted: String, unwanted: String) async throws {
     let report = try await text(model)
     #expect(report.contains(wanted) && !report.contains(unwanted), "\(report)")
   }
 
-  @Test(arguments: [("slip=2", "declare it as @PerRequest var shared"), ("concurrency=0", "can be 1 to 4")])
+  @Test(arguments: [("slip=2", "declare it as @PerRequest var shared"), ("concurrency=0", "must be 1 to 4")])
   func aMisusedHandlerIsRefused(setting: String, message: String) async throws {
     #expect(try await text("own locals", "-D", setting, code: 65).contains(message))
   }

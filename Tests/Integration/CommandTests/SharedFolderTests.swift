@@ -44,7 +44,7 @@ import Testing
       """)
     #expect(outcome.output == "64\n0\n")
     let errors = try workspace.contents(of: "errors")
-    #expect(errors.contains(/another search is going on here, process \d+\n$/))
+    #expect(errors.contains(/another search is using this folder \(process \d+\)\n$/))
     #expect(errors.split(separator: "\n").count == 1)
     let report = try JSONSerialization.jsonObject(with: Data(try workspace.contents(of: "first").utf8))
     #expect((report as? [String: Any])?["distinctStates"] as? Int == Self.states)
@@ -66,7 +66,7 @@ import Testing
       echo $?
       """)
     #expect(outcome.output == "64\n0\n")
-    #expect(try workspace.contents(of: "errors").contains("saved: another search is going on here, process "))
+    #expect(try workspace.contents(of: "errors").contains("saved: another search is using this folder (process "))
     let report = try JSONSerialization.jsonObject(with: Data(try workspace.contents(of: "first").utf8))
     #expect((report as? [String: Any])?["distinctStates"] as? Int == Self.states)
     #expect(workspace.names(in: "saved").isEmpty && workspace.names(in: "disk").isEmpty)
@@ -87,7 +87,7 @@ import Testing
     let outcome = try await shell(
       "cd here && \(Self.search.replacing("../", with: "../../")) --spill . --checkpoint .")
     #expect(outcome.code == 64)
-    #expect(outcome.errors.contains("\(name): exists already, and is not"))
+    #expect(outcome.errors.contains("\(name): already exists and "))
     #expect(outcome.errors.split(separator: "\n").count == 1)
     #expect(workspace.names(in: "here") == [name])
     #expect(try workspace.contents(of: "here/\(name)") == "precious\n")
@@ -105,6 +105,6 @@ import Testing
       echo $?
       """)
     #expect(outcome.output == "20\n")
-    #expect(try workspace.contents(of: "out").contains("disk/states: is not what was written to it"))
+    #expect(try workspace.contents(of: "out").contains("disk/states: has changed since it was written;"))
   }
 }

@@ -34,7 +34,7 @@ import Testing
       """, environment: Hooks.announcing())
     #expect(outcome.code == 20)
     #expect(outcome.output.contains("interrupted") || outcome.errors.contains("interrupted"))
-    #expect(!(outcome.output + outcome.errors).contains("fault of distcheck"))
+    #expect(!(outcome.output + outcome.errors).contains("bug in distcheck"))
   }
 
   /// The compiler is ended with all that it has started. Like swiftc, this one has a job in another process group.
@@ -63,7 +63,7 @@ import Testing
         "DISTCHECK_CACHE": workspace.folder.appending(path: "cache").path,
       ])
     #expect(outcome.code == 20)
-    #expect(outcome.errors == "distcheck: counter.swift: interrupted while it was compiled\n")
+    #expect(outcome.errors == "distcheck: counter.swift: interrupted during compilation\n")
     for name in ["compiler", "child", "job"] {
       let text = try workspace.contents(of: name)
       #expect(try await isGone(try #require(pid_t(text.dropLast()))))

@@ -15,10 +15,10 @@ import Testing
       ("holds", 0, "  holds: inconclusive: nothing wrong in 50 random walks\n"),
       ("expected violation", 0, "  expected violation: violates \"below\" in random walk 1 (as expected)\n"),
       ("expected deadlock", 0, "  expected deadlock: deadlock in random walk 1 (as expected)\n"),
-      ("no violation", 20, "    expected violates \"below\", but no walk came by it\n"),
+      ("no violation", 20, "    expected the model to violate \"below\", but no walk did\n"),
       ("wrong count", 0, "  wrong count: inconclusive: nothing wrong in 50 random walks\n"),
       ("deadlock", 11, "  deadlock: deadlock in random walk 1\n"),
-      ("other violation", 12, "    expected violates \"below\", but it violates \"steady\"\n"),
+      ("other violation", 12, "    expected the model to violate \"below\", but it violates \"steady\"\n"),
       ("always", 12, "  always: violates \"below\" in random walk 1\n"),
       ("step", 12, "  step: violates \"steady\" in random walk 1\n"),
       ("sometimes", 0, "    no walk reached \"there\"\n"),
@@ -68,21 +68,21 @@ import Testing
     #expect(outcome.code == 12)
     #expect(outcome.output.contains("  right: violates \"not right\" in random walk 1 (as expected)\n"))
     #expect(outcome.output.contains("  far: violates \"not right\" in random walk 1\n    40 walks"))
-    #expect(outcome.output.contains("    expected violates \"not far\", but it violates \"not right\"\n"))
+    #expect(outcome.output.contains("    expected the model to violate \"not far\", but it violates \"not right\"\n"))
   }
 
   @Test func allModels() async throws {
     let outcome = try await simulate(.verdicts, "--walks", "20", "--seed", "1")
     #expect(outcome.code == 12)
-    #expect(outcome.output.hasSuffix("models: 5 passed, 5 failed, 1 open\n"))
+    #expect(outcome.output.hasSuffix("models: 5 passed, 5 failed, 1 inconclusive\n"))
     #expect(outcome.errors.contains("the assumption \"the limit is positive\" is false"))
   }
 
   @Test func evaluationError() async throws {
     let outcome = try await simulate(.faults, "--model", "index", "--walks", "50", "--seed", "1")
     #expect(outcome.code == 75)
-    #expect(outcome.output.contains("  index: fails: a log with 0 entries has none at index 2 in random walk 1\n"))
-    #expect(outcome.output.contains(/faults\.swift:\d+: action Index: a log with 0 entries has none at index 2\n/))
+    #expect(outcome.output.contains("  index: fails: a log of length 0 has no entry at index 2 in random walk 1\n"))
+    #expect(outcome.output.contains(/faults\.swift:\d+: action Index: a log of length 0 has no entry at index 2\n/))
   }
 
   @Test func somethingEndless() async throws {
@@ -155,7 +155,7 @@ import Testing
     #expect(outcome.output.contains("    walks ended\n"))
     #expect(outcome.output.contains(/"all seen" +\d+\n/))
     #expect(outcome.output.contains(/action +enabled +taken\n +Up +[\d,]+ +[\d,]+\n/))
-    #expect(outcome.output.contains(/states on a walk: \d+ to \d+, mean \d+\.\d\n +\d+-\d+ +\d+ +#+\n/))
+    #expect(outcome.output.contains(/states per walk: \d+ to \d+, mean \d+\.\d\n +\d+-\d+ +\d+ +#+\n/))
   }
 
   @Test func json() async throws {
@@ -195,7 +195,7 @@ import Testing
     arguments: [
       (["missing.swift"], "missing.swift: no such file or folder"),
       (["."], ".: is a folder; simulate takes one specification"),
-      (["counter.swift", "-D", "n=1...3"], "-D n: simulate takes one value; ranges are for checking"),
+      (["counter.swift", "-D", "n=1...3"], "-D n: simulate takes a single value, not a range or a list"),
       (["counter.swift", "-D", "n=1", "-D", "n=2"], "-D n: is given twice"),
       (["counter.swift", "-D", "n"], "-D n: write -D name=value, -D name=3...6 or -D name=1,3,5"),
     ])
@@ -210,7 +210,7 @@ import Testing
   @Test func unknownNames() async throws {
     let model = try await simulate(.constants, "--model", "huge")
     #expect(model.code == 64)
-    #expect(model.errors == "distcheck: constants.swift: no model \"huge\"; there are \"small\", \"blind\"\n")
+    #expect(model.errors == "distcheck: constants.swift: there is no model named \"huge\"; the models are \"small\", \"blind\"\n")
     let constant = try await simulate(.counter, "-D", "n=1")
     #expect(constant.code == 64)
     #expect(constant.errors == "distcheck: Counter has no constant \"n\": it has none\n")

@@ -24,7 +24,7 @@ import Testing
     for (chosen, expected) in [
       ("", "10.0.0: for distcheck prove"), ("second/libz3.so.11", "11.0.0: for distcheck prove"),
       ("./missing.so", "DISTCHECK_Z3=./missing.so: cannot be loaded: "),
-      ("./other.so", "DISTCHECK_Z3=./other.so: is not the library of Z3"),
+      ("./other.so", "DISTCHECK_Z3=./other.so: is not a Z3 library"),
     ] {
       // Without a compiler on PATH, `doctor` skips its trial compilation.
       let outcome = try await workspace.shell(

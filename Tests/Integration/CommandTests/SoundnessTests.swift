@@ -249,7 +249,7 @@ import Testing
   @Test func aGoalThatNamesAnyOneNodeIsNotSymmetric() async throws {
     let outcome = try await Self.workspace.get().shell(
       "\"$distcheck\" numbers.swift --model lottery -D favourite=0...5 --json")
-    #expect(outcome.code == 75 && outcome.output.matches(of: /depends on which identity is which/).count >= 6)
+    #expect(outcome.code == 75 && outcome.output.matches(of: /swapping identities changes its value/).count >= 6)
     #expect(!outcome.output.contains(#""met":true"#))
   }
 

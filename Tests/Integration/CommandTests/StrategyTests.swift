@@ -44,7 +44,7 @@ import Testing
     #expect(
       lines.prefix(5) == [
         "ways.swift", "ways: violates \"not nine\"", "11 distinct, 11 generated, depth 10, TIME, MEMORY",
-        "a path that was taken depth-first; there can be a shorter one",
+        "this path was found depth-first, so there may be a shorter one",
         "a path to \"five\":",
       ])
     #expect(lines.contains("10. Walk"))
@@ -74,7 +74,7 @@ import Testing
     #expect(outcome.code == 20)
     #expect(
       outcome.output.contains(
-        "  ways: inconclusive: no paths of more than 3 states, see --max-depth; nothing wrong in what was explored\n"))
+        "  ways: inconclusive: --max-depth limited paths to 3 states; nothing wrong in what was explored\n"))
     // 0, 1 and 2; 20 and 7.
     #expect(outcome.output.contains("    5 distinct, "))
     #expect(outcome.output.contains(", 2 not explored\n"))

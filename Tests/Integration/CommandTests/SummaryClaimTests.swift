@@ -103,8 +103,8 @@ import Testing
     #expect(output.contains(/\? forgotten +was skipped: the model's .checking\(…\) names other properties\n/))
     let page = try Self.workspace.get().contents(of: "claims.html").replacing("&quot;", with: "\"")
     for sentence in [
-      "within a budget for faults (without faults; at most two crashes).", "Symmetry is assumed in \"high\".",
-      "Other fairness is assumed in \"fair\".", "Deadlocks were not looked for in \"listed\".",
+      "within a fault budget (without faults; at most two crashes).", "Symmetry is assumed in \"high\".",
+      "Different fairness is assumed in \"fair\".", "Deadlocks were not looked for in \"listed\".",
     ] {
       #expect(output.ranges(of: sentence).count == 1 && page.contains(sentence), "\(sentence)")
     }

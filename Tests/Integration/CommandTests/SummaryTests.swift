@@ -58,9 +58,9 @@ import Testing
       outcome.stableOutput == """
         good.swift: 4 models, all as expected (83 states, TIME)
 
-                                                 holds in  and fails, as it should, with
-          ✓ bounded                              3 models  overshoots=true
-          ✓ node 0–1 counts (assuming fairness)  2 models
+                                                        holds in  and fails, as it should, with
+          ✓ bounded                                     3 models  overshoots=true
+          ✓ node N counts (N = 0–1, assuming fairness)  2 models
           ✓ no deadlock; reached "moves"
 
           ✓ small     holds    4 states  nodes=2
@@ -102,7 +102,7 @@ import Testing
       "stuck.swift", Self.counters.replacing(#"Model("small", Counters<2>())"#, with: stuck))
     let output = try await workspace.shell("\"$distcheck\" good.swift stuck.swift --safety --markdown stuck.md").output
     #expect(output.contains(/✓ good.swift +safety only/) && output.contains(/\? stuck.swift +safety only/))
-    #expect(output.contains("models: 7 passed, 0 failed, 1 open"))
+    #expect(output.contains("models: 7 passed, 0 failed, 1 inconclusive"))
     #expect(try workspace.contents(of: "stuck.md").contains("small | ⚠️"))
   }
 

@@ -26,7 +26,7 @@ import Testing
     #expect(outcome.code == 70)
     #expect(
       outcome.errors
-        == "distcheck: /nonexistent: the library that specifications are compiled against is not here; make it with "
+        == "distcheck: /nonexistent: the library that specifications are compiled against is not here; build it with "
         + "swift build --product DistCheckArchive, or set DISTCHECK_LIBRARY to its folder\n")
   }
 
@@ -36,7 +36,7 @@ import Testing
     #expect(outcome.code == 0)
     #expect(
       outcome.errors
-        == "distcheck: there is no place for compiled specifications; a temporary folder is used; set DISTCHECK_CACHE\n"
+        == "distcheck: there is no folder for caching compiled specifications; using a temporary folder instead; set DISTCHECK_CACHE to choose a folder\n"
     )
   }
 

@@ -36,10 +36,10 @@ import Testing
   }
 
   @Test func theUserIsToldOfMissingTables() async throws {
-    let reason = "the code of action Count cannot be traced"
+    let reason = "the code of action Count cannot be instrumented"
     let (outcome, tables) = try await check("--model text --tables always")
     #expect(
-      outcome.code == 0 && outcome.errors.contains("text: in spite of --tables always, no tables were used: \(reason)"),
+      outcome.code == 0 && outcome.errors.contains("text: despite --tables always, the transition cache was not used: \(reason)"),
       "\(outcome)")
     #expect(tables.first?["givenUp"] == "unfit" && tables.first?["obstacle"].string?.hasPrefix(reason) == true)
   }

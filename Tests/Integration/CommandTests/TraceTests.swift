@@ -157,7 +157,7 @@ import Testing
 
             Vote could happen if voted did not contain n0 and isOpen were true
             Close could happen if isOpen were true
-            --why-not NAME says what keeps Reopen from happening
+            use --why-not NAME to see what blocks Reopen
             replay:
         """))
   }

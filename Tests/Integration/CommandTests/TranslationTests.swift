@@ -50,9 +50,9 @@ import Testing
       ("falseHelper", 0, ["{ s in s.n == s.m }", "\"wrong\": a run violates the property"]),
       ("set --no-inference", 0, ["proves \"ok\""]),
       (
-        "overflow --bound 2", 0, ["may overflow or fail: Overflow: x is above 3", "a run comes to an evaluation error"]
+        "overflow --bound 2", 0, ["may overflow or fail: Overflow: x is above 3", "a run reaches an evaluation error"]
       ),
-      ("stray", 20, ["verdicts.swift:\(stray): the action Peek has no translation: it can read or write outside"]),
+      ("stray", 20, ["verdicts.swift:\(stray): the action Peek cannot be translated into a formula: it may access memory out of bounds"]),
     ] as [(String, Int32, [String])] {
       let outcome = try await prove("--model m -D claim=\(arguments)")
       let text = outcome.output + outcome.errors
@@ -81,6 +81,6 @@ import Testing
       clang -shared -fPIC -o z3.so z3.c && DISTCHECK_Z3=./z3.so exec "$distcheck" prove verdicts.swift --model m
       """)
     #expect(outcome.code == 70, "\(outcome.output)\(outcome.errors)")
-    #expect(outcome.errors.contains("Z3 9.0.0 has crashed, so nothing is proved"), "\(outcome.errors)")
+    #expect(outcome.errors.contains("Z3 9.0.0 crashed, so nothing is proved"), "\(outcome.errors)")
   }
 }

@@ -74,6 +74,6 @@ import Testing
   @Test(arguments: ["check", "simulate --walks 1"]) func failureHasTheLineOfItsAction(command: String) async throws {
     let outcome = try await run("\(command) traps.swift --model recursion")
     #expect(outcome.code == 75)
-    #expect(outcome.output.contains("    traps.swift:14: action Update: stack exhausted"))
+    #expect(outcome.output.contains("    traps.swift:14: action Update: stack overflow"))
   }
 }

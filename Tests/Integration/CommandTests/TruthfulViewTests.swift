@@ -71,12 +71,12 @@ import Testing
   @Test func aShownValueWithTheNameOfAField() async throws {
     let output = try await explore("f `decided (shown)` == 2")
     #expect(output.contains("  decided: false\n") && output.contains("  decided (shown): 1\n"))
-    #expect(output.contains("the search has ended, because a value of Show fails"))
+    #expect(output.contains("the search stopped because a Show value fails"))
   }
 
   @Test func becauseNamesSetsThatLackSomething() async throws {
     let outcome = try await workspace.run("votes.swift", "--model", "m", "--markdown", "table", "--html", "page")
-    #expect(outcome.output.contains("because votes = {} and acks lacks (by: n0), (by: n1) and decided = true\n"))
+    #expect(outcome.output.contains("because votes = {} and acks is empty and decided = true\n"))
     #expect(try !workspace.contents(of: "table").contains("✅") && !workspace.contents(of: "page").contains(">✓<"))
   }
 
@@ -89,7 +89,7 @@ import Testing
   @Test func aFailureOfDot() async throws {
     try workspace.write("bin/dot", "#!/bin/sh\necho 'Error: out of memory' >&2\nexit 3\n", isExecutable: true)
     let outcome = try await workspace.shell("PATH=$PWD/bin:$PATH \"$distcheck\" graph votes.swift -o a.svg")
-    #expect(outcome.code == 70 && outcome.errors.contains("dot has failed (exit code 3): Error: out of memory;"))
+    #expect(outcome.code == 70 && outcome.errors.contains("dot failed (exit code 3): Error: out of memory;"))
   }
 
   @Test func theReplayLineRuns() async throws {

@@ -51,18 +51,18 @@ import Testing
     ("coin.swift --model claim --fewest-faults 1", 20, "--fewest-faults computes no quantities"),
     ("coin.swift --model claim --fewest-faults 1 --safety", 0, "left out"),
     ("coin.swift --model miscounted", 12, "expected 4 distinct states, found 3"),
-    ("coin.swift --model story -D size=2", 20, "its checks are compiled only for its own sizes"),
-    ("coin.swift --model counted", 20, "a scenario has no counts and no quantities"),
+    ("coin.swift --model story -D size=2", 20, "its checks only work with its original sizes"),
+    ("coin.swift --model counted", 20, "a scenario cannot expect counts or quantities"),
     ("coin.swift --model named", 20, "a scenario cannot check \"heads\""),
     ("fallacies coin.swift --model claim", 20, "quantities are not computed"),
     ("fallacies coin.swift --model claim --safety", 0, "coin.swift"),
     ("diff bent.swift coin.swift --model claim", 0, "holds → violates \"heads\""),
     ("simulate coin.swift --model claim -D hasChoice=true --walks 9", 20, "\"heads\" was not checked"),
-    ("simulate coin.swift --model claim -D divisor=0 --walks 9", 75, "a run for \"heads\" fails"),
+    ("simulate coin.swift --model claim -D divisor=0 --walks 9", 75, "estimates \"heads\" failed"),
     ("simulate coin.swift --model possible --walks 9", 20, "\"again\" was not checked"),
     ("simulate coin.swift --model possible --walks 9 --safety", 0, "coin.swift"),
-    ("simulate coin.swift --model story --walks 9", 64, "simulate follows no scenario"),
-    ("merge deep.json", 65, "is no line of distcheck"),
+    ("simulate coin.swift --model story --walks 9", 64, "a scenario cannot be simulated"),
+    ("merge deep.json", 65, "is not output of distcheck"),
   ])
   func exitCode(of command: String, code: Int, text: String) async throws {
     let outcome = try await Self.workspace.get().shell("\"$distcheck\" \(command) 2>&1")
@@ -75,6 +75,6 @@ import Testing
       for k in 1 2; do "$distcheck" coin.swift --model claim --json --shard $k/2 | sed 's/"build":"/&'$k/ > $k.json; done
       "$distcheck" merge 1.json 2.json
       """)
-    #expect(outcome.code == 64 && outcome.errors.contains("another build"), "\(outcome)")
+    #expect(outcome.code == 64 && outcome.errors.contains("a different build"), "\(outcome)")
   }
 }

@@ -55,10 +55,10 @@ import Testing
         case "$*" in *-emit-llvm*) sed -i 's/ = load / = fetch /' "$last" ;; esac
         """)
     let outcome = try await runWithSharedCache(Self.check)
-    #expect(outcome.code == 12 && outcome.errors.contains("the code of action Up cannot be traced"), "\(outcome)")
+    #expect(outcome.code == 12 && outcome.errors.contains("the code of action Up cannot be instrumented"), "\(outcome)")
     let doctor = try await runWithSharedCache("doctor")
     #expect(
-      doctor.code == 0 && doctor.output.contains(/– stages +tracing fails, so searches have no tables; this/),
+      doctor.code == 0 && doctor.output.contains(/– stages +tracing fails, so searches have no transition cache; this/),
       "\(doctor)")
   }
 
@@ -69,7 +69,7 @@ import Testing
     let first = try await runWithOwnCache()
     let stages = first.errors.matches(of: /the stage "(\w+)" fails with this untested compiler/).map(\.1)
     #expect(first.code == 12 && stages == ["inlining", "tracing"], "\(first)")
-    #expect(first.errors.contains("no tables were used: this build is not traced"))
+    #expect(first.errors.contains("the transition cache was not used: this build is not instrumented"))
     let calls = try workspace.contents(of: "calls")
     let second = try await runWithOwnCache()
     #expect(

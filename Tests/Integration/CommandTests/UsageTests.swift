@@ -10,10 +10,10 @@ import Testing
     (["counter.swift", "--symmetry"], "--symmetry: Counter declares nothing interchangeable"),
     (
       ["outcomes", "counter.swift", "--goal", "peace"],
-      "--goal: there is no Sometimes or Eventually \"peace\"; there is none at all"
+      "--goal: there is no Sometimes or Eventually property \"peace\"; the model has none"
     ),
     (
-      ["new", "2nd"], "2nd: a specification's name begins with a letter and has letters, digits and dashes"
+      ["new", "2nd"], "2nd: a specification's name must start with a letter, and contain only letters, digits and dashes"
     ),
   ])
   func refused(arguments: [String], message: String) async throws {
@@ -27,7 +27,7 @@ import Testing
   @Test func unknownModel() async throws {
     let outcome = try await Library.run(.constants, "--model", "huge")
     #expect(outcome.code == 64)
-    #expect(outcome.errors == "distcheck: constants.swift: no model \"huge\"; there are \"small\", \"blind\"\n")
+    #expect(outcome.errors == "distcheck: constants.swift: there is no model named \"huge\"; the models are \"small\", \"blind\"\n")
     #expect(outcome.output.isEmpty)
   }
 
@@ -74,7 +74,7 @@ import Testing
     #expect(outcome.code == 11)
     let missing = try await Library.run(.verdicts, "--model", "holds", "--model", "none")
     #expect(missing.code == 64)
-    #expect(missing.errors.hasPrefix("distcheck: verdicts.swift: no model \"none\"; there are "))
+    #expect(missing.errors.hasPrefix("distcheck: verdicts.swift: there is no model named \"none\"; the models are "))
   }
 
   @Test(arguments: ["-D limit=-1...9223372036854775807", "-D limit=0...999 -D byte=0...999 -D level=0...999"])
@@ -82,6 +82,6 @@ import Testing
     try await Library.compiled.wait(for: .constants)
     let outcome = try await Library.workspace.shell("exec \"$distcheck\" constants.swift \(constants)")
     #expect(outcome.code == 64)
-    #expect(outcome.errors.contains(": a sweep has at most "))
+    #expect(outcome.errors.contains(": a sweep can have at most "))
   }
 }

@@ -76,10 +76,10 @@ import Testing
       bad.ndjson: rejected at line 3
         3 lines, TIME
         bad.ndjson (JSON): 3 read, 3 matched, 0 skipped, 3 checked
-        order: that of the lines
+        order: as in the log
 
         3: {"tmState": [{"op": "Update", "path": [], "args": ["done"]}], "event": "TMCommit"}
-        One state fits the lines before it. In it:
+        One state fits the earlier lines. In that state:
           TMCommit: not enabled (SPEC:54)
       """
     let output = outcome.output.replacing(/\d+\.\d\d s/, with: "TIME").replacing(Self.specification, with: "SPEC")
@@ -194,11 +194,11 @@ import Testing
     #expect(try await verify("good.ndjson --coverage-file sum.json").code == 0)
     let second = try await verify("half.ndjson --coverage-file sum.json")
     #expect(second.code == 0 && second.output.contains(#/RMPrepare +4 /#), "\(second.output)")
-    #expect(second.output.contains("in no line: TMAbort, RMChooseToAbort, RMRcvAbortMsg"))
+    #expect(second.output.contains("never taken in the log: TMAbort, RMChooseToAbort, RMRcvAbortMsg"))
     #expect(try workspace.contents(of: "sum.json").contains("\"logs\":2,"))
     let other = try await verify("good.ndjson --coverage-file good.ndjson")
     #expect(other.code == 64)
-    #expect(other.errors == "distcheck: --coverage-file good.ndjson: exists already, and has no coverage of logs\n")
+    #expect(other.errors == "distcheck: --coverage-file good.ndjson: already exists, but is not a coverage file\n")
     #expect(try workspace.contents(of: "good.ndjson").hasPrefix("{\"rmState\""))
   }
 
@@ -208,13 +208,14 @@ import Testing
     arguments: [
       (
         ["x", "y"],
-        "l.ndjson: none of its 2 lines is JSON, logfmt or CSV with a field that the mapping reads; for text, give --pattern"
+        "l.ndjson: found no JSON, logfmt or CSV with a field that the mapping reads in the log's 2 lines; "
+          + "for plain text, pass --pattern"
       ),
       (
         ["{\"event\": \"RMPrepare\", \"event_args\": [\"rm-9\"]}"],
-        "l.ndjson:1: event_args[0]: \"rm-9\" is not one of ResourceManager: rm-0, rm-1"
+        "l.ndjson:1: event_args[0]: \"rm-9\" is not one of the names declared for ResourceManager: rm-0, rm-1"
       ),
-      (["{\"event\": 3}"], "l.ndjson:1: event: 3 is no string"),
+      (["{\"event\": 3}"], "l.ndjson:1: event: 3 is not a string"),
       (["{\"msgs\": [{\"args\": [{}]}]}"], "l.ndjson:1: msgs[0].args[0].type: the field is missing"),
       (
         ["{\"rmState\": [{\"path\": [\"rm-0\"], \"args\": [\"asleep\"]}]}"],
@@ -228,7 +229,7 @@ import Testing
       ),
       (
         ["{\"event\": \"TMCommit\", \"event_args\": [\"rm-0\"]}"],
-        "l.ndjson:1: the mapping gives action TMCommit 1 arguments; it has 0"
+        "l.ndjson:1: the mapping passes too many arguments to action TMCommit: 1 instead of 0"
       ),
       ([], "l.ndjson: the log is empty"),
     ] as [([String], String)])
@@ -245,7 +246,7 @@ import Testing
     let outcome = try await verify("l.ndjson")
     #expect(outcome.code == 20 && outcome.output.contains("--allow cut-off"))
     #expect(try await verify("l.ndjson --allow cut-off").code == 0)
-    #expect(outcome.output.contains("line 2 was left out, since the last line is cut off: "), "\(outcome.output)")
+    #expect(outcome.output.contains("line 2 was left out: the last line is cut off: "), "\(outcome.output)")
   }
 
   @Test func usage() async throws {

@@ -84,13 +84,13 @@ def is_whole(report):
     return (report["verdict"], report["distinctStates"], report["generatedStates"]) == ("holds", 40_000, 119_601)
 
 
-first, second = night("begins anew: there is no checkpoint"), night("continues from the checkpoint")
+first, second = night("starting a new search: there is no checkpoint"), night("resuming the search")
 assert first["stopReason"] == second["stopReason"] == "timeout" and first["distinctStates"] < second["distinctStates"]
-assert is_whole(night("continues from the checkpoint", is_short=False))
+assert is_whole(night("resuming the search", is_short=False))
 assert not list((nights[-1] / cached).iterdir())
 
-night("begins anew: there is no checkpoint")
+night("starting a new search: there is no checkpoint")
 edited = SPECIFICATION + "// An edit.\n"
-night("begins anew: the specification has changed", edited)
-assert is_whole(night("continues from the checkpoint", edited, is_short=False))
+night("starting a new search: the specification has changed", edited)
+assert is_whole(night("resuming the search", edited, is_short=False))
 print("right")

@@ -37,7 +37,7 @@ final class SpecificationCache: @unchecked Sendable {
   }
 
   private static func privateFolder(_ reason: String) throws(CommandError) -> URL {
-    Terminal.complain("\(reason); a temporary folder is used; set DISTCHECK_CACHE")
+    Terminal.complain("\(reason); using a temporary folder instead; set DISTCHECK_CACHE to choose a folder")
     return try PrivateFolder.make(forPrograms: true)
   }
 
@@ -81,11 +81,14 @@ final class SpecificationCache: @unchecked Sendable {
     if mkdir(work.path, 0o700) == 0 { return WorkFolder(work) }
     let reason = String(cString: strerror(errno))
     if !lock.withLock({ isPrivate }) {
-      let fallback = try Self.privateFolder("\(folder.path): no place for compiled specifications: \(reason)")
-      lock.withLock { (current, isPrivate) = (fallback, true) }
+      let fallback = try Self.privateFolder("\(folder.path): cannot cache compiled specifications here: \(reason)")
+      lock.withLock {
+        current = fallback
+        isPrivate = true
+      }
       return try workFolder()
     }
-    throw CommandError(.internalError, "\(folder.path): no place for compiled specifications: \(reason)")
+    throw CommandError(.internalError, "\(folder.path): cannot cache compiled specifications here: \(reason)")
   }
 
   /// Turns a work folder into a cache entry, and returns the new location of its program.
@@ -100,7 +103,7 @@ final class SpecificationCache: @unchecked Sendable {
       if let lease = entry.lease(inputs: inputs) { return (lease, "") }
       entry.clear()
       let reason =
-        rename(work.url.path, entry.folder.path) == 0 ? "it is not what was written" : String(cString: strerror(errno))
+        rename(work.url.path, entry.folder.path) == 0 ? "the file changed after it was written" : String(cString: strerror(errno))
       return (entry.lease(inputs: inputs), reason)
     }
     guard let lease else { throw cannotBeKept(reason) }
@@ -109,7 +112,7 @@ final class SpecificationCache: @unchecked Sendable {
   }
 
   private func cannotBeKept(_ reason: String) -> CommandError {
-    CommandError(.internalError, "\(folder.path): the compiled specification cannot be kept: \(reason)")
+    CommandError(.internalError, "\(folder.path): the compiled specification cannot be saved: \(reason)")
   }
 
   /// Runs `body` while other distcheck processes are locked out of changing the folder. If the folder cannot be locked,

@@ -26,7 +26,7 @@ package struct CompiledLibrary: Sendable {
   package init() throws(CommandError) {
     let named = ProcessInfo.processInfo.environment["DISTCHECK_LIBRARY"].flatMap { $0.isEmpty ? nil : $0 }
     guard let folder = named.map({ URL(fileURLWithPath: $0).absoluteURL }) ?? Installation.folder else {
-      throw CommandError(.internalError, "the folder of the executable is not known; set DISTCHECK_LIBRARY")
+      throw CommandError(.internalError, "cannot find the folder of the distcheck executable; set DISTCHECK_LIBRARY")
     }
 
     func first(of folders: [URL], with name: String) -> URL? { folders.first { Self.exists("\($0.path)/\(name)") } }
@@ -40,7 +40,7 @@ package struct CompiledLibrary: Sendable {
       throw CommandError(
         .internalError,
         "\(folder.path): the library that specifications are compiled against is not here; "
-          + "make it with swift build --product DistCheckArchive, or set DISTCHECK_LIBRARY to its folder")
+          + "build it with swift build --product DistCheckArchive, or set DISTCHECK_LIBRARY to its folder")
     }
     self.modules = modules
     self.headers = headers

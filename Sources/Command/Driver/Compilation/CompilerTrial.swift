@@ -26,8 +26,8 @@ package enum CompilerStage: String, CaseIterable, Sendable {
     switch self {
     case .optimization: "searches are many times slower"
     case .inlining: "searches can take twice as long"
-    case .tracing: "searches have no tables"
-    case .translation: "there is no sieve, and prove, --reduce and explanations of guards are refused"
+    case .tracing: "searches have no transition cache"
+    case .translation: "there is no guard filter, and prove, --reduce and explanations of guards are unavailable"
     }
   }
 }
@@ -77,7 +77,7 @@ package struct CompilerTrial: Sendable {
   func settle() async throws {
     for name in ProcessInfo.processInfo.environment[Self.variable]?.split(separator: ",") ?? []
     where Self.stages(String(name)).isEmpty {
-      throw CommandError(.usage, "\(Self.variable): \"\(name)\" is none of \(Self.text(CompilerStage.allCases))")
+      throw CommandError(.usage, "\(Self.variable): \"\(name)\" is not one of \(Self.text(CompilerStage.allCases))")
     }
 
     // Several builds can begin at once, and each of them can be cancelled.
@@ -88,7 +88,7 @@ package struct CompilerTrial: Sendable {
     guard let omitted = omittedStages, !omitted.isEmpty, !Self.hasWarned.exchange(true, ordering: .relaxed) else {
       return
     }
-    let cause = Self.given == nil ? "fails with this untested compiler" : "is off by \(Self.variable)"
+    let cause = Self.given == nil ? "fails with this untested compiler" : "is turned off by \(Self.variable)"
     ProgressLine.clear()
     for stage in CompilerStage.allCases where omitted.contains(stage) {
       Terminal.complain("the stage \"\(stage)\" \(cause), so \(stage.loss)")
@@ -122,7 +122,7 @@ package struct CompilerTrial: Sendable {
         Self.variable: Self.text(failing), "DISTCHECK_CACHE": try SpecificationCache.shared.get().folder.path,
       ]
       guard Interrupts.count == 0, case let result = try await process.run(), Interrupts.count == 0 else {
-        throw CommandError(.inconclusive, "interrupted while the compiler was tried")
+        throw CommandError(.inconclusive, "interrupted while the compiler was being tested")
       }
       lastErrors = result.errors
       return result.isSuccess ? JSON(parsing: result.output) ?? .null : .null

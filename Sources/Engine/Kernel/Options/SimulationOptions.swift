@@ -12,6 +12,8 @@ public struct SimulationOptions: Equatable, Sendable {
   public var threads: Int
   /// Whether to shorten a counterexample before returning it.
   public var shortens: Bool
+  /// Replaces the usual time limit for shortening. Tests raise it, so that a busy machine gives the same trace.
+  package var shorteningTimeLimit: Duration?
   /// The finding to look for, or nil to stop at the first finding of any kind.
   ///
   /// A walk always ends at its first finding. Any other finding is reported only if the awaited one was not found,

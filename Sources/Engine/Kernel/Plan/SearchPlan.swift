@@ -14,7 +14,7 @@ package struct SearchPlan: Sendable {
     package func message(naming name: (SearchFeature) -> String? = { _ in nil }) -> String {
       let names = [cause, feature].map { name($0) ?? $0.option ?? $0.title }
       let advice = rule.advice.map { "; \($0)" } ?? ""
-      return "\(names[0]) and \(names[1]) exclude each other: \(rule.reason)\(advice)"
+      return "\(names[0]) and \(names[1]) cannot be used together: \(rule.reason)\(advice)"
     }
   }
 

@@ -253,7 +253,15 @@ public struct Expectation: Equatable {
 
     let found = Self.outcomes(of: result)
     guard found.contains(outcome) else {
-      return ["expected \(outcome), but \(found.first.map { "it \($0)" } ?? "the search is inconclusive")"]
+      let verb: String =
+        switch outcome {
+        case .holds: "hold"
+        case .violates(let property): "violate \"\(property)\""
+        case .deadlocks: "deadlock"
+        case .fails: "fail"
+        }
+      let actual = found.first.map { "it \($0)" } ?? "the search is inconclusive"
+      return ["expected the model to \(verb), but \(actual)"]
     }
 
     // The search ends early at any violation except that of a temporal property, and its counts are then incomplete.

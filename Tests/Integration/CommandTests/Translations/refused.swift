@@ -26,7 +26,7 @@ struct Refused: Specification {
     } then: { _ in
     }
     Action("Class") { s in
-      change(Box()).value > s.a  // it makes an instance of a class
+      change(Box()).value > s.a  // it creates an instance of a class
     } then: { _ in
     }
     Action("Set") { s in
@@ -39,7 +39,7 @@ struct Refused: Specification {
       calls += 1  // it writes to a global variable
     }
     Action("Long array") { s in
-      s.large < 100_000 && Array(repeating: 1, count: Int(s.large)).contains(2)  // it makes an array
+      s.large < 100_000 && Array(repeating: 1, count: Int(s.large)).contains(2)  // it creates an array
     } then: { _ in
     }
   }
