@@ -71,6 +71,38 @@ import Testing
     }
   }
 
+  /// The portable code extracts the numbers of a group of states at once. The reference takes one bit at a time.
+  @Test(arguments: [false, true]) func numbersOfHalves(portably: Bool) {
+    ce_work_portably(portably)
+    defer { ce_work_portably(false) }
+    var generator = SplitMix64(seed: 5)
+
+    func isSet(_ bit: Int, in numbers: ce_numbers) -> Bool { (bit < 64 ? numbers.low : numbers.high) &>> bit & 1 == 1 }
+    func randomBits() -> ce_numbers {
+      // Neighbours make long runs, also across the borders of words.
+      let start = Int.random(in: 0...64, using: &generator)
+      let candidates = generator.chance(0.5) ? Array(start..<start + 64) : (0..<128).shuffled(using: &generator)
+      var bits = ce_numbers()
+      for bit in candidates.prefix([0, 1, 9, 31, 32, 33, 56].randomElement(using: &generator)!) {
+        if bit < 64 { bits.low |= 1 &<< bit } else { bits.high |= 1 &<< bit }
+      }
+      return bits
+    }
+
+    for count in [0, 1, 3, 4, 5, 63, 64, 65, 70] + Array(repeating: 4, count: 40) {
+      let states = (0..<count).map { _ in ce_numbers(low: generator.next(), high: generator.next()) }
+      let masks = [randomBits(), randomBits()]
+      var found = [UInt64](repeating: .max, count: 2 * count)
+      ce_extract_halves(states, count, masks[0], masks[1], &found)
+
+      let positions = masks.map { mask in (0..<128).filter { isSet($0, in: mask) } }
+      let expected = states.flatMap { state in
+        positions.map { bits in bits.reversed().reduce(UInt64(0)) { $0 * 2 + (isSet($1, in: state) ? 1 : 0) } }
+      }
+      #expect(found == expected)
+    }
+  }
+
   /// Successors are packed the same, whether all of their words are looked at or those that have changed.
   @Test(arguments: [false, true]) func packing(portably: Bool) {
     ce_work_portably(portably)

@@ -60,6 +60,15 @@ private struct Clocks: Specification {
     #expect(result.facts.tables?.givenUp == nil && 2 * (result.facts.tables?.states ?? 0) > result.distinctStates)
   }
 
+  @Test func thePortableLoopsFindAllStates() throws {
+    ce_work_portably(true)
+    defer { ce_work_portably(false) }
+    let result = try search(limit: 20, TableThresholds(rows: 100_000))
+    #expect(result.distinctStates == 21 * 21 * 21)
+    #expect(result.generatedStates == 1 + 3 * 21 * 21 * 41)
+    #expect(result.facts.tables?.givenUp == nil)
+  }
+
   /// Neither action admits to its reads if it is direct, so a row that outlived its source would be wrong.
   @Test(arguments: [1, 2], [1, 2, 3, 1000]) func directActionsRunInEveryState(interval: Int, rows: Int) throws {
     var thresholds = TableThresholds(rows: rows)

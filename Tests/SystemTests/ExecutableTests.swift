@@ -38,5 +38,37 @@ import Testing
     #expect(SystemThread.waiting { depth(2_000) } == 2_000)
   }
 
+  @Test func theMappingSymbolsOfArm64AreLeftOut() throws {
+    let names = ["$x", "$d", "$x.12", "$d.", "$s4main", "$xy", "guard"]
+    var strings: [UInt8] = [0]
+    var table: [UInt8] = []
+    for name in names {
+      table += bytes(strings.count, size: 8) + bytes(0x1000, size: 8) + bytes(0, size: 8)
+      strings += name.utf8
+      strings.append(0)
+    }
+
+    // An ELF header, the sections of the symbols and of their names, and then the contents of those sections.
+    var file = [UInt8](repeating: 0, count: 3 * 64)
+    func put(_ value: Int, size: Int, at offset: Int) { file[offset..<offset + size] = bytes(value, size: size)[...] }
+    put(0x0102_464C_457F, size: 6, at: 0)
+    put(2, size: 2, at: 0x10)
+    put(64, size: 8, at: 0x28)
+    put(64, size: 2, at: 0x3A)
+    put(2, size: 2, at: 0x3C)
+    put(2, size: 4, at: 64 + 4)
+    put(3 * 64, size: 8, at: 64 + 0x18)
+    put(table.count, size: 8, at: 64 + 0x20)
+    put(1, size: 4, at: 64 + 0x28)
+    put(3 * 64 + table.count, size: 8, at: 128 + 0x18)
+
+    let symbols = try #require(ExecutableSymbols(file + table + strings, headers: 0))
+    #expect(symbols.all.map(\.name) == ["$s4main", "$xy", "guard"])
+  }
+
+  private func bytes(_ value: Int, size: Int) -> [UInt8] {
+    (0..<size).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) }
+  }
+
   @Test func otherFilesAreRefused() { #expect(ExecutableSymbols(Array("#!/bin/sh\n".utf8), headers: 0) == nil) }
 }

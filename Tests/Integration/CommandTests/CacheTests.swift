@@ -85,6 +85,36 @@ import Testing
     #expect(compilations == 2)
   }
 
+  /// Editing help text links a new executable from the same library and the same objects of `Driver`.
+  @Test(.needs(.linux)) func keyedByTheCodeThatCompiles() async throws {
+    let copied = try await workspace.shell(
+      """
+      set -e
+      mkdir build
+      cd '\(Executable.folder.path)'
+      cp -r DistCheckDriver.* distcheck "$OLDPWD/build"
+      """)
+    try #require(copied.code == 0)
+
+    func checkCopy(after edit: String) async throws {
+      let library = ["DISTCHECK_LIBRARY": Executable.folder.path] as [String: String?]
+      let line = "\(edit) && exec build/distcheck --no-self-check counter.swift"
+      #expect(try await workspace.shell(line, environment: environment + library).code == 0)
+    }
+    let changeDriver = "for file in $(find build -name '*.o'); do echo >> $file; done"
+
+    try await check()
+    try await checkCopy(after: "echo >> build/distcheck")
+    #expect(compilations == 1)
+
+    try await checkCopy(after: "\(changeDriver) && touch build/distcheck")
+    #expect(compilations == 2)
+
+    // The objects of an unfinished build say nothing about the executable.
+    try await checkCopy(after: "touch -d '1 hour ago' build/distcheck")
+    #expect(compilations == 3)
+  }
+
   /// Each way to damage an entry is repaired without a word.
   @Test(.needs(.deep)) func repaired() async throws {
     try await check()

@@ -36,11 +36,12 @@ struct SpecificationCompiler: Sendable {
   /// Returns the build from the cache, or nil if it has to be compiled.
   func cached(_ build: Build) -> Outcome? {
     for earlier in [false, true] {
-      guard let program = cache.program(for: inputs(build, main: main(build, earlierOperators: earlier))) else {
-        continue
-      }
+      let inputs = inputs(build, main: main(build, earlierOperators: earlier))
+      guard let program = cache.program(for: inputs) else { continue }
+
       // The program must only load a shared library that has just been verified as intact.
       if sharesLibrary(build) && cache.program(for: sharedLibraryInputs) == nil { return nil }
+      if build.kind != .ir { log(build, inputs) }
       return Outcome(program: .success(program), usesEarlierOperators: earlier)
     }
     return nil
@@ -85,7 +86,7 @@ struct SpecificationCompiler: Sendable {
     } catch { return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics) }
   }
 
-  /// Logs a compilation, because CI limits their number.
+  /// Logs a build, because CI limits their number. Builds from the cache count too, since an empty cache lacks them.
   private func log(_ build: Build, _ inputs: String) {
     guard let path = getenv("DISTCHECK_COMPILATION_LOG"), let log = fopen(path, "a") else { return }
     fputs("\(build.kind) \(Checksum.name(of: cache.folder.path + inputs))\n", log)

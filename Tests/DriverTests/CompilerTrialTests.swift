@@ -1,0 +1,16 @@
+import DistCheckDriver
+import TestSupport
+import Testing
+
+@Suite(.timed) struct CompilerTrialTests {
+  @Test(arguments: [
+    ("6.3.1", "x86_64-unknown-linux-gnu", true),
+    ("6.3.1", "aarch64-unknown-linux-gnu", false),
+    ("6.3.1", "x86_64-unknown-linux-gnux32", false),
+    ("6.3.0", "x86_64-unknown-linux-gnu", false),
+  ])
+  func aCompilerIsTestedForOneTarget(version: String, target: String, isTested: Bool) {
+    let text = "Swift version \(version) (swift-\(version)-RELEASE)\nTarget: \(target)\n"
+    #expect(CompilerTrial.isTested(versionText: text) == isTested)
+  }
+}
