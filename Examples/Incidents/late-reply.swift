@@ -5,7 +5,7 @@ import DistCheck
 ///
 /// Tasks take turns on one connection. Redis replies in order, and a reply does not say which command it belongs to.
 /// A task that is cancelled while it waits leaves the connection open. The next task then reads the reply that was
-/// meant for the cancelled one. In the model, a time-out cancels the task.
+/// meant for the cancelled one. In the model, a timeout cancels the task.
 ///
 /// Half a fix, which was shipped, shields pipelines from cancellation. But it misses plain commands, so the bug was
 /// reported again: https://github.com/redis/redis-py/issues/2665

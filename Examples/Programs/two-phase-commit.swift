@@ -3,7 +3,7 @@ import DistCheck
 /// Two-phase commit (Gray, "Notes on Data Base Operating Systems", 1978).
 ///
 /// The coordinator can crash at any line. After a restart it sends the decision in its log, or asks again if there is none.
-/// Without that log, a time-out in the second round aborts what one participant has committed.
+/// Without that log, a timeout in the second round aborts what one participant has committed.
 struct TwoPhaseCommit: Specification {
   typealias Participant = ID<Participants, 2>
   var logs = true

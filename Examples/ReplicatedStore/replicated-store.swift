@@ -11,7 +11,7 @@ import DistCheck
 /// Assumed: messages are lost, delayed, received twice and in any order. A replica can crash at any time, and starts again
 /// with what it has saved. Clients do not crash. A version is a number, and stands for the value that was written with it.
 ///
-/// Nothing is claimed of liveness: a write or a read may go on for ever.
+/// Nothing is claimed of liveness: a write or a read may go on forever.
 struct ReplicatedStore<let replicas: Int, let readers: Int, let versions: Int>: Specification {
   enum Replicas {}
   typealias Replica = ID<Replicas, replicas>

@@ -52,7 +52,7 @@ struct SharedText<let replicas: Int>: Specification {
           }
       }
     }
-    Always("nothing is invented or doubled") { s in
+    Always("nothing is invented or duplicated") { s in
       s.all { copy in
         copy.text.allSatisfy { e in
           copy.received.contains(e) && s.edit[e].deletes == nil && copy.text.count { $0 == e } == 1
@@ -71,7 +71,7 @@ struct SharedText<let replicas: Int>: Specification {
     Model("all", SharedText<3>())
     Model("deletions", SharedText<3>()).checking("no deletion is lost")
     Model("insertions", SharedText<3>()).checking("no insertion is lost")
-    Model("duplicates", SharedText<3>()).checking("nothing is invented or doubled")
+    Model("duplicates", SharedText<3>()).checking("nothing is invented or duplicated")
     Model("order", SharedText<3>()).checking("characters have one order")
   }
 }

@@ -46,7 +46,7 @@ type server struct {
 	id       uint64 // etcd counts nodes from 1, and distcheck from 0.
 	node     *raft.RawNode
 	storage  *raft.MemoryStorage
-	outbox   [][]raftpb.Message // The messages on their way to each node, oldest first.
+	outbox   [][]raftpb.Message // The messages in flight to each node, oldest first.
 	applied  []int
 	restarts int
 }

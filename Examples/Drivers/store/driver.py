@@ -44,7 +44,7 @@ class Cluster:
 
     def pop_message(self, node: int) -> Append | Ack:
         if node not in self.inbox:
-            raise Refused("no message is on its way")
+            raise Refused("no message is in flight")
         return self.inbox.pop(node)
 
     def state(self) -> dict[str, Any]:

@@ -5,7 +5,7 @@ import DistCheck
 /// The primary logs each write, copies it to the backup, and applies it when the backup has acknowledged it. A client
 /// repeats its write until the primary says that it is applied. The backup may take over at any time, in a new epoch.
 ///
-/// Assumed: at most one message is on its way to each node, and a newer one replaces it. A node that crashes restarts
+/// Assumed: at most one message is in flight to each node, and a newer one replaces it. A node that crashes restarts
 /// at once, with its epoch and its log.
 struct PrimaryBackup<let clients: Int, let capacity: Int>: Specification {
   typealias Client = ID<Clients, clients>

@@ -41,7 +41,7 @@ public struct AgreementReport: Sendable {
   public func text(_ style: Style) -> [String] {
     let verdict =
       differences.isEmpty
-      ? style.green("formulas and compiled code agree") : style.red("formulas and compiled code differ")
+      ? style.green("formulas and compiled code agree") : style.red("formulas and compiled code disagree")
     let states = "\(grouped(reachedStates)) reached and \(grouped(randomStates)) random states"
     var remarks: [String] = []
     if chosenStates > 0 {

@@ -52,7 +52,7 @@ struct SpecificationCompiler: Sendable {
     do {
       if build.kind != .unoptimized { try await CompilerTrial(toolchain).settle() }
       if build.kind == .ir && omittedStages.contains(.translation) {
-        throw CommandError(.inconclusive, "\(file.path): the output of this compiler cannot be translated to formulas")
+        throw CommandError(.inconclusive, "\(file.path): this compiler's output cannot be translated into formulas")
       }
     } catch { return Outcome(program: .failure(Interrupts.count > 0 ? interruption : CommandError(error))) }
     if let outcome = cached(build) { return outcome }

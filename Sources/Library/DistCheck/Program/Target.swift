@@ -187,7 +187,7 @@ struct Target {
 extension TransitionSystem {
   /// Refuses a system with draws or rates, which formulas cannot follow.
   @discardableResult func withoutChance(for use: String) throws(Event.Failure) -> Self {
-    if hasChance { throw .usage("\(use): random draws and rates cannot be translated into SMT formulas") }
+    if hasChance { throw .usage("\(use): random draws and rates cannot be translated into formulas") }
     return self
   }
 }

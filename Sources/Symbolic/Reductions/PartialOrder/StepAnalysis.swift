@@ -91,7 +91,7 @@ public struct StepAnalysis {
       let open = undecided + (queries?.unanswered ?? 0)
       if open > 0 {
         let reason =
-          queries.map { $0.obstacle ?? "their code cannot be translated into SMT queries" } ?? "Z3 is not installed"
+          queries.map { $0.obstacle ?? "their code cannot be translated into formulas" } ?? "Z3 is not installed"
         sentences.append(
           "\(open) \(open == 1 ? "dependency" : "dependencies") between steps had to be assumed: \(reason)")
       }

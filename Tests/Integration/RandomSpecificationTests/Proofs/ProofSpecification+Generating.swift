@@ -143,7 +143,7 @@ private struct Draft {
     specification.faultInvariant = name
   }
 
-  /// Floating point has no translation, so there is something to refuse.
+  /// Floating point cannot be translated, so there is something to refuse.
   private mutating func addFloatingPoint() {
     let condition = "Double(Int(s.level)).squareRoot() != \(random.pick(["1.0", "1.5"]))"
     if random.chance(0.7) {
