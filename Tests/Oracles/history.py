@@ -158,7 +158,7 @@ def states(clients, values):
 
 
 def compare(distcheck, histories):
-    spec = pathlib.Path(__file__).resolve().parents[1] / "CommandTests/Shapes/any-history.swift"
+    spec = pathlib.Path(__file__).resolve().parents[1] / "Integration/CommandTests/Shapes/any-history.swift"
     process = subprocess.Popen(
         [distcheck, "serve", str(spec), "--model", "three clients"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
         text=True, bufsize=1)

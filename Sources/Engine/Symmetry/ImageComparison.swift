@@ -64,33 +64,24 @@ struct ImageComparison {
     memory.deallocate()
   }
 
-  /// - Parameters:
-  ///   - permutations: The permutations, stored one after another in the format that `Permuter` uses.
-  ///   - samplesOutside: Whether each successor outside the constraint is compared with one of its images, instead of
-  ///     all. The permutations then take turns.
-  func agrees(
-    _ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count total: Int, samplesOutside: Bool
-  ) -> Bool {
-    let count = findImages(of: state, under: permutations, count: total)
+  /// - Parameter permutations: The permutations, stored one after another in the format that `Permuter` uses.
+  func agrees(_ state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count listed: Int) -> Bool {
+    let (count, total) = findImages(of: state, under: permutations, count: listed)
     let expected = evaluate(states)
     var agreesOutside = true
-    var turn = Int(digest(states, 0) % UInt64(total))
 
     if expected.isExplored {
       forEachStep(of: states) { successor, label in
         // A successor outside the constraint is never explored, so this is the only chance to compare it with its images.
         // A permutation that leaves the state as it is can still change that successor.
         let outside = evaluateOutside(successor)
-        for index in 0..<total {
-          let isSummed = index < count
-          let isCompared = outside != nil && (!samplesOutside || index == turn)
-          guard isSummed || isCompared else { continue }
-
+        for index in 0..<(outside == nil ? count : total) {
           permute(successor, into: scratch, as: images[index])
-          if isSummed { images[index].steps &+= digest(scratch, label) }
-          if isCompared && evaluateOutside(scratch) != outside { agreesOutside = false }
+          if index < count { images[index].steps &+= digest(scratch, label) }
+
+          guard outside != nil, !equal(successor, scratch, width: mask.count) else { continue }
+          if evaluateOutside(scratch) != outside { agreesOutside = false }
         }
-        turn = turn + 1 == total ? 0 : turn + 1
       }
     }
     guard agreesOutside else { return false }
@@ -104,27 +95,38 @@ struct ImageComparison {
     }
   }
 
-  /// Lists the images, and returns the number of those that differ from the state and from each other.
-  private func findImages(of state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int) -> Int
-  {
+  /// Lists an image for each distinct permutation.
+  ///
+  /// - Returns: The number of images that differ from the state and from each other, and the number of all images.
+  private func findImages(
+    of state: UnsafePointer<UInt64>, under permutations: UnsafePointer<UInt8>, count: Int
+  ) -> (distinct: Int, total: Int) {
     let words = mask.count
+    let length = permuter.identityCount
     for word in 0..<words { states[word] = state[word] & mask[word] }
-    var found = 0
-    for index in 0..<count {
-      let identities = permutations + index * permuter.identityCount
-      let image = states + (found + 1) * words
-      let candidate = Image(identities: identities, table: permuter.compiled?[identities])
-      permute(states, into: image, as: candidate)
 
-      if (0...found).contains(where: { equal(states + $0 * words, image, width: words) }) {
-        let earlierRepeats = index - found
-        images[count - 1 - earlierRepeats] = candidate
-      } else {
-        images[found] = candidate
-        found += 1
+    var distinct = 0
+    var total = 0
+    for index in 0..<count {
+      // With few identities, the random permutation is often one of the generators.
+      let identities = permutations + index * length
+      let isListed = (0..<total).contains { earlier in
+        (0..<length).allSatisfy { images[earlier].identities[$0] == identities[$0] }
       }
+      if isListed { continue }
+
+      let image = states + (distinct + 1) * words
+      images[total] = Image(identities: identities, table: permuter.compiled?[identities])
+      permute(states, into: image, as: images[total])
+      if !(0...distinct).contains(where: { equal(states + $0 * words, image, width: words) }) {
+        let candidate = images[total]
+        images[total] = images[distinct]
+        images[distinct] = candidate
+        distinct += 1
+      }
+      total += 1
     }
-    return found
+    return (distinct, total)
   }
 
   private func permute(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>, as image: Image) {

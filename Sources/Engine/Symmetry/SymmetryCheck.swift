@@ -56,20 +56,15 @@ package final class SymmetryCheck {
   ///   - thorough: Whether to compare with the image under every generator of the group, that is, each swap of
   ///     neighbours and a rotation.
   ///   - seed: Selects a permutation to compare with.
-  ///   - samplesOutside: Whether each successor outside the constraint is compared with only one of these images.
   /// - Returns: Nil if no difference is found.
-  package func asymmetry(
-    of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int, samplesOutside: Bool = false
-  ) -> Flaw? {
+  package func asymmetry(of state: UnsafePointer<UInt64>, thorough: Bool, seed: Int) -> Flaw? {
     guard !symmetry.kinds.isEmpty else { return nil }
     isInterrupted = false
 
     setPermutation(generatorCount, to: shuffle(seed: seed))
     let first = thorough ? 0 : generatorCount
     let agrees = attempt { [self] in
-      comparison.agrees(
-        state, under: permutations + first * symmetry.identityCount, count: generatorCount + 1 - first,
-        samplesOutside: samplesOutside)
+      comparison.agrees(state, under: permutations + first * symmetry.identityCount, count: generatorCount + 1 - first)
     }
     if agrees == true { return nil }
 

@@ -243,4 +243,24 @@ import Testing
     #expect(
       json.output.contains(#""simplicity":{"processes":1,"switches":3,"faults":0,"changes":26,"exact":true}"#))
   }
+
+  @Test func coverage() async throws {
+    let outcome = try await Library.run(.constants, "--model", "small", "--coverage")
+    #expect(outcome.code == 0)
+    #expect(
+      outcome.stableOutput == """
+        constants.swift
+          small: holds
+            32 distinct, 121 generated, depth 7, TIME, MEMORY
+            never enabled: Green (guard at constants.swift:25)
+            action              enabled  taken  to new states
+            Up                       24     24             24
+            See                      32     64             32
+            Green                     0      0              0
+            Send                     16     16             16
+            Receive                  16     16              0
+            Lose (fault: loss)        0      0              0
+
+        """)
+  }
 }

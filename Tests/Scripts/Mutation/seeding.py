@@ -152,6 +152,14 @@ def first_test(what: str) -> str | None:
     return tests.get(what)
 
 
+def remove_notes(copy: Path) -> None:
+    """What one run has stored next to the compiled specifications must not affect a run with another fault."""
+    for cache in ("cache", ".build/debug/test-cache"):
+        for prefix in ("compared", "sieve", "reduction"):
+            for note in copy.glob(f"{cache}/*/{prefix}-*"):
+                note.unlink(missing_ok=True)
+
+
 def run(
     own_faults: Sequence[Fault], noticed: Callable[[Path, dict[str, str], str | None], str | None], own_copy: str = ""
 ) -> None:
@@ -170,13 +178,12 @@ def run(
     passing: set[str | None] = set()
 
     def attempt(fault: Fault, test: str | None) -> str | None:
+        remove_notes(copy)
         if test not in passing and (found := noticed(copy, {}, test)):
             sys.exit(f"without any fault, {found} fails")
         passing.add(test)
-        # What one fault has left next to a compiled specification must not affect the next fault.
-        for prefix in ("compared", "sieve", "reduction"):
-            for note in copy.glob(f".build/debug/test-cache/*/{prefix}-*"):
-                note.unlink()
+
+        remove_notes(copy)
         return noticed(copy, {"DISTCHECK_FAULT": str(seeded.index(fault) + 1)}, test)
 
     unnoticed = []

@@ -82,14 +82,20 @@ struct SpecificationCompiler: Sendable {
       // Cache entries must be executable, even though this one is never run.
       if build.kind == .ir { chmod(work.program.path, 0o700) }
       let program = try cache.add(work, inputs: inputs)
+      // A program from the cache comes without its warnings, so CI does not keep such a program for its next run.
+      if !diagnostics.isEmpty { log("warned \(program.path)") }
       return Outcome(program: .success(program), diagnostics: diagnostics, usesEarlierOperators: earlierOperators)
     } catch { return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics) }
   }
 
   /// Logs a build, because CI limits their number. Builds from the cache count too, since an empty cache lacks them.
   private func log(_ build: Build, _ inputs: String) {
+    log("\(build.kind) \(Checksum.name(of: cache.folder.path + inputs))")
+  }
+
+  private func log(_ line: @autoclosure () -> String) {
     guard let path = getenv("DISTCHECK_COMPILATION_LOG"), let log = fopen(path, "a") else { return }
-    fputs("\(build.kind) \(Checksum.name(of: cache.folder.path + inputs))\n", log)
+    fputs(line() + "\n", log)
     fclose(log)
   }
 

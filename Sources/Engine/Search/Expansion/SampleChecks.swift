@@ -89,10 +89,7 @@ final class SampleChecks: WorkerFeature {
   func asymmetry(of source: Int, isThorough: Bool, seed: Int) -> Flaw? {
     guard let symmetryCheck else { return nil }
     let state = block.sources + source * workspace.packing.stateWords
-    // Most successors of a state can be outside the constraint, and evaluating the invariants in all of their images
-    // would slow down a medium-sized search by several percent.
-    let samplesOutside = workerState.pointee.storedBefore >= 2_000 && sums == nil
-    return symmetryCheck.asymmetry(of: state, thorough: isThorough, seed: seed, samplesOutside: samplesOutside)
+    return symmetryCheck.asymmetry(of: state, thorough: isThorough, seed: seed)
   }
 
   func checkInitialSymmetry() {
