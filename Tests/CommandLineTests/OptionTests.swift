@@ -104,7 +104,10 @@ import Testing
     ("--seed=-1", "--seed -1: must be at least 0"),
     ("--seed x", "The value 'x' is invalid for '--seed <seed>'"),
     ("--timeout soon", "--timeout soon: write a time such as 90, 90s, 5m or 2h"),
-    ("--minimize", "--minimize chooses among the shortest counterexamples, which random walks do not find; use distcheck check"),
+    (
+      "--minimize",
+      "--minimize chooses among the shortest counterexamples, which random walks do not find; use distcheck check"
+    ),
     ("--change-points 3", "--change-points needs --strategy pct"),
     ("--strategy pct --change-points=-1", "--change-points -1: must be at least 0"),
     ("--strategy pct --change-points 1001", "--change-points 1001: must be at most 1,000"),

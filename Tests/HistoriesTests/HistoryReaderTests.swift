@@ -138,7 +138,10 @@ import Testing
 
   /// Mistakes in events, each in the last line.
   @Test(arguments: [
-    (["invoke write 1", "invoke read null"], "process 0 invokes an operation while its operation from line 1 is still pending"),
+    (
+      ["invoke write 1", "invoke read null"],
+      "process 0 invokes an operation while its operation from line 1 is still pending"
+    ),
     (
       ["invoke write 1", "ok write 1", "ok write 1"],
       "process 0 has no pending operation to complete: it was never invoked, or has already completed"

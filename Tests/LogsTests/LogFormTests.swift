@@ -137,7 +137,8 @@ import Testing
     for name in ["packed", "both"] {
       let data = try Data(contentsOf: workspace.folder.appending(path: name))
       #expect(try read(data).events == expected)
-      #expect(try read(data.dropLast(20)).error?.reason == "the file is damaged: \(program) cannot decompress all of it")
+      #expect(
+        try read(data.dropLast(20)).error?.reason == "the file is damaged: \(program) cannot decompress all of it")
     }
   }
 

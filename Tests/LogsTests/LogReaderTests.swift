@@ -123,7 +123,11 @@ import Testing
     try record.read(Array(#"["b", "a", "b", 7]"#.utf8), file: "f", line: 1)
     let numbers = try record.root.elements.prefix(3).map { try $0.number(in: table) }
     #expect(numbers == [0, 1, 0])
-    #expect(throws: LogError("\"7\" is one name too many for RM, whose size is 2; the names so far are b, a", path: "[3]", file: "f", line: 1)) {
+    #expect(
+      throws: LogError(
+        "\"7\" is one name too many for RM, whose size is 2; the names so far are b, a", path: "[3]", file: "f", line: 1
+      )
+    ) {
       try record.root[3].number(in: table)
     }
     #expect(throws: LogError.self) { try table.declare(["a", "b", "c"]) }

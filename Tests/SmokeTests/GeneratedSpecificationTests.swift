@@ -8,7 +8,8 @@ import Testing
 @Suite(.timed, .serialized) struct GeneratedSpecificationTests {
   // MARK: Compared with an interpreter
 
-  @Test(.needs(.linux), arguments: [["--tables", "always", "--threads", "1"], ["--table-rows", "2", "--threads", "2"]])
+  @Test(
+    .needs(.linux), arguments: [["--tables", "always", "--threads", "1"], ["--table-rows", "2", "--threads", "2"]])
   func theTransitionCacheAgreesWithTheInterpreter(options: [String]) async throws {
     let stored = StoredSpecification.protocols
     let reports = try await compare(stored.readDescription(), of: stored.sourceFile, options)

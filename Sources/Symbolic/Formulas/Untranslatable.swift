@@ -75,7 +75,7 @@ package enum Reason {
     "its formula is too large; use smaller capacities, or keep the result of a long calculation in the state"
   package static let transport =
     "a network's transport differs from its transport in the first initial state; "
-      + "make the transport a constant of the model"
+    + "make the transport a constant of the model"
 
   static func unknown(_ what: String) -> String {
     "it compiles to \(what), which is not supported; "

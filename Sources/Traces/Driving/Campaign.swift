@@ -170,7 +170,7 @@ package final class Campaign {
     else { return }
     let text =
       "\(counted(plan.steps.count - session.run.steps.count, "step")) could not be taken, "
-        + "starting with step \(index + 1), \(plan.steps[index].title)"
+      + "starting with step \(index + 1), \(plan.steps[index].title)"
     // A thin driver refuses a step by taking it off its list.
     let isRefused =
       index == plan.steps.count - 1 && session.coverage.endings.isEmpty

@@ -16,6 +16,7 @@ extension TransitionSystem {
 
     actions.removeAll(where: isRemoved)
     let list = names.map { "\"\($0)\"" }.joined(separator: ", ")
-    return "crashes that were not tested: \(list); to test one, handle it in the driver and pass --weight \"\(first)=0.1\""
+    return
+      "crashes that were not tested: \(list); to test one, handle it in the driver and pass --weight \"\(first)=0.1\""
   }
 }

@@ -121,7 +121,7 @@ package final class LogSource {
     if doubt == .unfinished, let failure, file.counts.matched > 0 {
       let reason =
         "the last line has no newline and may be cut off: "
-          + "\(failure.error.path.isEmpty ? "" : "\(failure.error.path): ")\(failure.error.reason)"
+        + "\(failure.error.path.isEmpty ? "" : "\(failure.error.path): ")\(failure.error.reason)"
       file.counts.cutOff = .init(file: record.file, line: record.line, text: reason)
       return true
     }

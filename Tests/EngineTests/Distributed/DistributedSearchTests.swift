@@ -235,7 +235,8 @@ import Testing
     try bytes.write(to: part)
     let damaged = try ranks.check(resuming: workspace.folder.path, sample.system)
     #expect(
-      damaged.verdict == .inconclusive && damaged.diskFailure?.reason == "has changed since it was written: its checksum is wrong")
+      damaged.verdict == .inconclusive
+        && damaged.diskFailure?.reason == "has changed since it was written: its checksum is wrong")
     #expect(workspace.names().count == 3)
   }
 }

@@ -18,7 +18,8 @@ import Testing
   ) async throws {
     let outcome = try await prove("-D twist=\(twist)")
     #expect(
-      outcome.code == 12 && outcome.output.contains("it is violated at nodes=4; short searches found no violation"), "\(outcome)")
+      outcome.code == 12 && outcome.output.contains("it is violated at nodes=4; short searches found no violation"),
+      "\(outcome)")
   }
 
   @Test(arguments: ["--model given", "--model changed", "--model borrowed", "--model given -D nodes=4", "-D quorum=2"])

@@ -82,7 +82,8 @@ import Testing
     arguments: zip(
       1...8,
       [
-        "how often", "its iterations", "how often", "this sequence", "of identities", "its iterations", "its iterations",
+        "how often", "its iterations", "how often", "this sequence", "of identities", "its iterations",
+        "its iterations",
         "its iterations",
       ]))
   func whatCanSeeAnOrderOrCopiesIsRefused(variant: Int, reason: String) async throws {

@@ -106,7 +106,8 @@ import Testing
   @Test func failsInOneBuildOnly() async throws {
     let outcome = try await run("--model fails")
     #expect(outcome.code == 75)
-    #expect(outcome.output.contains("action Up behaves differently in an unoptimised build (depth 5, n: 4, holder: nil): "))
+    #expect(
+      outcome.output.contains("action Up behaves differently in an unoptimised build (depth 5, n: 4, holder: nil): "))
     #expect(outcome.output.contains("unoptimised: failure: "))
   }
 

@@ -22,7 +22,8 @@ import Testing
 
   @Test func aTransportThatLosesNothingDoesNotTestLosses() async throws {
     let outcome = try await workspace.run(
-      "fallacies", path("Tests/Integration/CommandTests/Calls/verdicts"), "--model", "one connection", "--optimize", "never")
+      "fallacies", path("Tests/Integration/CommandTests/Calls/verdicts"), "--model", "one connection", "--optimize",
+      "never")
     #expect(outcome.output.contains(/the network is reliable +not modelled/), "\(outcome.output)\(outcome.errors)")
   }
 

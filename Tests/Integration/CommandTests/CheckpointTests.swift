@@ -240,8 +240,10 @@ import Testing
     var cases: [(Data, String)] = [
       (intact.prefix(intact.count - 8), "the checkpoint is incomplete or damaged: its checksum is wrong"),
       (intact.prefix(intact.count / 2 / 8 * 8), "the checkpoint is incomplete or damaged: its checksum is wrong"),
-      (intact.prefix(intact.count - 3), "the checkpoint is incomplete or damaged"), (intact.prefix(16), "the checkpoint is incomplete or damaged"),
-      (Data(), "the checkpoint is incomplete or damaged"), (intact + Data(count: 8), "the checkpoint is incomplete or damaged: its checksum is wrong"),
+      (intact.prefix(intact.count - 3), "the checkpoint is incomplete or damaged"),
+      (intact.prefix(16), "the checkpoint is incomplete or damaged"),
+      (Data(), "the checkpoint is incomplete or damaged"),
+      (intact + Data(count: 8), "the checkpoint is incomplete or damaged: its checksum is wrong"),
       (format, "the checkpoint was written by another version of distcheck (format \(format[8]))"),
       (magic, "is not a checkpoint"), (Data("this is a text, and no checkpoint at all".utf8), "is not a checkpoint"),
     ]
@@ -296,7 +298,8 @@ import Testing
     try intact.prefix(intact.count - 8).write(to: file)
     let short = try await run("resume saved")
     #expect(short.code == 64)
-    #expect(short.errors.hasPrefix("distcheck: \(path): has been truncated: it has \(intact.count - 8) bytes instead of "))
+    #expect(
+      short.errors.hasPrefix("distcheck: \(path): has been truncated: it has \(intact.count - 8) bytes instead of "))
     #expect(short.errors.split(separator: "\n").count == 1)
     try FileManager.default.removeItem(at: file)
     let gone = try await run("resume saved")

@@ -68,7 +68,9 @@ import Testing
     for start in ["// distcheck: ", "//DistCheck:", "  /// distcheck: ", "\u{FEFF}// distcheck: "] {
       try workspace.write("shared/more/numbers.swift", start + "continued in ../first.swift ")
       let circle = try await shell("steps.swift")
-      #expect(circle.code == 65 && circle.errors.contains("first.swift: is already being compiled with the specification"), "\(start)")
+      #expect(
+        circle.code == 65 && circle.errors.contains("first.swift: is already being compiled with the specification"),
+        "\(start)")
     }
   }
 
@@ -102,10 +104,14 @@ import Testing
     ("", "--with folder.swift", "folder.swift: cannot be read", 64),
     ("", "--with notes.txt", "notes.txt: is not a Swift file: its name does not end in .swift", 65),
     ("", "--with ./steps.swift", "./steps.swift: is already being compiled with the specification; leave it out", 64),
-    ("", "--with numbers.swift --with numbers.swift", "numbers.swift: is already being compiled with the specification; leave it out", 64),
+    (
+      "", "--with numbers.swift --with numbers.swift",
+      "numbers.swift: is already being compiled with the specification; leave it out", 64
+    ),
     (
       "", "--with numbers.swift --with other/numbers.swift",
-      "other/numbers.swift: numbers.swift has the same name, but files that are compiled together need different names", 64
+      "other/numbers.swift: numbers.swift has the same name, but files that are compiled together need different names",
+      64
     ),
     ("// distcheck: with missing.swift", "", "steps.swift:1: missing.swift: no such file", 65),
     ("// distcheck: with", "", "steps.swift:1: write // distcheck: with FILE.swift", 65),

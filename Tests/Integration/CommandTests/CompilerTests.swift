@@ -13,15 +13,16 @@ import Testing
   }
 
   /// The small files are joined, so that they share an optimised build.
-  @Test(arguments: [
-    // Values without information, of which the optimiser of Swift 6.3 gives undefined addresses; large enums that
-    // change their case in place; and slots beyond the end of a list.
-    (["without-information.swift", "left-over.swift", "truncation.swift"], 5 + 3 + 2),
-    // Crash the optimiser of Swift 6.3 unless it is told to leave arguments whole.
-    (["maps.swift"], 28),
-    // The optimiser of Swift 6.3 loses writes of them: other counts.
-    (["inline-arrays.swift"], 36),
-  ] as [([String], Int)])
+  @Test(
+    arguments: [
+      // Values without information, of which the optimiser of Swift 6.3 gives undefined addresses; large enums that
+      // change their case in place; and slots beyond the end of a list.
+      (["without-information.swift", "left-over.swift", "truncation.swift"], 5 + 3 + 2),
+      // Crash the optimiser of Swift 6.3 unless it is told to leave arguments whole.
+      (["maps.swift"], 28),
+      // The optimiser of Swift 6.3 loses writes of them: other counts.
+      (["inline-arrays.swift"], 36),
+    ] as [([String], Int)])
   func shapesAreCheckedRightly(names: [String], models: Int) async throws {
     try await check(names, models: models, environment: Workspace.optimized)
   }
@@ -69,7 +70,8 @@ import Testing
     #expect(logs.count == 1)
     #expect(
       outcome.errors
-        == "distcheck: counter.swift: the Swift compiler crashed on this file (\(cause)); its output is in \(cache)/\(log)\n")
+        == "distcheck: counter.swift: the Swift compiler crashed on this file (\(cause)); its output is in \(cache)/\(log)\n"
+    )
     #expect(try workspace.contents(of: "cache/\(log)").hasPrefix("Basic Block does not have terminator!\n"))
     #expect(workspace.entries() == [log])
   }

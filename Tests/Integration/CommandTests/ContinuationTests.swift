@@ -60,7 +60,8 @@ import Testing
     let outcome = try await workspace.search(
       "../long.swift --model wide -D limit=63 --optimize always --no-self-check --continue --checkpoint saved --memory 16M --threads 1"
     )
-    #expect(outcome.code == 70 && outcome.errors.contains("no further: the search ran out of memory"), "\(outcome.errors)")
+    #expect(
+      outcome.code == 70 && outcome.errors.contains("no further: the search ran out of memory"), "\(outcome.errors)")
   }
 
   /// actionlint does not look into the steps of an action, so they are made those of a workflow.

@@ -202,7 +202,8 @@ import Testing
     expectOneLine(try await shell(apart(".", "--max-depth 3")), code: 64, "have different options")
     expectOneLine(try await shell(apart("empty")), code: 64, "verdicts.swift: no such file")
     expectOneLine(
-      try await shell("ranks 2 verdicts.swift --reduce"), code: 64, "--distributed and --reduce cannot be used together")
+      try await shell("ranks 2 verdicts.swift --reduce"), code: 64, "--distributed and --reduce cannot be used together"
+    )
   }
 
   @Test func withoutTheRightMPI() async throws {

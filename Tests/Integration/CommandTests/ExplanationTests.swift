@@ -143,7 +143,8 @@ import Testing
     let outcome = try await run("--model holds --why-not Entr")
     #expect(outcome.code == 64)
     #expect(
-      outcome.errors.contains("--why-not Entr: no action or property has this name; choose from Enter, Leave, Steal, \"mutual exclusion\""))
+      outcome.errors.contains(
+        "--why-not Entr: no action or property has this name; choose from Enter, Leave, Steal, \"mutual exclusion\""))
   }
 }
 

@@ -124,7 +124,8 @@ import Testing
     let workspace = try Workspace()
     try workspace.write("folder/kept", "")
     for (arguments, reason) in [
-      (["--html", "folder"], "--html folder: is not a regular file"), (["--junit", "/dev/null"], "--junit /dev/null: is not a regular file"),
+      (["--html", "folder"], "--html folder: is not a regular file"),
+      (["--junit", "/dev/null"], "--junit /dev/null: is not a regular file"),
       (["--sarif", "none/a"], "--sarif none/a: the folder \(workspace.folder.path)/none does not exist"),
       (["--html", "a", "--markdown", "a"], "--markdown a: --html already writes to this file"),
       (["--trace-format", "itf", "--json"], "cannot be used together: both write to standard output"),

@@ -127,7 +127,8 @@ import Testing
     try sealed(body).write(to: file)
     let outcome = try await workspace.run("resume", "saved")
     #expect(outcome.code == 64)
-    #expect(outcome.errors == "distcheck: saved: the checkpoint records options that this version of distcheck cannot read\n")
+    #expect(
+      outcome.errors == "distcheck: saved: the checkpoint records options that this version of distcheck cannot read\n")
     #expect(outcome.output.isEmpty)
   }
 

@@ -82,13 +82,19 @@ import Testing
       "l.ndjson:1: action: \"RMPrepares\" is not one of TMRcvPrepared, TMCommit, TMAbort, "
         + "RMPrepare, RMChooseToAbort, RMRcvCommitMsg, RMRcvAbortMsg"
     ),
-    ("{\"action\": \"RMPrepare\", \"args\": [3]}", "l.ndjson:1: args[0]: 3 is not a valid value for parameter 1 of RMPrepare"),
+    (
+      "{\"action\": \"RMPrepare\", \"args\": [3]}",
+      "l.ndjson:1: args[0]: 3 is not a valid value for parameter 1 of RMPrepare"
+    ),
     ("{\"action\": \"TMCommit\", \"args\": [1, 2]}", "l.ndjson:1: args: TMCommit has 0 parameters"),
     (
       "{\"action\": \"TMAbort\", \"changes\": {\"phase\": \"x\"}}",
       "l.ndjson:1: changes.phase: the state has no field \"phase\""
     ),
-    ("{\"step\": \"TMAbort\"}", "l.ndjson:1: step: unknown field; an event can have the fields action, args, changes, initial"),
+    (
+      "{\"step\": \"TMAbort\"}",
+      "l.ndjson:1: step: unknown field; an event can have the fields action, args, changes, initial"
+    ),
     ("{}", "l.ndjson:1: action: the field is missing"),
   ])
   func unreadable(line: String, message: String) async throws {

@@ -13,7 +13,8 @@ import Testing
   @Test func tooManyNames() async throws {
     let outcome = try await workspace.shell(
       #"awk 'BEGIN { for (;;) print "{\"event\": \"Grant\", \"client\": \"c" n++ "\"}" }' | \#(verify)"#)
-    #expect(outcome.code == 65 && outcome.errors.contains(":65536: client: the field has more than 65,535"), "\(outcome)")
+    #expect(
+      outcome.code == 65 && outcome.errors.contains(":65536: client: the field has more than 65,535"), "\(outcome)")
   }
 
   @Test func timeRunsOut() async throws {

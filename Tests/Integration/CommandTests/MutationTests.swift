@@ -145,7 +145,8 @@ import Testing
     #expect(failing.code == 64)
     #expect(
       failing.errors
-        == "distcheck: counter.swift: no model is expected to hold, so none can detect a mutation; add a model that holds\n")
+        == "distcheck: counter.swift: no model is expected to hold, so none can detect a mutation; add a model that holds\n"
+    )
     let wrong = try await Self.run(Self.counter("s.n < 3"))
     #expect(wrong.code == 12)
     #expect(

@@ -3,8 +3,7 @@ import TestSupport
 import Testing
 
 /// The cache and checkpoints on file systems as clusters have them. A preloaded library stands in for these.
-@Suite(.timed, .needs(.tool("cc", isMandatoryInCI: true), .file("/proc/self/exe"))) struct NetworkFileSystemTests
-{
+@Suite(.timed, .needs(.tool("cc", isMandatoryInCI: true), .file("/proc/self/exe"))) struct NetworkFileSystemTests {
   private static let library = """
     #define _GNU_SOURCE
     #include <errno.h>

@@ -2,8 +2,7 @@ import TestSupport
 import Testing
 
 /// Libraries that are loaded first stand in for other systems.
-@Suite(.timed, .needs(.tool("clang", isMandatoryInCI: true), .file("/proc/self/cgroup"))) struct OtherSystemTests
-{
+@Suite(.timed, .needs(.tool("clang", isMandatoryInCI: true), .file("/proc/self/cgroup"))) struct OtherSystemTests {
   private let workspace = try! Workspace()
 
   private func preloading(_ source: String, _ line: String) async throws -> Outcome {

@@ -179,7 +179,10 @@ import Testing
         [#"Take a clock={"a":1}"#], [#"Take b clock={"a":2,"b":1}"#], 12,
         "the clock of a ends at 1, but b:1 refers to its event 2"
       ),
-      ([#"Take a clock={"a":1}"#], [#"Take b clock={"A":1,"b":1}"#], 12, "processes that appear in no other process's clock: a, b"),
+      (
+        [#"Take a clock={"a":1}"#], [#"Take b clock={"A":1,"b":1}"#], 12,
+        "processes that appear in no other process's clock: a, b"
+      ),
       (
         [#"Take a clock={"a":1}"#, #"Give a clock={"a":1}"#], [#"Open b clock={"b":1}"#], 65,
         "a is 1 in another line too"

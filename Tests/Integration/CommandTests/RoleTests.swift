@@ -96,7 +96,9 @@ import Testing
     #expect(explored.output.contains("unlock(w0)"), "\(explored.output)\(explored.errors)")
 
     let refused = try await workspace.run("lock.swift", "--model", "careful", "-D", "workers=1", "--from", token)
-    #expect(refused.code == 64 && refused.errors.contains("nor a replay token for the model \"careful\""), "\(refused.errors)")
+    #expect(
+      refused.code == 64 && refused.errors.contains("nor a replay token for the model \"careful\""), "\(refused.errors)"
+    )
   }
 
   @Test func runsOfTicksAreFolded() async throws {

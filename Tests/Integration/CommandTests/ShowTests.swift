@@ -61,7 +61,8 @@ import Testing
     #expect(unknown.code == 64)
     #expect(
       unknown.errors
-        == "distcheck: --show leder: Election has no Show value with this name; choose from \"leader\", \"votes in all\"\n")
+        == "distcheck: --show leder: Election has no Show value with this name; choose from \"leader\", \"votes in all\"\n"
+    )
   }
 
   @Test func refused() async throws {

@@ -210,7 +210,9 @@ import Testing
   @Test func unknownNames() async throws {
     let model = try await simulate(.constants, "--model", "huge")
     #expect(model.code == 64)
-    #expect(model.errors == "distcheck: constants.swift: there is no model named \"huge\"; the models are \"small\", \"blind\"\n")
+    #expect(
+      model.errors
+        == "distcheck: constants.swift: there is no model named \"huge\"; the models are \"small\", \"blind\"\n")
     let constant = try await simulate(.counter, "-D", "n=1")
     #expect(constant.code == 64)
     #expect(constant.errors == "distcheck: Counter has no constant \"n\": it has none\n")

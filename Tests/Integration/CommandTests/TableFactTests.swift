@@ -7,7 +7,9 @@ import Testing
   private func check(_ options: String) async throws -> (Outcome, tables: [JSON]) {
     let outcome = try await Workspace().shell(
       #""$distcheck" "$file" --json --no-self-check --timeout 5m --optimize always \#(options)"#,
-      environment: ["file": Checkout.root.appending(path: "Tests/Integration/CommandTests/Shapes/table-facts.swift").path])
+      environment: [
+        "file": Checkout.root.appending(path: "Tests/Integration/CommandTests/Shapes/table-facts.swift").path
+      ])
     let reports = outcome.output.split(separator: "\n").compactMap { JSON(parsing: String($0)) }
     return (outcome, reports.filter { $0["verdict"] != "not-checked" }.map { $0["tables"] })
   }
@@ -39,7 +41,8 @@ import Testing
     let reason = "the code of action Count cannot be instrumented"
     let (outcome, tables) = try await check("--model text --tables always")
     #expect(
-      outcome.code == 0 && outcome.errors.contains("text: despite --tables always, the transition cache was not used: \(reason)"),
+      outcome.code == 0
+        && outcome.errors.contains("text: despite --tables always, the transition cache was not used: \(reason)"),
       "\(outcome)")
     #expect(tables.first?["givenUp"] == "unfit" && tables.first?["obstacle"].string?.hasPrefix(reason) == true)
   }

@@ -52,7 +52,12 @@ import Testing
       (
         "overflow --bound 2", 0, ["may overflow or fail: Overflow: x is above 3", "a run reaches an evaluation error"]
       ),
-      ("stray", 20, ["verdicts.swift:\(stray): the action Peek cannot be translated into a formula: it may access memory out of bounds"]),
+      (
+        "stray", 20,
+        [
+          "verdicts.swift:\(stray): the action Peek cannot be translated into a formula: it may access memory out of bounds"
+        ]
+      ),
     ] as [(String, Int32, [String])] {
       let outcome = try await prove("--model m -D claim=\(arguments)")
       let text = outcome.output + outcome.errors

@@ -13,7 +13,8 @@ import Testing
       "--goal: there is no Sometimes or Eventually property \"peace\"; the model has none"
     ),
     (
-      ["new", "2nd"], "2nd: a specification's name must start with a letter, and contain only letters, digits and dashes"
+      ["new", "2nd"],
+      "2nd: a specification's name must start with a letter, and contain only letters, digits and dashes"
     ),
   ])
   func refused(arguments: [String], message: String) async throws {
@@ -27,7 +28,9 @@ import Testing
   @Test func unknownModel() async throws {
     let outcome = try await Library.run(.constants, "--model", "huge")
     #expect(outcome.code == 64)
-    #expect(outcome.errors == "distcheck: constants.swift: there is no model named \"huge\"; the models are \"small\", \"blind\"\n")
+    #expect(
+      outcome.errors
+        == "distcheck: constants.swift: there is no model named \"huge\"; the models are \"small\", \"blind\"\n")
     #expect(outcome.output.isEmpty)
   }
 

@@ -103,7 +103,8 @@ final class SpecificationCache: @unchecked Sendable {
       if let lease = entry.lease(inputs: inputs) { return (lease, "") }
       entry.clear()
       let reason =
-        rename(work.url.path, entry.folder.path) == 0 ? "the file changed after it was written" : String(cString: strerror(errno))
+        rename(work.url.path, entry.folder.path) == 0
+        ? "the file changed after it was written" : String(cString: strerror(errno))
       return (entry.lease(inputs: inputs), reason)
     }
     guard let lease else { throw cannotBeKept(reason) }

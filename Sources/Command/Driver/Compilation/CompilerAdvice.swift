@@ -18,14 +18,14 @@ enum CompilerAdvice {
         "to call a store, use its api method: write to: \\.\(field).api",
       /generic type '(?:Method|Service)' specialized with too few/:
         """
-        \(field) needs a capacity: Method<Target, capacity, Request, Reply>, or Service<Caller, capacity, Request, \
-        Reply>
-        """,
+      \(field) needs a capacity: Method<Target, capacity, Request, Reply>, or Service<Caller, capacity, Request, \
+      Reply>
+      """,
       /generic type '(?:Watched)?Store' specialized with too few/:
         """
-        \(field) needs its sizes: Store<Key, keys, Value, capacity>, or WatchedStore<Key, keys, Value, capacity, \
-        history>
-        """,
+      \(field) needs its sizes: Store<Key, keys, Value, capacity>, or WatchedStore<Key, keys, Value, capacity, \
+      history>
+      """,
       /generic type '(?:Network|Log|Queue|Bag|ValueSet)' specialized with too few/:
         "\(field) needs a capacity before the type of its elements: <4, Element>",
       /pack expansion requires that ''/:
@@ -35,22 +35,22 @@ enum CompilerAdvice {
         + "name: If(\"check\", { s, me in … })",
       /contextual closure type '\(.*\bMe<.*' expects \d+ arguments?, but/:
         """
-        a closure in a program takes the state and the process, { s, me in … }, followed by any value that the line \
-        chooses or receives
-        """,
+      a closure in a program takes the state and the process, { s, me in … }, followed by any value that the line \
+      chooses or receives
+      """,
       /cannot find '(?:s|me)' in scope/:
         """
-        s and me exist only in the closures of statements: put the code into Line("…") { s, me in … }, and branch with \
-        If({ me in … }) { … }
-        """,
+      s and me exist only in the closures of statements: put the code into Line("…") { s, me in … }, and branch with \
+      If({ me in … }) { … }
+      """,
       /this statement is not part of a program/:
         "a statement must be inside a Role, and outside any line's closure; a function with several statements returns "
         + "Steps(\"name\", of: \\State.field) { … } as Steps, or Procedure(\"name\") { … } as a Statement",
       /to expected argument type 'Statement</:
         """
-        a program consists of statements: put code into Line("…") { s, me in … }, and put Action and Serve outside the \
-        Role
-        """,
+      a program consists of statements: put code into Line("…") { s, me in … }, and put Action and Serve outside the \
+      Role
+      """,
       /cannot convert value of type 'Cursor<|value of type 'Cursor<.*' has no member|assign value of type 'Cursor</:
         "to get the current element of a ForEach, read its cursor's value, as in me.peer.value",
       /consecutive statements on a line/:
@@ -63,16 +63,16 @@ enum CompilerAdvice {
         "me has only id and the fields of the locals; use s for the shared state, and me.locals to call a method",
       /through dynamic lookup property: subscript is get-only/:
         """
-        a process's locals can be changed only by its own program, through me; move any field that others change into \
-        the shared state
-        """,
+      a process's locals can be changed only by its own program, through me; move any field that others change into \
+      the shared state
+      """,
       /does not conform to protocol 'Variables'/:
         "write struct Locals: Variables, and give each field a default",
       /does not conform to protocol 'Specification'/:
         """
-        a specification needs State, actions and initial; write struct State: Variables if the fields' defaults are \
-        the initial state, and give each constant a default
-        """,
+      a specification needs State, actions and initial; write struct State: Variables if the fields' defaults are \
+      the initial state, and give each constant a default
+      """,
       /to expected argument type 'WritableKeyPath<.*Processes</:
         "a role names the field of the state that holds its processes: Role(\\.writer) { … }",
       /operator function '[!=]=' on '\w+' requires that|binary operator '[!=]=' cannot be applied to two '|'[!=]=' cannot be synthesized|requires that '.*' conform to 'Equatable'/:
@@ -81,16 +81,16 @@ enum CompilerAdvice {
         "this closure runs while a part of s is being changed; copy the values that it needs from s into a let first",
       /contextual closure type '\((?:borrowing|inout) .*'\)? expects \d+ arguments?, but \d+ w/:
         """
-        the guard and the effect take the state, then one parameter for each type after for: and for the value that \
-        each: or receiving: chooses; if the guard returns an optional, the effect also takes the unwrapped value
-        """,
+      the guard and the effect take the state, then one parameter for each type after for: and for the value that \
+      each: or receiving: chooses; if the guard returns an optional, the effect also takes the unwrapped value
+      """,
       /cannot convert value of type '\(\)' to closure result type 'Bool'/:
         "a guard or a property must return a Bool; note that == compares, but = assigns",
       /cannot convert value of type '(?:Int|Double|Bounded<.*>)' to .* type 'Fraction'/:
         """
-        weights, rates, rewards and times are fractions: declare var p: Fraction = 0.1, or write Fraction(n) or \
-        Fraction(1, n)
-        """,
+      weights, rates, rewards and times are fractions: declare var p: Fraction = 0.1, or write Fraction(n) or \
+      Fraction(1, n)
+      """,
       /: '\w+' is a 'let' constant/: readOnly,
       /'\w+' is borrowed and cannot be consumed/:
         "if a helper's closures use the state, declare its parameter as `_ s: State`, or make it a method of State",
@@ -105,14 +105,14 @@ enum CompilerAdvice {
         "convert the Int with Bounded(number); a number that is out of range is then reported as an error on this line",
       /closure passed to parameter of type 'KeyPath<.*' that does not accept a closure/:
         """
-        each: and receiving: take a key path to a stored property of the state, such as \\.network; for a part that \
-        belongs to one identity, write for: Server.self, each: { s, i in s.inbox[i] }
-        """,
+      each: and receiving: take a key path to a stored property of the state, such as \\.network; for a part that \
+      belongs to one identity, write for: Server.self, each: { s, i in s.inbox[i] }
+      """,
       /declared closure result '.*' is incompatible with contextual type 'Bool'/:
         """
-        to pass a value from the guard to the effect, return an optional from the guard, and add a parameter for it to \
-        the effect
-        """,
+      to pass a value from the guard to the effect, return an optional from the guard, and add a parameter for it to \
+      the effect
+      """,
       /cannot conform to 'BinaryInteger'/:
         "angle brackets take a number or a size parameter, not an expression; add a separate size parameter, as in "
         + "struct Lock<let clients: Int, let room: Int>",

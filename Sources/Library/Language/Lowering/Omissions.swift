@@ -165,8 +165,7 @@ struct Omissions {
       return own.first.map { (own.count, ($0.name, $0.location)) }
     }
     for count in limits.map(\.count).withoutRepetitions {
-      add(limits.filter { $0.count == count }.map(\.subject), [], remedy: "concurrency:, up to four threads per role")
-      {
+      add(limits.filter { $0.count == count }.map(\.subject), [], remedy: "concurrency:, up to four threads per role") {
         "more than \(count == 1 ? "one request" : "\(count) requests") at a time in \($0)"
       }
     }

@@ -173,7 +173,7 @@ extension RecordedHistory {
   fileprivate mutating func leaveUnchecked(_ reply: String, to function: Function) {
     unchecked =
       "the reply \(reply) to \(function.name) has no known meaning; "
-        + "if it is just an acknowledgement, pass --ignore-reply \(function.name)"
+      + "if it is just an acknowledgement, pass --ignore-reply \(function.name)"
   }
 }
 

@@ -87,7 +87,7 @@ struct EventParser {
       if overlapping != nil {
         let question =
           "the verdict depends on the order of events with the same timestamp; "
-            + "record more precise times, or pass --field process=none to order by time alone"
+          + "record more precise times, or pass --field process=none to order by time alone"
         history.rivals.insert(
           .init(history: try read(clientOrder), question: question, isEssential: false, role: .finerTimes), at: 0)
       }
@@ -99,7 +99,7 @@ struct EventParser {
       if let strict = records.withRefusals, case let orders = strict.orders() {
         let question =
           "the model holds only if ok=false is not an answer from the store; "
-            + "give such records an error or a status, or pass --ignore-reply FUNCTION"
+          + "give such records an error or a status, or pass --ignore-reply FUNCTION"
         history.rivals.append(
           .init(
             history: try read(orders.overlapping ?? orders.clients, of: strict), question: question, isEssential: false,

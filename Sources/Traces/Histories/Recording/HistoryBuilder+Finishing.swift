@@ -130,7 +130,7 @@ extension RecordedHistory {
     rivals.append(Rival(history: other, question: "", isEssential: false, role: .fewerOrders))
     let question =
       "an operation that timed out would have to take effect after its client's later operations; "
-        + "give a client a new process id after a timeout"
+      + "give a client a new process id after a timeout"
     rivals.append(Rival(history: unchanged, question: question, isEssential: false, role: .moreOrders))
   }
 

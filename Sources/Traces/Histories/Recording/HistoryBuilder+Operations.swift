@@ -159,7 +159,7 @@ extension HistoryBuilder {
     if function == .txn, meaning == .absent {
       unchecked =
         "the transaction in line \(line(of: index)) reports a missing key, but not which one; "
-          + "record that read, or pass --error TEXT=fail"
+        + "record that read, or pass --error TEXT=fail"
     }
     guard meaning?.answers(function) == true else { return nil }
     if operations[index].key != Self.openKey || arePairs != true && !hasKeyField { return meaning }

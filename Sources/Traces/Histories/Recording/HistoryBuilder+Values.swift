@@ -63,7 +63,7 @@ struct ValueKinds {
     remark =
       remark
       ?? "Line \(line) has \(Self.name(kind)) where an earlier line has \(Self.name(known)). "
-        + "Values of different types are never equal."
+      + "Values of different types are never equal."
     return false
   }
 

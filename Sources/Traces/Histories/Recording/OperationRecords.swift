@@ -148,7 +148,7 @@ struct OperationRecords {
         if meaning?.isAnswer != false, builder.service == nil, unchecked == nil {
           unchecked =
             "the error \"\(error.prefix(60))\" in line \(event.line) may be an answer from the store; "
-              + "specify what it means, as in --error TEXT=info, or use --object"
+            + "specify what it means, as in --error TEXT=info, or use --object"
         }
       }
     }
@@ -224,7 +224,7 @@ struct OperationRecords {
       {
         unchecked =
           "the field \(other) of the reply in line \(event.line) is not checked; "
-            + "pass --ignore \(other), or use --object"
+          + "pass --ignore \(other), or use --object"
       }
     }
 

@@ -50,7 +50,7 @@ extension HistoryReport {
       let places = Set(example.core.map { history.span($0).line }).sorted().prefix(8).map(String.init)
       let sentence =
         "\(special)\(example.summaryBesideEdges) (line\(places.count == 1 ? "" : "s") "
-          + "\(places.joined(separator: ", ")))"
+        + "\(places.joined(separator: ", ")))"
       var edges = example.edges.prefix(8).map { "\(label($0.from)) → \(label($0.to)): \($0.reason)" }
       if example.edges.count > 8 {
         edges.append(omission(ofEdges: example.edges.count - 8))

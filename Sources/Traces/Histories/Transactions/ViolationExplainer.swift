@@ -183,7 +183,7 @@ struct ViolationExplainer {
       core: Array(Set(historyIndices)).sorted(),
       summary:
         "the lists that were read show the appends of \(enumerated(historyIndices.map(history.label))) "
-          + "in contradictory orders")
+        + "in contradictory orders")
     violation.edges = cycle.map { edge in
       let source = Int(relations.appends.sources[edge])
       let target = Int(relations.appends.targets[edge])

@@ -147,7 +147,7 @@ struct QueueAnomalies {
           core: [put, last],
           summary:
             "\(history.label(last)) found the queue empty, "
-              + "though \(history.label(put)) enqueued \(name) and nobody dequeued it"
+            + "though \(history.label(put)) enqueued \(name) and nobody dequeued it"
             + (unknownTakes > 0 ? others : ""))
       }
     }

@@ -140,7 +140,7 @@ struct SetAnomalies {
       core: [state.add ?? cause, cause, read],
       summary:
         "the final read \(history.label(read)) \(isGone ? "contains" : "is missing") \(history.name(of: element)), "
-          + "though \(history.label(cause)) had \(verb) it before"
+        + "though \(history.label(cause)) had \(verb) it before"
     )
     violation.anomaly = isGone ? "revived" : "lost"
     return violation
