@@ -26,7 +26,7 @@ import Testing
     try data.write(to: file)
     let reader = try LogReader(path: file.path, name: name, format: LogFormat(path: name, pattern: pattern))
     var reading = Reading()
-    var record = LogRecord()
+    let record = LogRecord()
     do throws(LogError) {
       while try reader.next(into: record) {
         do throws(LogError) {
