@@ -69,7 +69,7 @@ import Testing
     let model = Model("three", Sized<3>(leader: 1, names: ["a", "b"]))
     #expect(try DistCheck.check(model.resized(to: Sized<4>.self)).holds)
     #expect(try DistCheck.check(model.resized(to: Sized<2>.self).resized(to: Sized<5>.self)).holds)
-    #expect(throws: SpecificationError.constant("leader", reason: "there is no 1 in ID<Kind, 1>")) {
+    #expect(throws: SpecificationError.constant("leader", reason: "1 is not a value of ID<Kind, 1>")) {
       try DistCheck.check(model.resized(to: Sized<1>.self))
     }
   }
