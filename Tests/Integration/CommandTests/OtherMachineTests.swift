@@ -77,10 +77,12 @@ import Testing
     let first = try await workspace.run("counter.swift", "--no-self-check", environment: environment)
     #expect(first.code == 0 && first.errors.isEmpty, "\(first)")
 
-    let second = try await workspace.run(
-      "counter.swift", "--no-self-check", environment: environment + ["DISTCHECK_COMPILATION_LOG": path("compiled")])
+    // A program that is compiled again is a new file, with another inode.
+    let programs = try await workspace.shell("ls -i cache/*/program")
+    try #require(programs.code == 0)
+    let second = try await workspace.run("counter.swift", "--no-self-check", environment: environment)
     #expect(second.code == 0, "\(second)")
-    #expect(!workspace.names().contains("compiled"), "the second run compiles again")
+    #expect(try await workspace.shell("ls -i cache/*/program").output == programs.output)
   }
 
   @Test(.needs(.mounting)) func programsAvoidANoexecFolder() async throws {
