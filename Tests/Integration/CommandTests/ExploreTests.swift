@@ -101,7 +101,7 @@ import Testing
       assert not json.loads(send(page + "look", {"model": "nobody asks"})[1])["steps"][0]["withinConstraint"]
       assert "go back first" in json.loads(send(page + "look", {**outside, "condition": "phase[0] == holding"})[1])["error"]
       assert "not a valid token" in json.loads(send(page + "look", {"token": "!"})[1])["error"]
-      assert json.loads(send(page + "look", {"model": "none"})[1])["error"].startswith("lock.swift: no model")
+      assert json.loads(send(page + "look", {"model": "none"})[1])["error"].startswith("lock.swift: there is no model")
       root = page[:page.index("/", 8) + 1]
       assert send(root)[0] == 403 and send(root + "guess/")[0] == 403
       assert send(page, headers={"Host": "example.com"})[0] == 403

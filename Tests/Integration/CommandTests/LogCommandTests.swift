@@ -86,7 +86,7 @@ import Testing
       "{\"action\": \"RMPrepare\", \"args\": [3]}",
       "l.ndjson:1: args[0]: 3 is not a valid value for parameter 1 of RMPrepare"
     ),
-    ("{\"action\": \"TMCommit\", \"args\": [1, 2]}", "l.ndjson:1: args: TMCommit has 0 parameters"),
+    ("{\"action\": \"TMCommit\", \"args\": [1, 2]}", "l.ndjson:1: args: too many arguments: TMCommit has 0 parameters"),
     (
       "{\"action\": \"TMAbort\", \"changes\": {\"phase\": \"x\"}}",
       "l.ndjson:1: changes.phase: the state has no field \"phase\""
