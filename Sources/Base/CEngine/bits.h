@@ -4,31 +4,33 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/// Takes the lowest run of adjacent bits out of a mask, and returns it. Adding the run's lowest bit carries through it.
+///
+/// - Parameter gap: The number of unused bits below the run before, which becomes the number of those below this run.
+/// - Parameter end: The position after the run before, which becomes the position after this run.
+static inline uint64_t take_run(uint64_t *mask, unsigned *gap, unsigned *end) {
+  const uint64_t carried = *mask + (*mask & -*mask);
+  const uint64_t run = *mask & ~carried;
+  *gap += (unsigned)__builtin_ctzll(*mask) - *end;
+  *end = (unsigned)__builtin_ctzll(carried | 1ull << 63);
+  *mask &= carried;
+  return run;
+}
+
 static inline uint64_t extract(uint64_t value, uint64_t mask) {
   uint64_t result = 0;
-  unsigned position = 0;
-  while (mask != 0) {  // one turn for each run of adjacent bits
-    unsigned start = (unsigned)__builtin_ctzll(mask);
-    uint64_t run = ~(mask >> start);
-    unsigned length = run == 0 ? 64 : (unsigned)__builtin_ctzll(run);
-    uint64_t ones = length == 64 ? ~0ull : ((1ull << length) - 1);
-    result |= ((value >> start) & ones) << position;
-    position += length;
-    mask &= ~(ones << start);
+  for (unsigned gap = 0, end = 0; mask != 0;) {
+    const uint64_t run = take_run(&mask, &gap, &end);
+    result |= (value & run) >> gap;
   }
   return result;
 }
 
 static inline uint64_t deposit(uint64_t value, uint64_t mask) {
   uint64_t result = 0;
-  while (mask != 0) {
-    unsigned start = (unsigned)__builtin_ctzll(mask);
-    uint64_t run = ~(mask >> start);
-    unsigned length = run == 0 ? 64 : (unsigned)__builtin_ctzll(run);
-    uint64_t ones = length == 64 ? ~0ull : ((1ull << length) - 1);
-    result |= (value & ones) << start;
-    value = length == 64 ? 0 : value >> length;
-    mask &= ~(ones << start);
+  for (unsigned gap = 0, end = 0; mask != 0;) {
+    const uint64_t run = take_run(&mask, &gap, &end);
+    result |= value << gap & run;
   }
   return result;
 }

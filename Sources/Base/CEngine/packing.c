@@ -67,7 +67,39 @@
 
 static void pack_portable(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width,
                           size_t count, const uint32_t *which) {
-  PACK_BODY(extract)
+  // The runs of a mask are found once for a group of states, whose words are the lanes of a vector.
+  enum { LANES = 8 };
+  typedef uint64_t lanes __attribute__((ext_vector_type(LANES)));
+  size_t done = 0;
+  for (; done + LANES / 2 <= count; done += LANES) {
+    // A last group that is not full repeats its last state.
+    size_t places[LANES];
+    for (size_t n = 0; n < LANES; n++) {
+      const size_t index = done + n < count ? done + n : count - 1;
+      places[n] = which == NULL ? index : which[index];
+    }
+
+    lanes word = 0;
+    size_t filled = 0;
+    for (size_t k = 0; k < stride; k++) {
+      const ce_field field = fields[k];
+      lanes values, bits = 0;
+      for (size_t n = 0; n < LANES; n++) values[n] = states[places[n] * stride + k];
+      uint64_t mask = field.mask;
+      for (unsigned gap = 0, end = 0; mask != 0;) {
+        const uint64_t run = take_run(&mask, &gap, &end);
+        bits |= (values & run) >> gap;
+      }
+
+      word |= bits << field.shift;
+      if (field.shift + field.bits < 64) continue;
+      for (size_t n = 0; n < LANES; n++) packed[places[n] * width + filled] = word[n];
+      word = bits >> 1 >> (63 - field.shift);
+      filled++;
+    }
+    for (size_t n = 0; n < LANES && filled < width; n++) packed[places[n] * width + filled] = word[n];
+  }
+  PACK_GROUPS(extract, 1)
 }
 
 static inline uint64_t differences(const uint64_t *one, const uint64_t *other, size_t count) {
