@@ -70,6 +70,35 @@ import Testing
     }
   }
 
+  /// The invariant reads both locals, so none is ever reset. With small sample values, the condition never reads `level`.
+  private struct Tank: Specification {
+    struct Locals: Variables {
+      var mode = 0
+      var level = 0
+    }
+    struct State: Variables {
+      var node = Single.Processes<Locals>()
+      var hasWarned = false
+    }
+
+    var actions: Actions<State> {
+      Role(\.node) {
+        Routine("watch") {
+          Line("arm") { s, me in me.mode = 77 }
+          If({ me in me.mode == 77 && me.level > 100 }) { Line("warn") { s, me in s.hasWarned = true } }
+        }
+        Routine("pump") { Line("add") { s, me in me.level += 600 } }
+      }
+    }
+
+    var properties: Properties<State> { Always("fits") { s in s.node.process.mode + s.node.process.level <= 677 } }
+  }
+
+  @Test func aRaceIsFoundWithoutDeadLocals() throws {
+    let result = Checker(try Tank().lowered()).check()
+    #expect(result.fault?.fault.message.contains("another thread tests") == true, "\(result)")
+  }
+
   @Test func aRaceThroughASetterIsFound() throws {
     let result = Checker(try Quota(testsQuota: true).lowered()).check()
     #expect(result.fault?.fault.message.contains("another thread tests") == true, "\(result)")

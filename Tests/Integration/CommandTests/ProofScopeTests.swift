@@ -26,7 +26,7 @@ import Testing
         @Ghost var free = Count(3)
       }
       func mayAdmit(_ s: State) -> Bool {
-        variant == 8 ? s.count < 3 : variant == 0 || variant == 10 ? s.level < 3 : true
+        variant == 8 ? s.count < 3 : variant == 0 || variant == 10 || variant == 12 ? s.level < 3 : true
       }
       var actions: Actions<State> {
         Action("Admit", for: Node.self) { s, n in !s.admitted.contains(n) && mayAdmit(s) } then: { s, n in
@@ -46,7 +46,7 @@ import Testing
           default: s.level += 1
           }
         }
-        if variant == 10 {
+        if variant == 10 || variant == 12 {
           Action("Replace", for: Index.self, Index.self) { s, kept, entry in
             if kept < .max {
               if entry > 0 {
@@ -72,6 +72,7 @@ import Testing
           Always("indices") { s in s.log.indices.allSatisfy { s.log[$0] > 0 } }
           Always("range") { s in (0..<s.log.count).allSatisfy { s.log[$0 + 1] > 0 } }
         }
+        if variant == 12 { Always("never full") { s in s.log.indices.allSatisfy { $0 < nodes || nodes < 4 } } }
         Sometimes("somebody is admitted") { s in !s.admitted.isEmpty }
         Always("not chosen") { _ in true }
       }
@@ -158,6 +159,12 @@ import Testing
   }
 
   // MARK: Logs
+
+  @Test func theIndicesOfAFullLogIncludeTheLast() async throws {
+    let outcome = try await prove(variant: 12, "--any-size", "--property", "never full")
+    #expect(outcome.code == 12, "\(outcome)")
+    #expect(outcome.output.contains("a run violates \"never full\""), "\(outcome)")
+  }
 
   @Test(arguments: ["indices", "range"]) func theIndicesOfALogEndAtItsCapacity(property: String) async throws {
     let outcome = try await prove(variant: 10, "--any-size", "--property", property)
