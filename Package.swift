@@ -24,7 +24,7 @@ let package = Package(
   // Integer generic parameters and `InlineArray` need the runtime of Swift 6.2.
   platforms: [.macOS(.v26)],
   products: [
-    .library(name: "DistCheck", targets: ["DistCheck"]),
+    .library(name: "DistCheck", targets: ["DistCheck", "DistCheckSwift"]),
     // What the command links a specification with, wherever it is installed.
     .library(name: "DistCheckArchive", type: .static, targets: ["DistCheck"]),
     .executable(name: "distcheck", targets: ["distcheck-cli"]),
@@ -95,6 +95,7 @@ let package = Package(
         "Mappings", "Markov", "Messages", "Prover", "Reductions", "Reporting", "Runtime", "Scenarios", "Search",
         "Simulation", "StateSpace", "Symbolic", "System",
       ]), path: "Sources/Library/DistCheck"),
+    .target(name: "DistCheckSwift", dependencies: ["DistCheck"], path: "Sources/Library/DistCheckSwift"),
 
     .module("Released/Core", uses: ["Kernel", "Scenarios"]),
     .module(
@@ -127,7 +128,7 @@ let package = Package(
     // Named apart from the library, so that a file system that ignores case keeps their build folders apart. It does not import
     // the library, but compiles specifications against it.
     .executableTarget(
-      name: "distcheck-cli", dependencies: ["DistCheckCommandLine", "DistCheck"], path: "Sources/Command/distcheck-cli"),
+      name: "distcheck-cli", dependencies: ["DistCheckCommandLine", "DistCheck", "DistCheckSwift"], path: "Sources/Command/distcheck-cli"),
 
     // The specifications that tests import.
     .target(name: "Specs", dependencies: ["DistCheck"], path: "Tests/ImportedSpecs"),

@@ -79,7 +79,9 @@ public struct Checker {
   {
     let plan = plan
     var result = try following(plan).abstractly { checker, isFirst throws(Failure) in
-      try checker.completed { checker throws(Failure) in try search(checker, isFirst) }
+      try checker.limitingGrowth { checker throws(Failure) in
+        try checker.completed { checker throws(Failure) in try search(checker, isFirst) }
+      }
     }
 
     result.facts.plan = plan.entries

@@ -1,3 +1,4 @@
+internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
@@ -10,7 +11,7 @@ struct Permuter {
   let tables: SymmetryTables
   /// Nil for a large group.
   let compiled: PermutationTables?
-  private let program: UnsafeMutablePointer<SymmetryOperation>
+  private var program: UnsafeMutablePointer<SymmetryOperation>
   private let memory: ScratchMemory = ScratchMemory()
   /// The links are unmanaged, because all threads would contend for their reference counts.
   private let links: UnsafeMutableBufferPointer<Unmanaged<Layout.Links>>
@@ -137,10 +138,32 @@ struct Permuter {
           to.copyMemory(from: from, byteCount: size)
           run(middle, next, from, to)
         }
+      case .pooled: runPooled(operation, source + offset, target + offset)
       case .plain: break
       }
 
       index = next
+    }
+  }
+
+  /// Permutes the elements of a pooled value, and writes the number of the result.
+  @inline(never)
+  private func runPooled(
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ source: UnsafeRawPointer, _ target: UnsafeMutableRawPointer
+  ) {
+    guard let (content, elements) = tables.elements(of: operation, at: source) else { return }
+    var inner = self
+    inner.program = elements.operations.baseAddress!
+
+    withUnsafeTemporaryAllocation(byteCount: content.size, alignment: 16) { buffer in
+      let image = buffer.baseAddress!
+      image.copyMemory(from: content.bytes, byteCount: content.size)
+      for offset in stride(from: 0, to: content.size, by: elements.stride) {
+        inner.run(0, elements.operations.count, content.bytes + offset, image + offset)
+      }
+
+      if elements.isSorted { ce_sort_elements(image, content.size / elements.stride, elements.stride) }
+      target.storeBytes(of: PooledContent(tag: content.tag, bytes: image, size: content.size).number, as: UInt64.self)
     }
   }
 

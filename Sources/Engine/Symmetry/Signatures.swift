@@ -1,3 +1,4 @@
+import DistCheckKernel
 import DistCheckRuntime
 
 /// Distinguishes identities by how they occur in a state, using colour refinement.
@@ -214,6 +215,7 @@ private struct SignatureWalk {
           let own = mix(mix(context, salt &+ rank), hash(index &+ 1, next, element))
           distribute(index &+ 1, next, element, own)
         }
+      case .pooled: if !isShallow { distributePooled(operation, field, mix(context, salt)) }
       case .when: if holds(operation, field) { distribute(index &+ 1, next, address, context) }
       case .enumeration:
         if isShallow { break }
@@ -283,6 +285,7 @@ private struct SignatureWalk {
           sum &+= mix(salt &+ rank, hash(index &+ 1, next, element))
         }
         result = mix(result, sum)
+      case .pooled: result = mix(result, hashOfPooled(operation, field))
       case .when: if holds(operation, field) { result = mix(result, salt ^ hash(index &+ 1, next, address)) }
       case .enumeration:
         withPayload(operation, field) { result = mix(result, salt ^ hash(index + 1, next, $0)) }
@@ -299,6 +302,43 @@ private struct SignatureWalk {
       index = next
     }
     return result
+  }
+
+  // MARK: Pooled values
+
+  @inline(never)
+  private func distributePooled(
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer, _ context: UInt64
+  ) {
+    forEachPooledElement(operation, field) { walk, end, element, hash in
+      walk.distribute(0, end, element, mix(context, hash))
+    }
+  }
+
+  @inline(never)
+  private func hashOfPooled(_ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer) -> UInt64 {
+    // No permutation changes the number of a content without identities.
+    guard tables.elements(of: operation, at: field) != nil else { return field.loadUnaligned(as: UInt64.self) }
+    var sum: UInt64 = 0
+    forEachPooledElement(operation, field) { _, _, _, hash in sum &+= hash }
+    return sum
+  }
+
+  /// Calls the body with a walk over the elements' program, the end of that program, each element, and its hash.
+  private func forEachPooledElement(
+    _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer,
+    _ body: (SignatureWalk, _ end: Int, _ element: UnsafeRawPointer, _ hash: UInt64) -> Void
+  ) {
+    guard let (content, elements) = tables.elements(of: operation, at: field) else { return }
+    let end = elements.operations.count
+    let walk = SignatureWalk(
+      program: elements.operations.baseAddress!, tables: tables, colours: colours, sums: sums, isShallow: false)
+
+    for offset in stride(from: 0, to: content.size, by: elements.stride) {
+      let rank = content.tag &+ UInt64(elements.isSorted ? 0 : offset)
+      let element = content.bytes + offset
+      body(walk, end, element, mix(operation.pointee.salt &+ rank, walk.hash(0, end, element)))
+    }
   }
 
   // MARK: Parts

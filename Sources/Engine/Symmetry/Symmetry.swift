@@ -93,6 +93,7 @@ public struct Symmetry {
         let offset = Int(operation.offset)
         let concerns = operations[index..<Int(operation.end)].contains {
           Int($0.kind) == kind && [.identity, .subset, .map].contains($0.code)
+            || $0.code == .pooled && $0.mask >> UInt64(kind) & 1 == 1
         }
         guard concerns else { continue }
         switch operation.code {

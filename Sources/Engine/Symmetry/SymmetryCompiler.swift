@@ -12,6 +12,8 @@ struct SymmetryCompiler {
   let tables: SymmetryTables
   private(set) var operations: [SymmetryOperation] = []
   private(set) var elementSize = 1
+  /// The index of each pooled type in the tables.
+  private(set) var pooledTypes: [ObjectIdentifier: Int] = [:]
 
   /// Adds the operations for a value at an offset.
   mutating func emit(_ layout: Layout, at offset: Int) {
@@ -20,6 +22,8 @@ struct SymmetryCompiler {
       add(makeOperation(.identity, identity, at: offset))
       return
     }
+    if let pooled = layout.pooled { return emitPooled(pooled, layout, at: offset) }
+
     switch layout.kind {
     case .integer, .ordinal: break
     case .record, .packet, .hidden: for field in layout.storedFields { emit(field.layout, at: offset + field.offset) }
@@ -28,6 +32,33 @@ struct SymmetryCompiler {
     case .list(let list): emitList(list, at: offset)
     case .enumeration(let enumeration): emitEnumeration(enumeration, layout, at: offset)
     }
+  }
+
+  private mutating func emitPooled(_ type: PooledType, _ layout: Layout, at offset: Int) {
+    var operation = SymmetryOperation(code: .pooled, offset: Int32(offset))
+    operation.table = Int32(pooledTypes[type.identifier] ?? compileElements(of: type))
+    for kind in kinds.indices where layout.contains(anyOf: [kinds[kind]]) { operation.mask |= 1 << UInt64(kind) }
+    add(operation)
+  }
+
+  /// Adds the programs for the elements of a pooled type to the tables, and returns their index. They are separate
+  /// from the program of the state, because a type can contain itself.
+  private mutating func compileElements(of type: PooledType) -> Int {
+    let index = tables.pooled.count
+    pooledTypes[type.identifier] = index
+    tables.pooled.append(Array(repeating: .init(), count: type.tags.count + 1))
+
+    let outer = operations
+    for tag in type.tags {
+      guard let element = type.element(tag: tag), element.contains(anyOf: active) else { continue }
+      operations = []
+      emitPart(element)
+      tables.pooled[index][Int(tag)] = .init(
+        operations: .init(start: .copying(operations), count: operations.count), stride: element.stride,
+        isSorted: type.isSorted)
+    }
+    operations = outer
+    return index
   }
 
   private mutating func emitSubset(_ layout: Layout, at offset: Int) {
@@ -169,7 +200,8 @@ struct SymmetryCompiler {
       guard layout.contains(anyOf: active) else { return }
       let fields: [Layout.Field]
       switch layout.kind {
-      case .record, .packet, .hidden: fields = layout.storedFields
+      case .record, .packet: fields = layout.storedFields
+      case .hidden where layout.pooled == nil: fields = layout.storedFields
       case .map(let keys, let value) where !(layout.domain?.layout.contains(anyOf: active) ?? false):
         fields = keys.indices.map { .init(name: "", offset: $0 * value.stride, layout: value) }
       case .enumeration(let enumeration)

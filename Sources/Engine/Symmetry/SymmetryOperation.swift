@@ -24,6 +24,8 @@ struct SymmetryOperation {
     case domainSubset
     /// A map with such values as keys; the program up to `middle` is for a key, the rest for a value.
     case domainMap
+    /// The number of a pooled value that contains identities. `mask` has a bit for each of their kinds.
+    case pooled
     /// Up to eight bytes without identities, for signatures only.
     case plain
   }
@@ -48,7 +50,7 @@ struct SymmetryOperation {
   var base: Int32 = 0
   var middle: Int32 = 0
   var end: Int32 = 0
-  /// An index into the links, enumerations or domains of `SymmetryTables`, or -1 for none.
+  /// An index into the links, enumerations, domains or pooled types of `SymmetryTables`, or -1 for none.
   var table: Int32 = -1
   /// The relevant bits of the bytes to load, or of the byte to compare.
   var mask: UInt64 = 0
@@ -84,6 +86,24 @@ final class SymmetryTables {
   var links: [Layout.Links] = []
   var enumerations: [(enumeration: Layout.Enumeration, size: Int)] = []
   var domains: [DomainTable] = []
+  /// For each pooled type and each tag of its contents, the program for an element.
+  var pooled: [[ElementProgram]] = []
+
+  struct ElementProgram {
+    /// Empty if the elements have no identities.
+    var operations: UnsafeMutableBufferPointer<SymmetryOperation> = .init(start: nil, count: 0)
+    var stride: Int = 1
+    var isSorted: Bool = false
+  }
+
+  /// The content that a pooled field refers to, with the program for its elements. Nil if it has no identities.
+  func elements(of operation: UnsafePointer<SymmetryOperation>, at field: UnsafeRawPointer)
+    -> (content: PooledContent, program: ElementProgram)?
+  {
+    guard let content = PooledContent(at: field), content.size > 0 else { return nil }
+    let program = pooled[Int(operation.pointee.table)][Int(content.tag)]
+    return program.operations.isEmpty ? nil : (content, program)
+  }
 
   /// The values of a finite type, one after another.
   struct DomainTable {
@@ -101,5 +121,8 @@ final class SymmetryTables {
     return domains.count - 1
   }
 
-  deinit { for domain in domains { domain.bytes.deallocate() } }
+  deinit {
+    for domain in domains { domain.bytes.deallocate() }
+    for program in pooled.joined() { program.operations.deallocate() }
+  }
 }

@@ -11,7 +11,8 @@ private struct SymmetryValidation {
   }
 
   func typeThatCannotBePermuted(in whole: Layout, willAsk: (String) -> Void) -> (type: String, reason: String)? {
-    for domain in domains(in: whole) where domain.layout.identity == nil && domain.layout.contains(anyOf: kinds) {
+    let layouts = [whole] + whole.pooledElements
+    for domain in layouts.flatMap(domains) where domain.layout.identity == nil && domain.layout.contains(anyOf: kinds) {
       willAsk(domain.layout.typeName)
       let packing = Packing(domain.layout)
       for ordinal in 0..<domain.count {

@@ -20,7 +20,7 @@ public typealias Trace = DistCheckKernel.Trace
 /// - Returns: The verdict, counts, coverage and counterexample.
 /// - Throws: ``SpecificationError`` if the specification cannot be checked as written.
 @inlinable @inline(__always)
-public func check<S: Specification>(
+public func check<S: ValueSpecification>(
   _ specification: S, bounds: Bounds = Bounds()
 ) throws(SpecificationError) -> CheckResult {
   Checker(try specification.lowered(), bounds: bounds).check().withOpenClaims

@@ -19,7 +19,7 @@ public typealias DriveReport = DistCheckMessages.DriveReport
 /// var actions: Actions<State> { DriverSteps() }
 /// ```
 @inlinable @inline(__always)
-public func DriverSteps<State: BitwiseCopyable>(file: String = #fileID, line: Int = #line) -> Action<State> {
+public func DriverSteps<State>(file: String = #fileID, line: Int = #line) -> Action<State> {
   Action(driverStepsName, file: file, line: line) { _ in refuseSearch() }
 }
 
@@ -46,7 +46,7 @@ public protocol Driver {
 ///
 /// Use it in tests: `#expect(try drive(Lock<3>(), LockDriver()).agrees)`.
 @inlinable @inline(__always)
-public func drive<S: Specification>(_ specification: S, _ driver: some Driver, _ options: DriveOptions = DriveOptions())
+public func drive<S: ValueSpecification>(_ specification: S, _ driver: some Driver, _ options: DriveOptions = DriveOptions())
   throws -> DriveReport
 {
   try drive(Model("\(S.self)", specification), driver, options, beside: S.models)

@@ -15,7 +15,7 @@ public typealias SimulationStrategy = DistCheckKernel.SimulationStrategy
 /// Use it in tests of models that are too large to be explored. Give it a number of walks or a time; otherwise it ends
 /// only when it finds something.
 @inlinable @inline(__always)
-public func simulate<S: Specification>(
+public func simulate<S: ValueSpecification>(
   _ specification: S, _ options: SimulationOptions
 ) throws(SpecificationError) -> SimulationResult {
   simulate(system: try specification.lowered(), options)

@@ -397,6 +397,10 @@ extension JSON {
   /// case with a payload becomes an object with a `case` member.
   public init(_ value: Value) {
     switch value {
+    case .variant(_, .name(let text)) where value.asString != nil: self = .string(text)
+    case .variant(_, .name(let text)) where value.asDouble != nil:
+      self = value.asDouble.flatMap { $0.isFinite ? JSON.number($0) : nil } ?? .string(text)
+    case .variant(_, let elements) where value.asArray != nil || value.asDictionary != nil: self.init(elements)
     case .integer(let integer), .identity(_, let integer): self = .integer(integer)
     case .boolean(let boolean): self = .boolean(boolean)
     case .name("nil"): self = .null
@@ -415,7 +419,7 @@ extension JSON {
   }
 
   private static func key(_ value: Value) -> String {
-    if case .identity(_, let index) = value { "\(index)" } else { value.description }
+    if case .identity(_, let index) = value { "\(index)" } else { value.asString ?? value.description }
   }
 
   private static func members(_ fields: [Value.Field]) -> [Member] {

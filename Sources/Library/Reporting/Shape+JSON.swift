@@ -8,7 +8,8 @@ extension JSON {
   init(_ shape: Shape) {
     switch shape {
     case .integer, .counter: self = "integer"
-    case .text: self = "text"
+    case .text, .string, .double: self = "text"
+    case .dictionary(let key, let value): self = .object(["map": JSON(value), "key": JSON(key)])
     case .boolean, .unknown, .oneOf: self = "plain"
     case .optional(let wrapped): self = .object(["optional": JSON(wrapped)])
     case .cases(let cases):

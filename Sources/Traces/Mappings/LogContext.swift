@@ -141,7 +141,7 @@ package final class LogContext {
 
   /// Decodes a parameter from the bytes that identify an action instance.
   @usableFromInline
-  static func load<P: BitwiseCopyable>(_ type: P.Type, _ bytes: UnsafeRawPointer) -> P {
+  static func load<P>(_ type: P.Type, _ bytes: UnsafeRawPointer) -> P {
     if let finite = type as? any Finite.Type {
       return finite.value(Int(truncatingIfNeeded: bytes.load(as: UInt64.self)), as: P.self)
     }

@@ -9,7 +9,7 @@ import DistCheckLanguage
 /// event.after("commit", is: 6) { s in s.commit[node] }
 /// ```
 @frozen
-public struct LogEvent<Spec: Specification> {
+public struct LogEvent<Spec: ValueSpecification> {
   public typealias State = Spec.State
 
   @usableFromInline var raw: RawEvent
@@ -170,7 +170,7 @@ public struct LogEvent<Spec: Specification> {
 
   /// The line reports a value of the step's parameter of type `P`, such as the message that is received.
   @inlinable
-  public mutating func parameter<P: BitwiseCopyable, V: Equatable>(
+  public mutating func parameter<P, V: Equatable>(
     _ name: String, is value: V, _ read: @escaping (P) -> V
   ) {
     let context = context

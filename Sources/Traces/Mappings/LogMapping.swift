@@ -20,7 +20,7 @@ import DistCheckLogs
 /// ```
 /// Lines come in the order of the log. The mapping can remember things from line to line in stored properties.
 public protocol LogMapping {
-  associatedtype Spec: Specification
+  associatedtype Spec: ValueSpecification
 
   init()
 

@@ -10,7 +10,7 @@ extension LogValue {
   /// ``LogPreview/names(_:are:)``. An enum case is a string, or an object with one field if it has a payload. Structs and maps are objects, sets and logs are arrays, and `null` is `nil`.
   ///
   /// - Throws: `LogError` if the value is missing or is not a value of the type.
-  public func `as`<T: BitwiseCopyable>(_ type: T.Type) throws(LogError) -> T {
+  public func `as`<T>(_ type: T.Type) throws(LogError) -> T {
     let context = try logContext(for: type)
     let known: LogContext.KnownLayout
     do { known = try context.layout(of: type) } catch {
@@ -46,7 +46,7 @@ extension LogValue {
   }
 
   /// Decodes a field that may be missing or `null`.
-  public func optional<T: BitwiseCopyable>(_ type: T.Type) throws(LogError) -> T? {
+  public func optional<T>(_ type: T.Type) throws(LogError) -> T? {
     isPresent ? try self.as(type) : nil
   }
 

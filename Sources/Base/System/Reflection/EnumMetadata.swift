@@ -28,12 +28,14 @@ package struct EnumMetadata {
   }
 
   package let cases: [(name: String, payload: Any.Type?)]
+  /// The indices of the cases for which `project` gives a reference to a box, instead of the payload.
+  package private(set) var indirectCases: Set<Int> = []
   package let tag: (UnsafeRawPointer) -> Int
   package let project: (UnsafeMutableRawPointer) -> Void
   package let inject: (UnsafeMutableRawPointer, Int) -> Void
 
   /// - Parameter type: An enum.
-  package init(_ type: Any.Type) throws(OpaqueCase) {
+  package init(_ type: Any.Type, allowsIndirectCases: Bool = false) throws(OpaqueCase) {
     let metadata = metadata(of: type)
     let descriptor = metadata.load(fromByteOffset: 8, as: UnsafeRawPointer.self)
     let genericArguments = metadata + 16
@@ -50,7 +52,8 @@ package struct EnumMetadata {
         continue
       }
       // The flag of an indirect case.
-      guard record.load(as: UInt32.self) & 1 == 0 else {
+      if record.load(as: UInt32.self) & 1 != 0 { indirectCases.insert(index) }
+      guard allowsIndirectCases || indirectCases.isEmpty else {
         throw OpaqueCase(name: name, reason: "an indirect case is a pointer, not a finite type")
       }
       let mangled = relative(record + 4)

@@ -3,6 +3,8 @@ package struct StoredProperty {
   package var name: String
   package var offset: Int
   package var type: Any.Type
+  /// False for a weak or unowned reference.
+  package var isStrong: Bool
 
   /// The properties of a struct or a tuple, in the order of their declaration.
   package static func all(of type: Any.Type) -> [StoredProperty] {
@@ -11,7 +13,8 @@ package struct StoredProperty {
       let fieldType = fieldMetadata(type, index, &field)
       defer { field.free?(field.name) }
       return StoredProperty(
-        name: field.name.map { String(cString: $0) } ?? "", offset: fieldOffset(type, index), type: fieldType)
+        name: field.name.map { String(cString: $0) } ?? "", offset: fieldOffset(type, index), type: fieldType,
+        isStrong: field.isStrong)
     }
   }
 }

@@ -2,7 +2,8 @@
 extension Layout {
   /// Whether a value has elements that can be removed, as a set, a bag or a network does.
   var hasElements: Bool {
-    switch kind {
+    if let pooled { return pooled.form == .set }
+    return switch kind {
     case .subset: true
     case .list(let list): !list.isOrdered
     case .hidden(_, let shown): shown.layout.hasElements
@@ -22,6 +23,13 @@ extension Layout {
   }
 
   private func remove(_ index: Int, at address: UnsafeMutableRawPointer) {
+    if let pooled, let element = pooled.element(), let content = PooledContent(at: address) {
+      let removed = value(at: address).elements[index]
+      let others = pooled.addresses(in: content).filter { element.value(at: $0) != removed }
+      let bytes = others.map { Array(UnsafeRawBufferPointer(start: $0, count: element.size)) }
+      return pooled.content(elements: bytes).store(at: address, size: size)
+    }
+
     switch kind {
     case .subset:
       var bits = address.loadUnaligned(as: UInt64.self)

@@ -62,6 +62,11 @@ extension Layout {
 
   /// The kinds of identities that can occur in a value, or index a part of it.
   package var identityKinds: [IdentityKind] {
+    ([self] + pooledElements).flatMap(\.inlineIdentityKinds).withoutRepetitions
+  }
+
+  /// The same kinds, except for those that occur only in pooled values.
+  private var inlineIdentityKinds: [IdentityKind] {
     let parts: [Layout] =
       switch kind {
       case .integer, .ordinal, .subset: []
@@ -70,7 +75,7 @@ extension Layout {
       case .map(_, let value): [value]
       case .list(let list): [list.element]
       }
-    let all = [identity].compactMap { $0 } + ([domain?.layout].compactMap { $0 } + parts).flatMap(\.identityKinds)
+    let all = [identity].compactMap { $0 } + ([domain?.layout].compactMap { $0 } + parts).flatMap(\.inlineIdentityKinds)
     return all.withoutRepetitions
   }
 

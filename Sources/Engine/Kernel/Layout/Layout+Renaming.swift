@@ -4,11 +4,14 @@ extension Layout {
   /// - Parameters:
   ///   - compoundKeys: Whether identities inside the keys of maps are renamed, too.
   ///   - name: Returns nil for an identity that keeps its value.
-  package func renaming(compoundKeys: Bool = true, _ name: (IdentityKind, _ index: Int) -> Value?) -> Layout {
+  package func renaming(compoundKeys: Bool = true, _ name: @escaping (IdentityKind, _ index: Int) -> Value?) -> Layout {
     func field(_ field: Field) -> Field {
       Field(name: field.name, offset: field.offset, layout: field.layout.renaming(compoundKeys: compoundKeys, name))
     }
     var result = self
+    if let pooled {
+      result.feature = .pooled(pooled.changingElements { $0.renaming(compoundKeys: compoundKeys, name) })
+    }
     result.domain = domain.map {
       Domain(
         layout: $0.layout.renaming(compoundKeys: compoundKeys, name), count: $0.count, write: $0.write,

@@ -18,6 +18,18 @@ extension Layout {
     case data
     case chance
     case fraction
+    /// An array, a string or another value that the state refers to by a number.
+    case pooled(PooledType)
+    /// A `Double` or a `Float`, whose bits are stored like those of an integer.
+    case floatingPoint
+    case duration
+    /// Another struct of the standard library, such as a `Range`.
+    case standardStruct
+
+    package var isPooled: Bool { if case .pooled = self { true } else { false } }
+
+    /// Whether the part is an ordinary Swift value, which is not one of the finite types.
+    package var isOrdinary: Bool { isPooled || [.floatingPoint, .duration, .standardStruct].contains(self) }
 
     package var isCounter: Bool { if case .counter = self { true } else { false } }
   }

@@ -1,7 +1,11 @@
 extension Layout {
   /// Reads the value at an address.
   public func value(at address: UnsafeRawPointer) -> Value {
-    switch kind {
+    if let pooled { return pooled.value(at: address) }
+    return switch kind {
+    case .integer where feature == .floatingPoint:
+      size == 4 ? .double(address.loadUnaligned(as: Float.self)) : .double(address.loadUnaligned(as: Double.self))
+    case .record where feature == .duration: .name("\(address.loadUnaligned(as: Duration.self))")
     case .integer(let isSigned):
       switch integer(at: address, isSigned: isSigned) {
       case let value where value < 0 && !isSigned: .name("\(UInt(bitPattern: value))")

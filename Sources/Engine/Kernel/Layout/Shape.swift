@@ -6,6 +6,8 @@ package indirect enum Shape {
   case boolean
   /// A value that is known only by its printed form.
   case text
+  case string
+  case double
   /// A type that could not be inferred from the single value that was seen.
   case unknown
   /// Identities, or the cases of an enum without payloads.
@@ -15,6 +17,7 @@ package indirect enum Shape {
   case record([(name: String, shape: Shape)])
   case packet(from: Shape, to: Shape, body: Shape)
   case map(keys: [Value], key: Shape, value: Shape)
+  case dictionary(key: Shape, value: Shape)
   case collection(Shape, Kind)
 
   package enum Kind: Equatable {
@@ -26,12 +29,21 @@ package indirect enum Shape {
   }
 
   /// - Parameter example: A value of the layout. Only a value shows whether a network is a set.
-  package init(_ layout: Layout, example: UnsafeRawPointer? = nil) {
-    func shape(of field: Layout.Field) -> Shape { Shape(field.layout, example: example.map { $0 + field.offset }) }
+  /// - Parameter enclosing: The pooled types that contain the value.
+  package init(_ layout: Layout, example: UnsafeRawPointer? = nil, inside enclosing: [PooledType] = []) {
+    if let pooled = layout.pooled {
+      self = pooled.shape(inside: enclosing)
+      return
+    }
+
+    func shape(of field: Layout.Field) -> Shape {
+      Shape(field.layout, example: example.map { $0 + field.offset }, inside: enclosing)
+    }
     func domain(_ values: [Value]) -> Shape { layout.domain.map { Shape($0.layout) } ?? Shape(oneOf: values) }
     switch layout.kind {
     case .ordinal where layout.feature?.isCounter ?? false: self = .counter
-    case .record where layout.feature == .fraction: self = .text
+    case .record where layout.feature == .fraction || layout.feature == .duration: self = .text
+    case .integer where layout.feature == .floatingPoint: self = .double
     case .enumeration where layout.feature == .untagged: self = .text
     case .integer: self = .integer
     case .ordinal(let values): self.init(oneOf: values)
@@ -40,11 +52,11 @@ package indirect enum Shape {
       self = enumeration.isOptional ? .optional(cases.compactMap(\.payload).first ?? .text) : .cases(cases)
     case .record(let fields): self = .record(fields.map { ($0.name, shape(of: $0)) })
     case .subset(let elements): self = .collection(domain(elements), .set)
-    case .map(let keys, let value): self = .map(keys: keys, key: domain(keys), value: Shape(value, example: example))
+    case .map(let keys, let value): self = .map(keys: keys, key: domain(keys), value: Shape(value, example: example, inside: enclosing))
     case .list(let list):
       let isSet = example.map(list.isSet) ?? (list.links == nil && withUnsafePointer(to: 0) { list.isSet($0) })
       let unordered: Kind = isSet ? .set : .bag
-      self = .collection(Shape(list.element), list.isOrdered ? .sequence(first: list.firstIndex) : unordered)
+      self = .collection(Shape(list.element, inside: enclosing), list.isOrdered ? .sequence(first: list.firstIndex) : unordered)
     case .packet(let from, let to, let body):
       self = .packet(from: shape(of: from), to: shape(of: to), body: shape(of: body))
     case .hidden(_, let shown):

@@ -116,6 +116,9 @@ extension Value {
       case (.record(let fields), _): fields.map(\.shape)
       case (.packet(let from, let to, let body), _): [from, to, body]
       case (.map(_, let key, let value), _): [key, value]
+      // An array or a dictionary is a variant whose payload has the elements.
+      case (.collection, .variant), (.dictionary, .variant): [shape]
+      case (.dictionary(let key, let value), _): [key, value]
       case (.collection(let element, _), _): [element]
       default: []
       }

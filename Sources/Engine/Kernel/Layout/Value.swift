@@ -49,7 +49,8 @@ public indirect enum Value: Equatable {
 
 extension Value: CustomStringConvertible {
   public var description: String {
-    switch self {
+    if let standardLiteral { return standardLiteral }
+    return switch self {
     case .integer(let value): "\(value)"
     case .identity(let kind, let index): "\(kind)\(index)"
     case .boolean(let value): "\(value)"
@@ -70,7 +71,7 @@ extension Value: CustomStringConvertible {
     switch self {
     case .set(let elements), .sequence(let elements): elements.map(\.description)
     case .links(let links): links.map { Self.text(ofLink: $0) }
-    default: []
+    default: asArray?.map(\.description) ?? asDictionary?.map { "\($0.key): \($0.value)" } ?? []
     }
   }
 
@@ -79,7 +80,7 @@ extension Value: CustomStringConvertible {
     switch self {
     case .set(let elements), .sequence(let elements): elements
     case .links(let links): links.flatMap { $0 }
-    default: []
+    default: asArray ?? []
     }
   }
 
@@ -116,6 +117,9 @@ extension Value {
   /// The differences between two values of the same type, in the order of its fields.
   public static func changes(from before: Value, to after: Value, path: String = "") -> [Change] {
     guard before != after else { return [] }
+    if let old = before.asArray, let new = after.asArray { return changes(from: old, to: new, path: path) }
+    if let old = before.asDictionary, let new = after.asDictionary { return changes(from: old, to: new, path: path) }
+
     switch (before, after) {
     case (.record(let old), .record(let new)):
       return old.indices.flatMap { index in

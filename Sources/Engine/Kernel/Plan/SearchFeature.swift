@@ -3,7 +3,7 @@
 /// The order of the cases is the order in which a plan decides. A feature can only be turned off by earlier ones.
 package enum SearchFeature: Int, CaseIterable, Sendable {
   // These come with the model, and are never turned off.
-  case faultBudget, chance, laterStart, symmetry, erasure
+  case faultBudget, chance, laterStart, symmetry, erasure, pooledValues
 
   // How states are explored and stored.
   case fewestFaults, distribution, depthFirst, threads, lossyStorage, spilling, checkpoints, fullStorage, compactStorage
@@ -29,6 +29,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .laterStart: "start at a given state"
     case .symmetry: "symmetry"
     case .erasure: "omission of ghosts and unused locals"
+    case .pooledValues: "Swift collections in the state"
     case .fewestFaults: "search for the fewest faults"
     case .distribution: "distributed search"
     case .depthFirst: "depth-first search"
@@ -74,7 +75,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .minimization: "--minimize"
     case .sieve: "--sieve always"
     case .tables: "--tables always"
-    case .chance, .erasure, .view, .temporalProperties, .quantities, .lateRequests: nil
+    case .chance, .erasure, .pooledValues, .view, .temporalProperties, .quantities, .lateRequests: nil
     }
   }
 }

@@ -52,6 +52,7 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.distribution, .lossyStorage, .spilling, .checkpoints, .selfCheck, .witnesses], with: [.fewestFaults], .refuses,
       "finding the fewest faults takes many separate searches"),
+    SearchRule([.distribution], with: [.pooledValues], .refuses, "each process keeps its collections to itself"),
     SearchRule(
       [.depthFirst], with: [.distribution], .refuses, "the ranks of a distributed search work level by level"),
     SearchRule(
@@ -80,6 +81,8 @@ package struct SearchRule: Sendable {
 
   private static let reductions: [SearchRule] = [
     SearchRule(SearchFeature.reductions, with: [.chance], .refuses, "random draws cannot be translated into formulas"),
+    SearchRule(
+      SearchFeature.reductions, with: [.pooledValues], .refuses, "Swift collections cannot be translated into formulas"),
     SearchRule(SearchFeature.reductions, with: [.fewestFaults], .refuses, "a reduced search can leave faults out"),
     SearchRule(
       SearchFeature.reductions, with: [.spilling, .checkpoints], .refuses,
@@ -135,6 +138,8 @@ package struct SearchRule: Sendable {
     SearchRule([.sieve, .tables], with: [.selfCheck], .refuses, "the self-check runs every step"),
     SearchRule([.sieve, .tables], in: .versionComparison, "a comparison of two versions runs every step"),
     SearchRule([.sieve, .tables], with: [.partialOrder], .refuses, "a reduced search chooses the steps itself"),
+    SearchRule(
+      [.sieve, .tables], with: [.pooledValues], .turnsOff, "the code of Swift collections cannot be analysed"),
     SearchRule([.sieve, .tables], with: [.view], .turnsOff, "a view changes every successor"),
     SearchRule(
       [.sieve], with: [.erasure, .lateRequests, .chance], .turnsOff,

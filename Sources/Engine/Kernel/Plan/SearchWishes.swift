@@ -43,6 +43,7 @@ package struct SearchWishes: Equatable, Sendable {
     demand(.laterStart, if: system.start != nil)
     demand(.symmetry, if: system.isSymmetric)
     demand(.erasure, if: system.erasure != nil)
+    demand(.pooledValues, if: system.hasPooledValues)
     demand(.view, if: system.abstractView != nil)
 
     demand(.partialOrder, if: system.relation != nil)

@@ -61,7 +61,7 @@ final class Counterfactuals {
   /// Collects the same parts, with the same names, as `Value.lines`.
   private func visit(_ layout: Layout, _ path: String, at offset: Int, _ groups: inout Int) {
     switch layout.kind {
-    case .record(let fields):
+    case .record(let fields) where layout.feature != .duration:
       for (index, field) in fields.enumerated() {
         visit(field.layout, Value.path(path, field.name, index), at: offset + field.offset, &groups)
       }

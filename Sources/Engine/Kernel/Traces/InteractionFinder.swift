@@ -31,7 +31,7 @@ package struct InteractionFinder {
     mutating func label(_ name: String) {
       guard case .packet(_, _, let body) = value else { return }
       switch body {
-      case .variant: break
+      case .variant where body.standardLiteral == nil: break
       case .name(let text) where text != "nil": break
       case .record([]): message.text = name
       default: message.text = "\(Value.variant(name, body))"
@@ -66,7 +66,7 @@ package struct InteractionFinder {
   package init(_ system: TransitionSystem) {
     self.system = system
     receivedTypes = Set(system.actions.filter { $0.takesMessage != nil }.flatMap(\.parameterTypes).map { "\($0)" })
-    collect(system.layout)
+    for layout in [system.layout] + system.layout.pooledElements { collect(layout) }
     let candidates = identities.filter { $0.value.feature != .data }
     let parameters = system.actions.map { $0.parameterTypes.map { "\($0)" }.filter { candidates[$0] != nil } }
     let data = Set(parameters.joined()).subtracting(parameters.compactMap(\.first))

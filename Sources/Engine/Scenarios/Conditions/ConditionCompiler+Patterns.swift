@@ -186,7 +186,9 @@ extension Shape {
     case .record, .packet: "a value with the fields \(list(fields.map(\.name)))"
     case .collection: "a collection such as [a, b]"
     case .map: "a map with the same keys"
-    case .text, .unknown, .optional: "a quoted string"
+    case .dictionary: "a dictionary"
+    case .double: "a number"
+    case .text, .string, .unknown, .optional: "a quoted string"
     }
   }
 }

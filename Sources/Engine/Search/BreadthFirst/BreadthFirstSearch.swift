@@ -463,7 +463,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// regularly.
   func pause() {
     let now = ContinuousClock.now
-    if spiller == nil && byteCount > bounds.memory { control.pointee.request(.memory) }
+    // States can be spilled to disk, but pooled values cannot.
+    if (spiller == nil ? byteCount : system.poolBytes) > bounds.memory { control.pointee.request(.memory) }
     if spiller?.isNextLevelTooLarge ?? false || checkpointer?.schedule.isDue ?? false
       || thresholds.rendezvousPerCheckpoint != nil || rebuilder?.wantsRendezvous ?? false
       || tableSupervisor?.wantsRendezvous(at: now) ?? false
@@ -482,7 +483,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     }
   }
 
-  var byteCount: Int { store.byteCount + arena.byteCount }
+  var byteCount: Int { store.byteCount + arena.byteCount + system.poolBytes }
 
   // MARK: Counters
 

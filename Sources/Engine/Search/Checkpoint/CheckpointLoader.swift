@@ -35,6 +35,7 @@ final class CheckpointLoader<Store: SavedStore> {
     }
     counters.isAcyclicSoFar = try reader.readNumber("the flag for an acyclic graph", atMost: 1) == 1
 
+    if system.hasPooledValues { try PooledContent.restoreAll(from: &reader) }
     try store.restore(from: &reader)
     guard store.newEntryCount + (spill?.states.count ?? 0) == counters.storedStates else {
       throw reader.damaged("it does not contain the expected \(counters.storedStates) states")

@@ -33,6 +33,7 @@ final class Checkpointer {
     try writer.put(snapshot.nextPeriodicCheck)
     try writer.put(counters.isAcyclicSoFar ? 1 : 0)
 
+    if system.hasPooledValues { try PooledContent.saveAll(to: &writer) }
     try store.save(to: &writer)
     try put(snapshot.frontier, to: &writer)
     try put(snapshot.next, to: &writer)

@@ -263,6 +263,7 @@ final class DepthFirstSearch {
   var elapsed: Duration { ContinuousClock.now - start }
   var byteCount: Int {
     store.byteCount + arena.byteCount + stack.capacity * MemoryLayout<Entry>.stride + path.capacity * 8
+      + system.poolBytes
   }
 
   /// The result of the search, with every counterexample replayed.

@@ -185,9 +185,17 @@ struct Target {
 }
 
 extension TransitionSystem {
-  /// Refuses a system with draws or rates, which formulas cannot follow.
-  @discardableResult func withoutChance(for use: String) throws(Event.Failure) -> Self {
+  /// Refuses a system with draws, rates or Swift collections, which formulas cannot follow.
+  @discardableResult func translatable(for use: String) throws(Event.Failure) -> Self {
     if hasChance { throw .usage("\(use): random draws and rates cannot be translated into formulas") }
+    try requireBoundedTypes(for: use)
     return self
   }
+
+  func requireBoundedTypes(for use: String) throws(Event.Failure) {
+    if let advice = adviceOnBoundedTypes { throw .usage("\(use): \(advice)") }
+  }
+
+  /// Whether the system has nothing that rules out a translation into formulas.
+  var isTranslatable: Bool { !hasChance && !hasPooledValues }
 }

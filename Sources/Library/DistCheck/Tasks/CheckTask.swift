@@ -78,7 +78,10 @@ struct CheckTask: ModelTask {
   private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
     var wishes = checker(of: system).wishes
     for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction) }
-    if let refusal = SearchPlan(wishes).refusal { throw .usage(refusal.message()) }
+    guard let refusal = SearchPlan(wishes).refusal else { return }
+
+    if refusal.cause == .pooledValues { try system.requireBoundedTypes(for: refusal.feature.option ?? "") }
+    throw .usage(refusal.message())
   }
 
   private func reduced(_ system: TransitionSystem) throws(Event.Failure) -> (TransitionSystem, notes: [String]) {
@@ -206,7 +209,7 @@ struct CheckTask: ModelTask {
     for index in report.quantities.indices where markov != nil { report.quantities[index].notes = system.rateNotes }
     report.reductionNotes = reductionNotes
     report.unvalidatedParts = system.relation?.unvalidatedParts ?? []
-    if let code = request.coverageCode, !system.hasChance, isOver, result.fault == nil, result.verdict != .violated {
+    if let code = request.coverageCode, system.isTranslatable, isOver, result.fault == nil, result.verdict != .violated {
       report.conditions = conditionCoverage(system, code: code)
     }
     return report

@@ -16,7 +16,7 @@ struct ExplainTask: ModelTask {
   init(_ target: Target, _ request: Request.Explaining) throws(Event.Failure) {
     self.target = target
     self.request = request
-    var system = try target.unlimited.system().withoutChance(for: "--why-not and --explain-guards")
+    var system = try target.unlimited.system().translatable(for: "--why-not and --explain-guards")
     // Explanations need complete states, so turn off erasure and views.
     system.erasure = nil
     system.abstractView = nil

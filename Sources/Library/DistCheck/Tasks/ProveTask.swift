@@ -15,7 +15,7 @@ struct ProveTask: ModelTask {
   func run() throws(Event.Failure) {
     var strengthened = target.unlimited
     strengthened.model = strengthened.model.withStrengthenings()
-    let whole = try strengthened.system().withoutChance(for: "prove")
+    let whole = try strengthened.system().translatable(for: "prove")
 
     let isStopped = channel.beginSearch(timeoutMilliseconds: request.timeoutMilliseconds)
     let start = ContinuousClock.now

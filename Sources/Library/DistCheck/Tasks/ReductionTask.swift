@@ -45,7 +45,7 @@ struct ReductionTask: ModelTask {
 
   /// - Parameter path: The cache file in which to store the analysis.
   func analyze(keepingIn path: String?) throws(Event.Failure) -> StoredReduction {
-    let system = try target.unlimited.system().withoutChance(for: "--reduce")
+    let system = try target.unlimited.system().translatable(for: "--reduce")
     let reduction = try reduction(of: system)
     let trial = ReductionTrial(system)
     let summary = ReductionSummary(

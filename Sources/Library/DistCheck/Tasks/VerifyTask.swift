@@ -58,7 +58,7 @@ struct VerifyTask: ModelTask {
     for table in guards.names { names.reported[table.type] = table.names }
     let system = system.named(by: names)
     let explainer = programCode(at: guards.code).flatMap {
-      system.hasChance ? nil : Explainer(system, $0, specification: specification)
+      system.isTranslatable ? Explainer(system, $0, specification: specification) : nil
     }
     for instance in guards.instances {
       let action = system.actions[instance.action]

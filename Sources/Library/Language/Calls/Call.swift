@@ -104,7 +104,7 @@ public func Call<State, Identity, Locals, Target, let capacity: Int, Request, Re
 }
 
 @inlinable @inline(__always)
-func noRequest<Request: BitwiseCopyable>() -> Request {
+func noRequest<Request>() -> Request {
   if MemoryLayout<Request>.size > 0 {
     specificationFailure("the call has no request; add a closure that returns one: { s, me in … }")
   }

@@ -3,7 +3,7 @@ import DistCheckKernel
 // A server can crash after a handler's effect, and before the reply has left. The effect and the crash are one step of
 // the search, but they must behave as two.
 
-extension Endpoint where State: BitwiseCopyable {
+extension Endpoint {
   /// The step of a one-step handler without its reply, followed by the crash of its process.
   ///
   /// - Parameter leavesCopy: Whether the action covers the instances in which a duplicate of the request stays in

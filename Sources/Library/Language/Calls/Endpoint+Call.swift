@@ -62,7 +62,7 @@ struct CallPolicy {
   }
 }
 
-extension Endpoint where State: BitwiseCopyable {
+extension Endpoint {
   /// Whether a receipt delivers a reply that a process is waiting for at this call.
   @inlinable @inline(__always)
   func isAwaited<Identity, Locals>(

@@ -5,7 +5,7 @@
 /// case.
 @frozen @usableFromInline
 struct Endpoint<
-  State, let hasTargets: Int, Address: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable
+  State, let hasTargets: Int, Address: Finite, let capacity: Int, Request, Reply
 > {
   @usableFromInline typealias Calls = OpenCalls<Address, capacity, Request, Reply>
 
@@ -66,7 +66,9 @@ struct Endpoint<
     }
 
     of(state).pointee.abandon(where: isOver)
-    if let inert = step.pointee.servers.inert, inert.pointee.count > 0 { InertRequests.drop(inert, in: state) }
+    if let inert = step.pointee.servers.inert, inert.pointee.count > 0 {
+      editingBytes(of: State.self, at: state) { InertRequests.drop(inert, in: state) }
+    }
 
     guard isMethod, !calls(state).pointee.handled.isEmpty else { return }
     for index in 0..<calls(state).pointee.handled.count {

@@ -131,7 +131,7 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
   return Statement(.step(step))
 }
 
-extension Endpoint where State: BitwiseCopyable {
+extension Endpoint {
   /// Builds the step in which a target takes a request.
   @inlinable @inline(__always)
   func take<Identity, Locals>(

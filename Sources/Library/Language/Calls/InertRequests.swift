@@ -34,7 +34,7 @@ struct InertRequests {
 
 /// A copy of a state on the stack, padded so that it can be read in whole words.
 @frozen @usableFromInline
-struct StateRoom<State: BitwiseCopyable> {
+struct StateRoom<State> {
   @usableFromInline var state: State
   @usableFromInline var end: UInt64 = 0
 
@@ -46,12 +46,19 @@ struct StateRoom<State: BitwiseCopyable> {
   @inlinable
   static func invariant(_ test: Unmanaged<InertnessTest>) -> (UnsafeRawPointer) -> Bool {
     { state in
+      guard _isPOD(State.self) else {
+        test._withUnsafeGuaranteedRef { $0.run(onCopiesOf: state) }
+        return true
+      }
+
       var first = StateRoom(state)
       var second = StateRoom(state)
-      test._withUnsafeGuaranteedRef { $0.run(state, &first, &second) }
+      withUnsafeMutablePointer(to: &first) { first in
+        withUnsafeMutablePointer(to: &second) { second in test._withUnsafeGuaranteedRef { $0.run(state, first, second) } }
+      }
       return true
     }
   }
 }
 
-extension StateRoom: BitwiseCopyable {}
+extension StateRoom: BitwiseCopyable where State: BitwiseCopyable {}

@@ -8,8 +8,7 @@ import DistCheckKernel
 /// Processes of any role can ``Call`` a method, and the targets' role has a ``Handle`` for it. Having more than
 /// `capacity` requests, replies or targets of running ``CallAll``s is an evaluation error.
 @frozen
-public struct Method<Target: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable>:
-  BitwiseCopyable
+public struct Method<Target: Finite, let capacity: Int, Request, Reply>
 {
   @usableFromInline var calls: OpenCalls<Route<Target>, capacity, Request, Reply>
 
@@ -20,6 +19,8 @@ public struct Method<Target: Finite, let capacity: Int, Request: BitwiseCopyable
   @inlinable @inline(__always)
   public var count: Int { calls.service.count }
 }
+
+extension Method: BitwiseCopyable where Request: BitwiseCopyable, Reply: BitwiseCopyable {}
 
 extension Method: LayoutDescribing {
   /// The layout with messages as plain records. Lowering adds their addresses later.
@@ -34,7 +35,7 @@ extension Method: LayoutDescribing {
 
 /// The content of a method. It begins with a service, so that the same code works on both.
 @frozen @usableFromInline
-struct OpenCalls<Address: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable>: BitwiseCopyable
+struct OpenCalls<Address: Finite, let capacity: Int, Request, Reply>
 {
   @usableFromInline var service: Service<Address, capacity, Request, Reply>
   /// The targets of each running `CallAll`. The body says whether the target has replied.
@@ -45,6 +46,8 @@ struct OpenCalls<Address: Finite, let capacity: Int, Request: BitwiseCopyable, R
   @inlinable @inline(__always)
   init(_ transport: Transport) { service = Service(transport) }
 }
+
+extension OpenCalls: BitwiseCopyable where Request: BitwiseCopyable, Reply: BitwiseCopyable {}
 
 /// The address of a method's message, which consists of the target and the caller. The envelope's port determines the
 /// caller's type.

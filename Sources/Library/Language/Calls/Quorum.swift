@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// The replies that a ``CallAll`` waits for.
 @frozen
-public struct Quorum<Identity: Finite, Locals: Variables> {
+public struct Quorum<Identity: Finite, Locals: ValueVariables> {
   @frozen @usableFromInline
   enum Size { case all, majority, count }
 
@@ -59,7 +59,7 @@ public struct Quorum<Identity: Finite, Locals: Variables> {
 
 /// The replies that a ``CallAll`` has received, indexed by target: `var votes = Node.Answers<Bool>()`.
 @frozen
-public struct Answers<Kind, let size: Int, Reply: BitwiseCopyable>: BitwiseCopyable, Sequence {
+public struct Answers<Kind, let size: Int, Reply>: Sequence {
   @usableFromInline var replies = ID<Kind, size>.Map<Reply?>(nil)
 
   @inlinable @inline(__always)
@@ -85,11 +85,13 @@ public struct Answers<Kind, let size: Int, Reply: BitwiseCopyable>: BitwiseCopya
   }
 }
 
+extension Answers: BitwiseCopyable where Reply: BitwiseCopyable {}
+
 extension Answers: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout { try ID<Kind, size>.Map<Reply?>.layout() }
 }
 
 extension ID {
   /// A reply, or none, from each of these identities.
-  public typealias Answers<Reply: BitwiseCopyable> = DistCheckLanguage.Answers<Kind, size, Reply>
+  public typealias Answers<Reply> = DistCheckLanguage.Answers<Kind, size, Reply>
 }

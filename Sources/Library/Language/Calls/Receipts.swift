@@ -70,7 +70,7 @@ struct Receipts {
 
   /// A copy with one more parameter, which is at the given offset in the message.
   @usableFromInline
-  func with<T: BitwiseCopyable>(_ type: T.Type, at offset: Int) -> Receipts {
+  func with<T>(_ type: T.Type, at offset: Int) -> Receipts {
     var receipts = self
     let identity = ValueIdentity<T>()
     receipts.parameters.append(
@@ -106,7 +106,7 @@ struct Receipts {
       let (message, isDuplication) = receipt(k, in: state)
       let isLate = lateOffset.map { message.load(fromByteOffset: $0, as: UInt8.self) & 1 != 0 } ?? false
       return [namedTakers?.value(k % takerCount)].compactMap { $0 }
-        + zip(parameters, layouts).compactMap { $1?.value(at: message + $0.offset) }
+        + zip(parameters, layouts).compactMap { $1?.value(at: message + $0.offset, as: $0.type) }
         + (isLate ? [.lateRequest] : []) + (isDuplication ? [.name("and it stays")] : [])
     }
 

@@ -13,7 +13,7 @@ import DistCheckKernel
 /// for each kind of request, or a faulty one next to the regular one. The loss of requests and replies needs no
 /// separate action.
 @inlinable @inline(__always)
-public func Serve<State: BitwiseCopyable, Caller, let capacity: Int, Request, Reply>(
+public func Serve<State, Caller, let capacity: Int, Request, Reply>(
   _ name: String, _ path: WritableKeyPath<State, Service<Caller, capacity, Request, Reply>>,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
   when isEnabled: @escaping (borrowing State, Caller, Request) -> Bool = { _, _, _ in true },
@@ -27,7 +27,7 @@ public func Serve<State: BitwiseCopyable, Caller, let capacity: Int, Request, Re
 /// A server that handles a request to a method in one atomic step. The closures receive the target instead of the
 /// caller.
 @inlinable @inline(__always)
-public func Serve<State: BitwiseCopyable, Target, let capacity: Int, Request, Reply>(
+public func Serve<State, Target, let capacity: Int, Request, Reply>(
   _ name: String, _ path: WritableKeyPath<State, Method<Target, capacity, Request, Reply>>,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
   when isEnabled: @escaping (borrowing State, Target, Request) -> Bool = { _, _, _ in true },
@@ -38,7 +38,7 @@ public func Serve<State: BitwiseCopyable, Target, let capacity: Int, Request, Re
     then: { s, request in effect(&s, request.caller.target, request.body) })
 }
 
-extension Endpoint where State: BitwiseCopyable {
+extension Endpoint {
   @inlinable @inline(__always)
   func serve(
     _ name: String, _ fairness: Fairness, _ fault: FaultKind?, _ file: String, _ line: Int,
@@ -159,7 +159,7 @@ struct ServiceDeclaration {
   @usableFromInline var store: StoreDeclaration?
 
   @inlinable
-  init<State: BitwiseCopyable, let hasTargets: Int, Address, let capacity: Int, Request, Reply>(
+  init<State, let hasTargets: Int, Address, let capacity: Int, Request, Reply>(
     _ service: Endpoint<State, hasTargets, Address, capacity, Request, Reply>, _ file: String, _ line: Int,
     accepts: @escaping (_ state: UnsafeRawPointer, _ process: Int, _ request: Int) -> Bool
   ) {

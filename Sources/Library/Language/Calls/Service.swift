@@ -8,8 +8,7 @@ import DistCheckKernel
 /// The ``Transport`` applies to both directions. Each thread of each caller has its own connection. Having more than
 /// `capacity` requests or more than `capacity` replies in flight is an evaluation error.
 @frozen
-public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable>:
-  BitwiseCopyable
+public struct Service<Caller: Finite, let capacity: Int, Request, Reply>
 {
   @usableFromInline var requests: Network<capacity, Envelope<Caller, Request>>
   @usableFromInline var replies: Network<capacity, Envelope<Caller, Reply>>
@@ -98,9 +97,11 @@ public struct Service<Caller: Finite, let capacity: Int, Request: BitwiseCopyabl
   }
 }
 
+extension Service: BitwiseCopyable where Request: BitwiseCopyable, Reply: BitwiseCopyable {}
+
 /// A request or a reply that is in flight.
 @frozen @usableFromInline
-struct Envelope<Caller: Finite, Body: BitwiseCopyable>: NetworkMessage {
+struct Envelope<Caller: Finite, Body>: ValueMessage {
   @usableFromInline var body: Body
   @usableFromInline var caller: Caller
   /// The number of the calling thread, among the threads that call the service.
@@ -139,6 +140,8 @@ struct Envelope<Caller: Finite, Body: BitwiseCopyable>: NetworkMessage {
   @inlinable @inline(__always)
   var link: Int { caller.ordinal &* 256 &+ Int(port) }
 }
+
+extension Envelope: BitwiseCopyable where Body: BitwiseCopyable {}
 
 @frozen @usableFromInline
 struct EnvelopeMarks: BitwiseCopyable, LayoutDescribing {

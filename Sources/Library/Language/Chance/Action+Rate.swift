@@ -18,7 +18,7 @@ extension Action {
   }
 
   /// Gives the action a rate that depends on the state and on the action's first parameter.
-  public func rate<First: BitwiseCopyable>(
+  public func rate<First>(
     for first: First.Type, _ rate: @escaping (borrowing State, First) -> Fraction
   ) -> Action {
     let flaw = table.flaw

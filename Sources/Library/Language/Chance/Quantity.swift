@@ -17,7 +17,7 @@ import DistCheckKernel
 ///   - line: The line of the declaration.
 ///   - goal: Whether a state is a goal.
 @inlinable @inline(__always)
-public func Probability<State: BitwiseCopyable>(
+public func Probability<State>(
   _ name: String, within time: Fraction? = nil, counting action: String? = nil, file: String = #fileID,
   line: Int = #line, of goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -31,7 +31,7 @@ public func Probability<State: BitwiseCopyable>(
 /// Probability("lost although acknowledged") { s in s.isLost } given: { s in s.isAcknowledged }
 /// ```
 @inlinable @inline(__always)
-public func Probability<State: BitwiseCopyable>(
+public func Probability<State>(
   _ name: String, file: String = #fileID, line: Int = #line, of goal: @escaping (borrowing State) -> Bool,
   given condition: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -40,7 +40,7 @@ public func Probability<State: BitwiseCopyable>(
 
 /// Claims that a goal is reached with probability 1, under every scheduler that respects the fairness of the actions.
 @inlinable @inline(__always)
-public func AlmostSurely<State: BitwiseCopyable>(
+public func AlmostSurely<State>(
   _ name: String, file: String = #fileID, line: Int = #line, goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Property(name, file, line, .almostSurely, goal: erased(goal))
@@ -52,7 +52,7 @@ public func AlmostSurely<State: BitwiseCopyable>(
 /// Expected("messages", of: .steps("Send")) { s in s.isAcknowledged }
 /// ```
 @inlinable @inline(__always)
-public func Expected<State: BitwiseCopyable>(
+public func Expected<State>(
   _ name: String, of reward: Reward<State>, file: String = #fileID, line: Int = #line,
   until goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -65,7 +65,7 @@ public func Expected<State: BitwiseCopyable>(
 /// Expected("latency", of: .time) { s in s.isAnswered } given: { s in s.isAnswered }
 /// ```
 @inlinable @inline(__always)
-public func Expected<State: BitwiseCopyable>(
+public func Expected<State>(
   _ name: String, of reward: Reward<State>, file: String = #fileID, line: Int = #line,
   until goal: @escaping (borrowing State) -> Bool, given condition: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -73,7 +73,7 @@ public func Expected<State: BitwiseCopyable>(
 }
 
 /// The expected sum of a reward up to a time limit. Without a limit, it is the sum until no action is enabled.
-public func Expected<State: BitwiseCopyable>(
+public func Expected<State>(
   _ name: String, of reward: Reward<State>, within time: Fraction? = nil, file: String = #fileID, line: Int = #line
 ) -> Property<State> {
   Property(name, file, line, .sum, bound: time, reward: reward)
@@ -81,7 +81,7 @@ public func Expected<State: BitwiseCopyable>(
 
 /// The expected value of a function of the state at a given time.
 @inlinable @inline(__always)
-public func Expected<State: BitwiseCopyable>(
+public func Expected<State>(
   _ name: String, at time: Fraction, file: String = #fileID, line: Int = #line,
   value: @escaping (borrowing State) -> Fraction
 ) -> Property<State> {
@@ -95,7 +95,7 @@ public func Expected<State: BitwiseCopyable>(
 /// Expected("greatest load") { s in Fraction(s.load.max) } when: { s in s.balls == 0 }
 /// ```
 @inlinable @inline(__always)
-public func Expected<State: BitwiseCopyable>(
+public func Expected<State>(
   _ name: String, file: String = #fileID, line: Int = #line, value: @escaping (borrowing State) -> Fraction,
   when goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -104,7 +104,7 @@ public func Expected<State: BitwiseCopyable>(
 
 /// The expected value of a function in the first state in which a goal is true, among the runs that reach a condition.
 @inlinable @inline(__always)
-public func Expected<State: BitwiseCopyable>(
+public func Expected<State>(
   _ name: String, file: String = #fileID, line: Int = #line, value: @escaping (borrowing State) -> Fraction,
   when goal: @escaping (borrowing State) -> Bool, given condition: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -117,7 +117,7 @@ public func Expected<State: BitwiseCopyable>(
 /// LongRun("jobs", of: .states { s in Fraction(s.jobs) })
 /// LongRun("time in the system", of: .states { s in Fraction(s.jobs) }, per: .steps("Arrive"))
 /// ```
-public func LongRun<State: BitwiseCopyable>(
+public func LongRun<State>(
   _ name: String, of reward: Reward<State>, per: Reward<State> = .time, file: String = #fileID, line: Int = #line
 ) -> Property<State> {
   Property(name, file, line, .longRun, reward: reward, per: per)
@@ -125,7 +125,7 @@ public func LongRun<State: BitwiseCopyable>(
 
 /// The long-run fraction of time in which a condition is true, which is its steady-state probability.
 @inlinable @inline(__always)
-public func LongRun<State: BitwiseCopyable>(
+public func LongRun<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Property(name, file, line, .longRun, reward: .time(while: holds), per: .time, isShare: true)
@@ -134,7 +134,7 @@ public func LongRun<State: BitwiseCopyable>(
 /// The shortest time within which a goal is reached with the given probability:
 /// `Quantile("p99", 0.99) { s in s.isAnswered }`.
 @inlinable @inline(__always)
-public func Quantile<State: BitwiseCopyable>(
+public func Quantile<State>(
   _ name: String, _ probability: Fraction, counting action: String? = nil, file: String = #fileID, line: Int = #line,
   until goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -144,7 +144,7 @@ public func Quantile<State: BitwiseCopyable>(
 /// For each time up to a limit, the probability of reaching a goal within that time. With rates, the times are spaced
 /// at one twentieth of the limit.
 @inlinable @inline(__always)
-public func Distribution<State: BitwiseCopyable>(
+public func Distribution<State>(
   _ name: String, upTo limit: Fraction, counting action: String? = nil, file: String = #fileID, line: Int = #line,
   until goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {

@@ -3,7 +3,7 @@ import DistCheckKernel
 /// An amount that a run accumulates, such as a gain or a cost. It can come from time spent in states, or from steps.
 ///
 /// Without rates, each step takes one unit of time.
-public struct Reward<State: BitwiseCopyable> {
+public struct Reward<State> {
   var table = RewardTable()
 
   /// The time that passes. Without rates, that is the number of steps.

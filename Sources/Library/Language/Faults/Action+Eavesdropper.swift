@@ -7,7 +7,7 @@ import DistCheckKernel
 extension Action {
   /// An eavesdropper records a message that is in flight. The action is disabled once the set is full.
   @inlinable @inline(__always)
-  public init<let capacity: Int, let room: Int, Message: NetworkMessage>(
+  public init<let capacity: Int, let room: Int, Message: ValueMessage>(
     _ name: String, hearing network: WritableKeyPath<State, Network<capacity, Message>>,
     into heard: WritableKeyPath<State, ValueSet<room, Message>>, file: String = #fileID, line: Int = #line
   ) {
@@ -27,7 +27,7 @@ extension Action {
 
   /// An eavesdropper replays a message that it has recorded.
   @inlinable @inline(__always)
-  public init<let capacity: Int, let room: Int, Message: NetworkMessage>(
+  public init<let capacity: Int, let room: Int, Message: ValueMessage>(
     _ name: String, replaying heard: WritableKeyPath<State, ValueSet<room, Message>>,
     into network: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID, line: Int = #line
   ) {

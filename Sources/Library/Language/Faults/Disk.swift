@@ -15,7 +15,7 @@ import DistCheckKernel
 /// call `sync()` (Pillai et al., "All file systems are not created equal", 2014; Rebello et al., "Can applications
 /// recover from fsync failures?", 2020). Takes twice the memory of its content.
 @frozen
-public struct Disk<Content: BitwiseCopyable>: BitwiseCopyable {
+public struct Disk<Content> {
   /// The data that the node reads and writes.
   public var content: Content
   /// The data that survives a power cut.
@@ -36,12 +36,14 @@ public struct Disk<Content: BitwiseCopyable>: BitwiseCopyable {
   public mutating func loseWrites() { content = synced }
 }
 
+extension Disk: BitwiseCopyable where Content: BitwiseCopyable {}
+
 extension Disk: Equatable where Content: Equatable {}
 
 extension Action {
   /// A node loses power, and with it all writes that were not synced.
   @inlinable @inline(__always)
-  public init<Kind, let size: Int, Content: BitwiseCopyable & Equatable>(
+  public init<Kind, let size: Int, Content: Equatable>(
     _ name: String, losingWrites path: WritableKeyPath<State, Map<ID<Kind, size>, size, Disk<Content>>>,
     file: String = #fileID, line: Int = #line
   ) {
@@ -54,7 +56,7 @@ extension Action {
   /// A node loses power while it writes to a log, and loses the last entry that was not synced. Synced entries survive.
   /// If the action happens several times, more of the unsynced entries are lost.
   @inlinable @inline(__always)
-  public init<Kind, let size: Int, let capacity: Int, Entry: BitwiseCopyable>(
+  public init<Kind, let size: Int, let capacity: Int, Entry>(
     _ name: String, tearing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Disk<Log<capacity, Entry>>>>,
     file: String = #fileID, line: Int = #line
   ) {

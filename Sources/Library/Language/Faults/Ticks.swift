@@ -12,7 +12,7 @@ import DistCheckSystem
 /// ```
 /// The actions are named after their fields, as in `Tick clientClocks`.
 @inlinable @inline(__always)
-public func Ticks<State: BitwiseCopyable, A, let a: Int, B, let b: Int, let end: Int>(
+public func Ticks<State, A, let a: Int, B, let b: Int, let end: Int>(
   _ first: WritableKeyPath<State, Clocks<A, a, end>>, _ second: WritableKeyPath<State, Clocks<B, b, end>>, drift: Int,
   fairness: Fairness = .none, file: String = #fileID, line: Int = #line
 ) -> Actions<State> {
@@ -23,7 +23,7 @@ public func Ticks<State: BitwiseCopyable, A, let a: Int, B, let b: Int, let end:
 /// Actions that advance the clocks of three kinds of participants. No clock gets more than `drift` ahead of the slowest
 /// of all.
 @inlinable @inline(__always)
-public func Ticks<State: BitwiseCopyable, A, let a: Int, B, let b: Int, C, let c: Int, let end: Int>(
+public func Ticks<State, A, let a: Int, B, let b: Int, C, let c: Int, let end: Int>(
   _ first: WritableKeyPath<State, Clocks<A, a, end>>, _ second: WritableKeyPath<State, Clocks<B, b, end>>,
   _ third: WritableKeyPath<State, Clocks<C, c, end>>, drift: Int, fairness: Fairness = .none, file: String = #fileID,
   line: Int = #line
@@ -49,7 +49,7 @@ struct ClockGroup {
   }
 
   @inlinable @inline(__always)
-  func tick<State: BitwiseCopyable, Kind, let size: Int, let end: Int>(
+  func tick<State, Kind, let size: Int, let end: Int>(
     _ clocks: Part<State, Clocks<Kind, size, end>>, _ fairness: Fairness, _ file: String, _ line: Int
   ) -> Action<State> {
     let name = "Tick \(Self.field(at: clocks.offset, of: State.self))"

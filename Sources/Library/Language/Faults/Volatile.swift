@@ -13,7 +13,10 @@ import DistCheckKernel
 /// …
 /// Action("Crash", crashing: \.memory)
 /// ```
-public protocol Volatile: BitwiseCopyable {
+public protocol Volatile: ValueVolatile, BitwiseCopyable {}
+
+/// Like ``Volatile``, for any value type. With the command, and with `import DistCheckSwift`, you can write `Volatile`.
+public protocol ValueVolatile {
   init()
 }
 
@@ -21,7 +24,7 @@ extension Action {
   /// A node crashes, loses its volatile state, and restarts at once. Downtime needs no separate action, because it is
   /// equivalent to delaying the node's steps and the messages to it.
   @inlinable @inline(__always)
-  public init<Kind, let size: Int, Memory: Volatile>(
+  public init<Kind, let size: Int, Memory: ValueVolatile>(
     _ name: String, crashing path: WritableKeyPath<State, Map<ID<Kind, size>, size, Memory>>, file: String = #fileID,
     line: Int = #line
   ) {

@@ -16,7 +16,7 @@ extension Sessions: SessionRecord {}
 /// Each operation takes effect at one moment between its beginning and its end. (Herlihy and Wing, "Linearizability: A Correctness
 /// Condition for Concurrent Objects", 1990.)
 @inlinable @inline(__always)
-public func Linearizable<State: BitwiseCopyable, Client, let clients: Int, let capacity: Int, Object>(
+public func Linearizable<State, Client, let clients: Int, let capacity: Int, Object>(
   _ history: @escaping (borrowing State) -> History<Client, clients, capacity, Object>,
   named name: String = "linearizable", file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -26,7 +26,7 @@ public func Linearizable<State: BitwiseCopyable, Client, let clients: Int, let c
 /// Linearizability of ``Sessions``, which need `keepsTime: true`. A ``History`` needs fewer states, and also supports
 /// objects other than registers.
 @inlinable @inline(__always)
-public func Linearizable<State: BitwiseCopyable>(
+public func Linearizable<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "linearizable",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -36,7 +36,7 @@ public func Linearizable<State: BitwiseCopyable>(
 /// All operations appear to run in one total order that respects each client's program order. (Lamport, "How to Make a
 /// Multiprocessor Computer That Correctly Executes Multiprocess Programs", 1979.)
 @inlinable @inline(__always)
-public func SequentiallyConsistent<State: BitwiseCopyable>(
+public func SequentiallyConsistent<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "sequentially consistent",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -46,7 +46,7 @@ public func SequentiallyConsistent<State: BitwiseCopyable>(
 /// Each client sees all writes in an order of its own, in which a cause comes before its effects. (Ahamad, Neiger, Burns,
 /// Kohli and Hutto, "Causal Memory: Definitions, Implementation, and Programming", 1995.)
 @inlinable @inline(__always)
-public func CausalMemory<State: BitwiseCopyable>(
+public func CausalMemory<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "causal memory",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -56,7 +56,7 @@ public func CausalMemory<State: BitwiseCopyable>(
 /// All writes have one total order, and a read returns the last of the writes that causally precede it. (Bouajjani,
 /// Enea, Guerraoui and Hamza, "On Verifying Causal Consistency", 2017.)
 @inlinable @inline(__always)
-public func CausalConvergence<State: BitwiseCopyable>(
+public func CausalConvergence<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "causal convergence",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -66,7 +66,7 @@ public func CausalConvergence<State: BitwiseCopyable>(
 /// Each read can be explained by some order of the writes that causally precede it. This is the weakest form of causal
 /// consistency. (Bouajjani et al., 2017.)
 @inlinable @inline(__always)
-public func Causal<State: BitwiseCopyable>(
+public func Causal<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "causal",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -76,7 +76,7 @@ public func Causal<State: BitwiseCopyable>(
 /// PRAM, and all clients see the writes of each key in the same order. (Ahamad, Bazzi, John, Kohli and Neiger, "The Power
 /// of Processor Consistency", 1993.)
 @inlinable @inline(__always)
-public func ProcessorConsistent<State: BitwiseCopyable>(
+public func ProcessorConsistent<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "processor consistent",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -86,7 +86,7 @@ public func ProcessorConsistent<State: BitwiseCopyable>(
 /// Each client sees the writes of each other client in the order in which they were issued. (Lipton and Sandberg, "PRAM: A
 /// Scalable Shared Memory", 1988.)
 @inlinable @inline(__always)
-public func PRAM<State: BitwiseCopyable>(
+public func PRAM<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "PRAM",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -95,7 +95,7 @@ public func PRAM<State: BitwiseCopyable>(
 
 /// Each key on its own is sequentially consistent. (Goodman, "Cache Consistency and Sequential Consistency", 1989.)
 @inlinable @inline(__always)
-public func CacheConsistent<State: BitwiseCopyable>(
+public func CacheConsistent<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "cache consistent",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -106,7 +106,7 @@ public func CacheConsistent<State: BitwiseCopyable>(
 /// `keepsTime: true`. (Lamport, "On Interprocess Communication", 1986; with several writers as in Viotti and Vukolić,
 /// "Consistency in Non-Transactional Distributed Storage Systems", 2016.)
 @inlinable @inline(__always)
-public func Regular<State: BitwiseCopyable>(
+public func Regular<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "regular",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -116,7 +116,7 @@ public func Regular<State: BitwiseCopyable>(
 /// A read that overlaps no write returns the last write. Any other read may return anything. The sessions need
 /// `keepsTime: true`. (Lamport, 1986.)
 @inlinable @inline(__always)
-public func Safe<State: BitwiseCopyable>(
+public func Safe<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "safe",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -126,7 +126,7 @@ public func Safe<State: BitwiseCopyable>(
 /// The final reads of each key agree on one last write. The specification says which reads are final. (Viotti and
 /// Vukolić, 2016.)
 @inlinable @inline(__always)
-public func EventuallyConsistent<State: BitwiseCopyable>(
+public func EventuallyConsistent<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "eventually consistent",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -137,7 +137,7 @@ public func EventuallyConsistent<State: BitwiseCopyable>(
 /// linearizability. The sessions need `keepsTime: true`. (Aiyer, Alvisi and Bazzi, "On the Availability of Non-strict
 /// Quorum Systems", 2005.)
 @inlinable @inline(__always)
-public func BoundedStaleness<State: BitwiseCopyable>(
+public func BoundedStaleness<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, versions: Int,
   named name: String = "bounded staleness",
   file: String = #fileID, line: Int = #line
@@ -153,7 +153,7 @@ public func BoundedStaleness<State: BitwiseCopyable>(
 /// Guarantees(\.history, [.readYourWrites, .monotonicWrites])
 /// ```
 @inlinable @inline(__always)
-public func Guarantees<State: BitwiseCopyable>(
+public func Guarantees<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, _ guarantees: Subset<SessionGuarantee>,
   named name: String = "session guarantees", file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -162,7 +162,7 @@ public func Guarantees<State: BitwiseCopyable>(
 
 /// A client sees its own writes.
 @inlinable @inline(__always)
-public func ReadYourWrites<State: BitwiseCopyable>(
+public func ReadYourWrites<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "read your writes",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -171,7 +171,7 @@ public func ReadYourWrites<State: BitwiseCopyable>(
 
 /// Once a client has read a write, its later reads see that write too.
 @inlinable @inline(__always)
-public func MonotonicReads<State: BitwiseCopyable>(
+public func MonotonicReads<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "monotonic reads",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -180,7 +180,7 @@ public func MonotonicReads<State: BitwiseCopyable>(
 
 /// A client that sees a write also sees every write that the writer had read.
 @inlinable @inline(__always)
-public func WritesFollowReads<State: BitwiseCopyable>(
+public func WritesFollowReads<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "writes follow reads",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {
@@ -189,7 +189,7 @@ public func WritesFollowReads<State: BitwiseCopyable>(
 
 /// A client that sees a write also sees the writer's earlier writes.
 @inlinable @inline(__always)
-public func MonotonicWrites<State: BitwiseCopyable>(
+public func MonotonicWrites<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "monotonic writes",
   file: String = #fileID, line: Int = #line
 ) -> Property<State> {

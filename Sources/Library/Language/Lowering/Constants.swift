@@ -10,7 +10,7 @@ package struct Constant {
   /// The constants of a type, in the order of their declaration. Properties whose type is not finite are left out.
   package static func all(of type: Any.Type) -> [Constant] {
     StoredProperty.all(of: type).compactMap { property in
-      (try? Layout.of(property.type)).map { Constant(name: property.name, offset: property.offset, layout: $0) }
+      Layout.ofFinite(property.type).map { Constant(name: property.name, offset: property.offset, layout: $0) }
     }
   }
 
@@ -76,7 +76,7 @@ struct ConstantValue {
   var value: Value { words.withUnsafeBytes { layout.value(at: $0.baseAddress!) } }
 }
 
-extension Specification {
+extension ValueSpecification {
   /// The stored constants and their values.
   @usableFromInline
   static func constants(of specification: Self) -> [ConstantValue] {

@@ -66,6 +66,21 @@ final class InertnessTest {
     if !isInTime { specificationFailure("a handler takes too long with a dropped request") }
   }
 
+  /// Runs the test for a state that has pooled values, and can therefore be copied only as bytes.
+  @usableFromInline
+  func run(onCopiesOf state: UnsafeRawPointer) {
+    let stride = 8 * packing.stateWords
+    withScratch(2 * stride) { before in
+      before.copyMemory(from: state, byteCount: size)
+      // A step zeroes the pooled values in unused slots, which must not look like a change.
+      for list in probes.lazy.map(\.list) {
+        list.request(0, in: before).update(repeating: 0, count: list.count(in: before) * list.stride)
+        before.storeBytes(of: 0, toByteOffset: list.countOffset, as: UInt16.self)
+      }
+      run(state, before, before + stride)
+    }
+  }
+
   private func runProbes(
     _ state: UnsafeRawPointer, _ before: UnsafeMutableRawPointer, _ after: UnsafeMutableRawPointer
   ) {

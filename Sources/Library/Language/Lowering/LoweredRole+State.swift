@@ -70,13 +70,14 @@ extension LoweredRole {
   }
 
   /// Moves the processes of an initial state to their first lines.
-  func start(_ state: inout [UInt64]) {
+  func start(_ state: inout [UInt64], _ bridge: StateBridge?) {
     state.withUnsafeMutableBytes { bytes in
       UnsafeMutablePointer(mutating: table.pointee.header(in: bytes.baseAddress!)).pointee.program = program
     }
     guard beginsWithDecision else { return }
+    let expand = bridge?.adapted(declaration.start.expand) ?? declaration.start.expand
     for process in 0..<declaration.count {
-      state = successor(of: state, by: declaration.start.expand, process) ?? state
+      state = successor(of: state, by: expand, process) ?? state
     }
   }
 }

@@ -77,7 +77,7 @@ extension SpecificationError: CustomStringConvertible {
   }
 }
 
-extension Specification {
+extension ValueSpecification {
   /// The specification with its types erased. Inlined into the compiled specification, so that guards and effects are
   /// specialised for its constants.
   @inlinable @inline(__always)
@@ -115,7 +115,7 @@ extension TransitionSystem {
   }
 
   @usableFromInline
-  init<State: BitwiseCopyable>(
+  init<State>(
     assumptions: @escaping () -> Assumptions, constants: @escaping () -> [ConstantValue],
     state: State.Type,
     initial: @escaping () -> [State], actions: @escaping () -> Actions<State>,
@@ -124,6 +124,8 @@ extension TransitionSystem {
     interchangeable: @escaping () -> Interchangeable, normalizing wrap: Normalizer.Wrapping
   ) throws(SpecificationError) {
     let declaredLayout = try Reflection(type: State.self).layoutOfState()
+    let bridge = try StateBridge(State.self, declaredLayout)
+    let poolBytes = PooledContent.byteCount
 
     var known: [ConstantValue] = []
     var states: [[UInt64]] = []
@@ -133,6 +135,8 @@ extension TransitionSystem {
     var assumed: Assumptions = []
     var broken: Assume?
     do {
+      ValueCache.current.acceptsConstants = true
+      defer { ValueCache.current.acceptsConstants = false }
       try catchingTraps {
         known = constants()
         assumed = assumptions()
@@ -154,12 +158,13 @@ extension TransitionSystem {
     let identities = named.filter { $0 is any AnyID.Type }.compactMap { try? Layout.of($0).identity }
     let prefixes = UniquePrefixes(declaredLayout.identityKinds + identities)
     let programs = try ProgramLowering(
-      entries.map { ($0.table, $0.declaration) }, declaredLayout, prefixes, states, mayStop: mayStop)
+      entries.map { ($0.table, $0.declaration) }, declaredLayout, prefixes, states, bridge, mayStop: mayStop)
     let normalization = try Normalization(programs)
     let layout = normalization.layout
     let actionTables = normalization.actions(wrappedBy: wrap)
     states = normalization.initialStates
 
+    if let bridge { declared = declared.map { $0.adapted(by: bridge) } }
     var propertyTables: [PropertyTable] = []
     let views = declared.compactMap(\.view)
     for property in declared where property.hasTable {
@@ -185,6 +190,11 @@ extension TransitionSystem {
     self.prefixes = prefixes
     lemmas = declared.filter(\.isLemma).map(\.name)
     remarks = programs.remarks
+    if let bridge {
+      self.isWithinConstraint = bridge.judging(isWithinConstraint)
+      earlierPoolBytes = poolBytes
+      remarks += StateBridge.assumptions(about: layout).map { (entries[0].table.location, $0) }
+    }
     omissions = Omissions(of: programs).all
     lateRequests = LateRequests(programs)
 
@@ -240,6 +250,8 @@ extension TransitionSystem {
         + "remove \(kind.name) from `interchangeable`, or check without symmetry"
     }
 
+    if let flaw = StateBridge.flawOfSymmetry(kinds, layout) { return flaw }
+
     let search = TypeSearch()
     do {
       try catchingTraps {
@@ -273,16 +285,22 @@ private protocol AnyID {}
 extension ID: AnyID {}
 
 extension Layout {
-  /// Describes a value of a finite type as reports show it.
+  /// Describes a value as reports show it.
   package func value<T>(of value: T) -> Value {
-    withMemory(of: value) { self.value(at: $0) }
+    withMemory(of: value) { self.value(at: $0, as: T.self) }
   }
 
-  /// Converts a state to words. The unused bytes of the last word are zero.
+  /// Converts a state to the words of its image. The unused bytes of the last word are zero.
   package func words<T>(of value: T) -> [UInt64] {
     var words = [UInt64](repeating: 0, count: words)
     words.withUnsafeMutableBytes { target in
-      withMemory(of: value) { target.copyMemory(from: UnsafeRawBufferPointer(start: $0, count: MemoryLayout<T>.size)) }
+      withMemory(of: value) { value in
+        if hasPooledValues {
+          ImageCodec.of(T.self).writeImage(of: value, to: target.baseAddress!, .current)
+        } else {
+          target.copyMemory(from: UnsafeRawBufferPointer(start: value, count: MemoryLayout<T>.size))
+        }
+      }
     }
     return words
   }

@@ -20,16 +20,18 @@ struct ProgramLowering {
   private(set) var remarks: [(location: SourceLocation, text: String)] = []
   /// The system as the released commit 4f62dfaa built it, if that version left out steps.
   private(set) var released: TransitionSystem.ReleasedForm?
+  private let bridge: StateBridge?
 
   init(
     _ entries: [(table: ActionTable, declaration: ActionDeclaration?)], _ declared: Layout, _ prefixes: UniquePrefixes,
-    _ initialStates: [[UInt64]],
+    _ initialStates: [[UInt64]], _ bridge: StateBridge?,
     mayStop: @escaping (UnsafeRawPointer) -> Bool
   ) throws(SpecificationError) {
     let layout = prefixes.applied(to: declared)
     self.layout = layout
     self.initialStates = initialStates
     self.mayStop = mayStop
+    self.bridge = bridge
 
     try lowerRoles(entries.compactMap { if case .role(let role)? = $0.declaration { role } else { nil } })
 
@@ -73,6 +75,7 @@ struct ProgramLowering {
     }
 
     if !roles.isEmpty { for action in actions { try action.validateParameters() } }
+    let losses = actions.count..<actions.count + services.count
     actions += services.map(\.loss)
 
     if !last.isEmpty || services.contains(where: \.isCorrected)
@@ -86,8 +89,21 @@ struct ProgramLowering {
     last += crashes.filter { !$0.action.table.isAddedCrash }
     last += crashes.filter { $0.action.table.isAddedCrash }
     for (role, action) in last { add(action, of: role) }
-    actions = actions.map { [whole = self.layout] in prefixes.applied(to: $0, in: whole) { try? Layout.of($0) } }
     collectAssertions()
+    if let bridge { adapt(by: bridge, losses: losses) }
+    actions = actions.map { [whole = self.layout] in prefixes.applied(to: $0, in: whole) { try? Layout.of($0) } }
+  }
+
+  /// Makes all functions take images. The losses of services already describe their messages from an image.
+  private mutating func adapt(by bridge: StateBridge, losses: Range<Int>) {
+    let comparison = SuccessorComparison(layout)
+    for (index, action) in actions.enumerated() {
+      actions[index] = bridge.adapted(action, comparingBy: comparison)
+      if losses.contains(index) { actions[index].arguments = action.arguments }
+    }
+
+    for index in assertions.indices { assertions[index].predicate = bridge.adapted(assertions[index].predicate) }
+    mayStop = bridge.judging(mayStop)
   }
 
   private mutating func add(_ action: LoweredRole.RoleAction, of role: LoweredRole) {
@@ -140,8 +156,8 @@ struct ProgramLowering {
     }
 
     do {
-      initialStates = try resultCatchingTraps { [roles, initialStates] () throws(Never) in
-        initialStates.map { state in roles.reduce(into: state) { $1.start(&$0) } }
+      initialStates = try resultCatchingTraps { [roles, initialStates, bridge] () throws(Never) in
+        initialStates.map { state in roles.reduce(into: state) { $1.start(&$0, bridge) } }
       }.get()
     } catch { throw .fault(error) }
   }

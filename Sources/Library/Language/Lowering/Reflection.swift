@@ -7,7 +7,7 @@ extension Layout {
   /// The library's types describe their own layouts. For a specification's structs, tuples and enums, the layout comes
   /// from Swift's reflection data.
   ///
-  /// - Throws: `LayoutError` for a type that is not finite, naming the field.
+  /// - Throws: `LayoutError` for a type that cannot be in a state, naming the field.
   public static func of(_ type: Any.Type) throws(LayoutError) -> Layout { try Reflection(type: type).layout() }
 
   /// A layout with the name, the size and the stride of a type.
@@ -30,13 +30,11 @@ extension Layout.Field {
 struct Reflection {
   let type: Any.Type
 
-  private var notFinite: LayoutError { LayoutError("\(type) is not a finite type") }
-
   fileprivate func layout() throws(LayoutError) -> Layout {
     if let describing = type as? any LayoutDescribing.Type { return try describing.layout() }
+    if let ordinary = try ordinaryLayout() { return ordinary }
     switch MetadataKind(of: type) {
-    // The fields of a Double or a pointer say nothing about its values.
-    case .structure where String(reflecting: type).hasPrefix("Swift."), .other: throw notFinite
+    case .other: throw refusal
     case .structure, .tuple: return try record()
     case .enumeration: return try enumeration(isOptional: false)
     case .optional: return try enumeration(isOptional: true)
@@ -64,18 +62,27 @@ struct Reflection {
     return "\(path), of type \(type),"
   }
 
-  private func record() throws(LayoutError) -> Layout {
+  /// The stored properties of a struct, a tuple or a class.
+  func fields() throws(LayoutError) -> [Layout.Field] {
+    let properties = StoredProperty.all(of: type)
+    try validateDeclaredFields(among: properties)
+
     var fields: [Layout.Field] = []
-    for field in StoredProperty.all(of: type) {
+    for field in properties {
       do {
         var name = field.name.hasPrefix(".") ? "" : field.name  // elements of a tuple without labels: .0, .1
-        let layout = try Layout.of(field.type)
+        let layout = try layout(of: field)
         // Swift stores a wrapped property under its name with an underscore.
         if [.ghost, .perRequest].contains(layout.feature) && name.hasPrefix("_") { name.removeFirst() }
         fields.append(Layout.Field(name: name, offset: field.offset, layout: layout))
       } catch { throw error.inside(field.name.hasPrefix(".") ? String(field.name.dropFirst()) : field.name) }
     }
-    if fields.isEmpty && TypeSize(of: type).size > 0 { throw notFinite }
+    return fields
+  }
+
+  private func record() throws(LayoutError) -> Layout {
+    let fields = try fields()
+    if fields.isEmpty && TypeSize(of: type).size > 0 { throw refusal }
     // A `Chance` has nothing to show, so it only marks the record that holds it.
     let shown = fields.filter { $0.layout.feature != .chance || $0.layout.size > 0 }
     return Layout(type, .record(shown), feature: shown.count < fields.count ? .chance : nil)
@@ -83,7 +90,12 @@ struct Reflection {
 
   private func enumeration(isOptional: Bool) throws(LayoutError) -> Layout {
     let metadata: EnumMetadata
-    do { metadata = try EnumMetadata(type) } catch { throw LayoutError(error.reason, path: error.name) }
+    do { metadata = try EnumMetadata(type, allowsIndirectCases: true) } catch { throw LayoutError(error.reason, path: error.name) }
+
+    // An enum can keep its tag in the spare bits of a reference, so it is pooled as a whole.
+    func pooled() throws(LayoutError) -> Layout { try layout(pooledBy: .shared(for: type, EnumCoder(type, metadata))) }
+    if !ValueWitnesses(of: type).isTrivial { return try pooled() }
+
     var cases = metadata.cases.map { Layout.Enumeration.Case(name: $0.name, payload: nil) }
     for tag in cases.indices {
       guard let payload = metadata.cases[tag].payload else { continue }
@@ -91,6 +103,8 @@ struct Reflection {
         cases[tag].payload = try Layout.of(payload)
       } catch { throw isOptional ? error : error.inside(cases[tag].name) }
     }
+    if cases.contains(where: { $0.payload?.hasPooledValues == true }) { return try pooled() }
+
     // Without payloads the stored byte is the ordinal.
     if cases.allSatisfy({ $0.payload == nil }) { return Layout(type, .ordinal(cases.map { .name($0.name) })) }
     let enumeration = Layout.Enumeration(

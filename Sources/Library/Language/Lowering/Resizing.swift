@@ -19,7 +19,7 @@ extension Model {
   /// defaults for the new sizes, which may differ, as for a majority. Lowering the model throws if a value cannot be
   /// kept.
   @inlinable @inline(__always)
-  public func resized<S: Specification>(to type: S.Type) -> Model {
+  public func resized<S: ValueSpecification>(to type: S.Type) -> Model {
     Model(name, S(), file: location.file, line: location.line).adopting(constantsOf: self)
   }
 

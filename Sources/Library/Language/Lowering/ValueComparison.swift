@@ -7,7 +7,7 @@ enum ValueComparison {
   static func areEqual(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ type: Any.Type) -> Bool? {
     if haveSameBytes(left, right, count: TypeSize(of: type).size) { return true }
     if let equatable = type as? any Equatable.Type { return equatable.equalityAtAddresses(left, right) }
-    if let layout = try? Layout.of(type) { return layout.value(at: left) == layout.value(at: right) }
+    if let layout = Layout.ofFinite(type) { return layout.value(at: left) == layout.value(at: right) }
     if let list = type as? any ComparableList.Type { return list.areEqualLists(left, right) }
     switch MetadataKind(of: type) {
     case .structure where !String(reflecting: type).hasPrefix("Swift."), .tuple:

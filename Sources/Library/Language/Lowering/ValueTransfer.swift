@@ -46,7 +46,7 @@ enum ValueTransfer {
       return _openExistential(type, do: copy)
     }
 
-    if let layout = try? Layout.of(type), let oldLayout = try? Layout.of(oldType) {
+    if let layout = Layout.ofFinite(type), let oldLayout = Layout.ofFinite(oldType) {
       return try FiniteTransfer(layout: oldLayout, source: source).write(to: target, as: layout)
     }
     if let collection = type as? any TransferableCollection.Type {

@@ -6,12 +6,12 @@ import DistCheckKernel
 /// Line("pop", each: \.jobs) { s, me, job in s.jobs.remove(job) }
 /// ```
 @inlinable @inline(__always)
-public func Line<State, Identity, Locals, Elements: Choosable & BitwiseCopyable>(
+public func Line<State, Identity, Locals, Elements: Choosable>(
   _ name: String, each path: KeyPath<State, Elements>, fault: FaultKind? = nil, file: String = #fileID,
   line: Int = #line,
   when isEnabled: @escaping (borrowing State, Me<Identity, Locals>, Elements.Choice) -> Bool = { _, _, _ in true },
   then effect: @escaping (inout State, inout Me<Identity, Locals>, Elements.Choice) -> Void
-) -> Statement<State, Identity, Locals> where Elements.Choice: BitwiseCopyable {
+) -> Statement<State, Identity, Locals> {
   typealias Process = Me<Identity, Locals>
   let step = StepTable.allocate()
   let part = Part(path)
@@ -110,7 +110,7 @@ public func ForEach<State, Identity, Locals, Elements>(
 extension ActionTable {
   /// An action whose parameters are a process and an element that the process chooses. A `Single` process is left out.
   @usableFromInline @inline(never)
-  init<Choice: BitwiseCopyable>(
+  init<Choice>(
     _ file: String, _ line: Int, _ fault: FaultKind?, of identity: any Finite.Type,
     choice: @escaping (UnsafeRawPointer, Int) -> Choice?,
     instanceCount: @escaping (UnsafeRawPointer) -> Int, expand: @escaping Expand

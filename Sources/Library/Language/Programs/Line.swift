@@ -147,7 +147,7 @@ public func Receive<State, Identity, Locals, let capacity: Int, Message>(
 extension ProgramTest {
   /// A condition that reads the shared state, and so is a step.
   @inlinable @inline(__always)
-  init<State: BitwiseCopyable, Identity, Locals>(
+  init<State, Identity, Locals>(
     _ name: String, _ file: String, _ line: Int, _ holds: @escaping (borrowing State, Me<Identity, Locals>) -> Bool
   ) {
     typealias Process = Me<Identity, Locals>

@@ -3,7 +3,7 @@ import DistCheckSystem
 
 /// A local that a statement refers to, accessed by its offset because a key path is too slow for the search.
 @frozen @usableFromInline
-struct Local<Value: BitwiseCopyable> {
+struct Local<Value> {
   /// The offset in the locals, or -1 if the statement names no local.
   @usableFromInline private(set) var offset = -1
   @usableFromInline private(set) var bit: UInt64 = 0
@@ -14,7 +14,7 @@ struct Local<Value: BitwiseCopyable> {
   @usableFromInline private(set) var slotStride: Int = 0
 
   @usableFromInline
-  init<Locals: Variables>(_ path: PartialKeyPath<Locals>?) {
+  init<Locals: ValueVariables>(_ path: PartialKeyPath<Locals>?) {
     guard let path else { return }
     let type = Swift.type(of: path).valueType
     let isEmpty = TypeSize(of: type).size == 0
@@ -36,7 +36,7 @@ struct Local<Value: BitwiseCopyable> {
 
   /// Finds the offset of the `PerRequest` wrapper behind a key path. The key path of a wrapped property has no offset,
   /// but the property can be read only while its own wrapper is selected, so this tries each wrapper in turn.
-  private static func wrapper<Locals: Variables>(of path: PartialKeyPath<Locals>, isOptional: Bool) -> Int? {
+  private static func wrapper<Locals: ValueVariables>(of path: PartialKeyPath<Locals>, isOptional: Bool) -> Int? {
     let type: Any.Type = isOptional ? PerRequest<Value?>.self : PerRequest<Value>.self
     func canBeRead(_ locals: Locals) -> Bool { unlessFailing { Optional.some(locals[keyPath: path]) } != nil }
     return StoredProperty.all(of: Locals.self).first { property in

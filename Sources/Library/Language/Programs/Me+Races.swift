@@ -78,13 +78,15 @@ extension Me {
     var isWritten = local.offset < 63 && writtenLocals &>> UInt64(local.offset) & 1 != 0
     guard writtenLocals >> 63 != 0 else { return isWritten }
 
-    withMemory(of: storage) { locals in
-      let bytes = UnsafeRawPointer(locals).assumingMemoryBound(to: UInt8.self)
-      for byte in 0..<local.mask.count
-      where (bytes[local.offset &+ byte] ^ old[local.offset &+ byte]) & local.mask[byte] != 0 {
-        isWritten = true
+    @inline(__always) func compare(_ old: UnsafePointer<UInt8>) {
+      readingBytes(of: storage) { bytes in
+        for byte in 0..<local.mask.count
+        where (bytes[local.offset &+ byte] ^ old[local.offset &+ byte]) & local.mask[byte] != 0 {
+          isWritten = true
+        }
       }
     }
+    if _isPOD(Locals.self) { compare(old) } else { readingBytes(of: UnsafeRawPointer(old).load(as: Locals.self), compare) }
     return isWritten
   }
 

@@ -5,7 +5,7 @@ import DistCheckKernel
 /// A local is dead if no later line reads it before writing it. The search resets dead locals to their defaults, so
 /// that they do not create extra states.
 @frozen @dynamicMemberLookup
-public struct Me<Identity: Finite, Locals: Variables> {
+public struct Me<Identity: Finite, Locals: ValueVariables> {
   public let id: Identity
   @usableFromInline var storage: Locals
   /// The locals that were reset as dead, and have not been written since.
@@ -260,7 +260,8 @@ extension Me {
   ) {
     failIfRacing(from: source, step)
     guard let end = step.pointee.endOfHandler, next == step.pointee.firstLine else { return }
-    step.pointee.forgetRequest(at: successor + (step.pointee.entries &+ id.ordinal &* Self.stride))
+    let locals = successor + (step.pointee.entries &+ id.ordinal &* Self.stride)
+    editingBytes(of: Locals.self, at: locals) { step.pointee.forgetRequest(at: locals) }
     var me = self
     withUnsafeMutablePointer(to: &me) { me in end._withUnsafeGuaranteedRef { $0.run(successor, me) } }
   }
@@ -280,7 +281,10 @@ extension Me {
     let dead = role.pointee.dead(at: (entry + MemoryLayout<Locals>.size).assumingMemoryBound(to: UInt8.self))
     // A local that is live after the step, and was not written, was live before it.
     check(~dead)
-    if dead & ~unset != 0 { RoleTable.reset(dead & ~unset, at: entry, role) }
+    if dead & ~unset != 0 {
+      let dying = dead & ~unset
+      editingBytes(of: Locals.self, at: entry) { RoleTable.reset(dying, at: entry, role) }
+    }
   }
 
   /// Moves all threads at once, each along its own jump.
@@ -325,8 +329,10 @@ extension Me {
     let restarted = role.pointee.restarted + id.ordinal &* MemoryLayout<Locals>.size
     withUnsafeMutablePointer(to: &storage) { locals in
       let bytes = UnsafeMutableRawPointer(locals).assumingMemoryBound(to: UInt8.self)
-      for byte in 0..<MemoryLayout<Locals>.size where role.pointee.isDurable[byte] == 0 {
-        bytes[byte] = restarted[byte]
+      editingBytes(of: Locals.self, at: bytes) {
+        for byte in 0..<MemoryLayout<Locals>.size where role.pointee.isDurable[byte] == 0 {
+          bytes[byte] = restarted[byte]
+        }
       }
     }
   }

@@ -5,7 +5,7 @@ import DistCheckKernel
 /// The value is reset to its default when the handler's body ends. The local takes the memory of four values and one
 /// byte.
 @frozen @propertyWrapper
-public struct PerRequest<Value: BitwiseCopyable>: BitwiseCopyable {
+public struct PerRequest<Value> {
   @usableFromInline var slots: Map<Bounded<0, 3>, 4, Value>
   /// 1 plus the slot of the thread that is using the local. It is 0 in every state.
   @usableFromInline var selection: UInt8 = 0
@@ -27,6 +27,8 @@ public struct PerRequest<Value: BitwiseCopyable>: BitwiseCopyable {
     return Bounded(uncheckedOrdinal: Int(selection) &- 1)
   }
 }
+
+extension PerRequest: BitwiseCopyable where Value: BitwiseCopyable {}
 
 extension PerRequest: LayoutDescribing {
   /// The layout has all four slots. Lowering keeps only those for which the role has threads.
@@ -56,7 +58,7 @@ struct RequestLocal {
 
 extension StepTable {
   @inlinable @inline(__always)
-  func selectRequest<Locals: Variables>(_ isSelected: Bool, in locals: inout Locals) {
+  func selectRequest<Locals: ValueVariables>(_ isSelected: Bool, in locals: inout Locals) {
     guard MemoryLayout<Locals>.size > 4 else { return }
     withUnsafeMutablePointer(to: &locals) { locals in
       let bytes = UnsafeMutableRawPointer(locals).assumingMemoryBound(to: UInt8.self)
@@ -66,15 +68,16 @@ extension StepTable {
 
   /// Restores the values of the other requests after an assignment to `me.locals` has overwritten them.
   @inlinable @inline(__always)
-  func keepOtherRequests<Locals: Variables>(of old: Locals, in locals: inout Locals) {
+  func keepOtherRequests<Locals: ValueVariables>(of old: Locals, in locals: inout Locals) {
     guard MemoryLayout<Locals>.size > 4 else { return }
-    withMemory(of: old) { old in
+    readingBytes(of: old) { source in
       withUnsafeMutablePointer(to: &locals) { locals in
-        let source = UnsafeRawPointer(old).assumingMemoryBound(to: UInt8.self)
         let target = UnsafeMutableRawPointer(locals).assumingMemoryBound(to: UInt8.self)
+        editingBytes(of: Locals.self, at: target) {
         for local in requestLocals {
           for byte in local.start...local.selection where byte < local.offset || byte >= local.offset &+ local.size {
             target[byte] = source[byte]
+}
           }
         }
       }

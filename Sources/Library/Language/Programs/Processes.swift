@@ -2,9 +2,14 @@ import DistCheckKernel
 
 /// A struct whose fields all have defaults. A specification whose `State` conforms needs no `initial`. The locals of a
 /// process conform to this protocol too.
-public protocol Variables: BitwiseCopyable {
+public protocol ValueVariables {
   init()
 }
+
+/// A struct of bounded types whose fields all have defaults, for a `State` or for the locals of a process.
+///
+/// With the command, and with `import DistCheckSwift`, this name also stands for ``ValueVariables``.
+public protocol Variables: ValueVariables, BitwiseCopyable {}
 
 /// The locals of a program that has none.
 @frozen
@@ -30,7 +35,7 @@ public typealias Single = ID<Singles, 1>
 /// Only the role's program can change the processes, but any code can read them. Each process takes the memory of its
 /// locals plus four bytes.
 @frozen
-public struct Processes<Kind, let size: Int, Locals: Variables>: BitwiseCopyable {
+public struct Processes<Kind, let size: Int, Locals: ValueVariables> {
   public typealias Identity = ID<Kind, size>
 
   @usableFromInline var entries: Identity.Map<ProcessEntry<Locals>>
@@ -73,6 +78,8 @@ public struct Processes<Kind, let size: Int, Locals: Variables>: BitwiseCopyable
   }
 }
 
+extension Processes: BitwiseCopyable where Locals: BitwiseCopyable {}
+
 extension Processes where Kind == Singles {
   /// The only process of a role with a single instance.
   @inlinable @inline(__always)
@@ -81,13 +88,13 @@ extension Processes where Kind == Singles {
 
 extension ID {
   /// A process for each of these identities, with locals of this type.
-  public typealias Processes<Locals: Variables> = DistCheckLanguage.Processes<Kind, size, Locals>
+  public typealias Processes<Locals: ValueVariables> = DistCheckLanguage.Processes<Kind, size, Locals>
 }
 
 /// One process as properties and other processes see it. It provides the locals by name, and the position in the
 /// program.
 @frozen @dynamicMemberLookup
-public struct ProcessState<Locals: Variables> {
+public struct ProcessState<Locals: ValueVariables> {
   @usableFromInline let entry: ProcessEntry<Locals>
   @usableFromInline let header: ProcessHeader
   @usableFromInline let type: Any.Type
@@ -146,7 +153,7 @@ func bits<Locals, Value>(of path: KeyPath<Locals, Value>) -> UInt64 {
 }
 
 @frozen @usableFromInline
-struct ProcessEntry<Locals: Variables>: BitwiseCopyable {
+struct ProcessEntry<Locals: ValueVariables> {
   @usableFromInline var locals: Locals
   /// The program counter of each thread. The counters directly follow the locals in memory.
   @usableFromInline var lines: ProgramCounters = (0, 0, 0, 0)
@@ -154,6 +161,8 @@ struct ProcessEntry<Locals: Variables>: BitwiseCopyable {
   @inlinable @inline(__always)
   init(_ locals: Locals) { self.locals = locals }
 }
+
+extension ProcessEntry: BitwiseCopyable where Locals: BitwiseCopyable {}
 
 @usableFromInline typealias ProgramCounters = (UInt8, UInt8, UInt8, UInt8)
 
@@ -176,7 +185,7 @@ struct ProcessHeader: BitwiseCopyable {
 extension Processes: LayoutDescribing {
   /// The layout without the program counters, which lowering the role adds later.
   public static func layout() throws(LayoutError) -> Layout {
-    guard case .record(let fields) = try Layout.of(Locals.self).kind else {
+    guard case .record(let fields) = try Layout.ofElement(Locals.self, hasUnusedSlots: false).kind else {
       throw LayoutError("the locals of a process must be a struct, but \(Locals.self) is not one")
     }
     let entry = Layout(

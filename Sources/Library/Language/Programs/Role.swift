@@ -28,7 +28,7 @@ public enum Crashes: Sendable {
 ///   - daemon: Whether the system may stop before these processes have finished. Use this for servers, which never
 ///     finish.
 @inlinable @inline(__always)
-public func Role<State: BitwiseCopyable, Kind, let size: Int, Locals>(
+public func Role<State, Kind, let size: Int, Locals>(
   _ path: WritableKeyPath<State, Processes<Kind, size, Locals>>, crashes: Crashes = .never,
   durable: [PartialKeyPath<Locals>] = [], fairness: Fairness = .none, daemon: Bool = false, file: String = #fileID,
   line: Int = #line,
@@ -129,7 +129,7 @@ final class RoleDeclaration {
 
     evaluate = { condition, step, process, locals in
       let me = Me(
-        id: ID<Kind, size>(process), storage: locals.loadUnaligned(as: Locals.self), unset: 0, place: 0, step: step,
+        id: ID<Kind, size>(process), storage: loadImage(locals, as: Locals.self), unset: 0, place: 0, step: step,
         conditionReads: condition.reads)
       return withUnsafePointer(to: me) { condition.holds($0) }
     }

@@ -16,7 +16,7 @@ extension Action {
   }
 
   /// Derives the process that takes this action from the first parameter: `.by { (m: Message) in m.target }`.
-  public func by<First: BitwiseCopyable, Actor: BitwiseCopyable>(_ actor: @escaping (First) -> Actor) -> Action {
+  public func by<First, Actor>(_ actor: @escaping (First) -> Actor) -> Action {
     let arguments = InstanceArguments(table.identity)
     return with { table in
       table.actorType = Actor.self

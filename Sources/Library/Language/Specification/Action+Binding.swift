@@ -172,12 +172,12 @@ extension Action {
   /// An action with a parameter that ranges over the elements of a container in the state. The guard returns a value
   /// for the effect.
   @inlinable @inline(__always) @_disfavoredOverload
-  public init<Elements: Choosable & BitwiseCopyable, Content>(
+  public init<Elements: Choosable, Content>(
     _ name: String, each path: KeyPath<State, Elements>, finding: Content.Type = Content.self,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
     when content: @escaping (borrowing State, Elements.Choice) -> Content?,
     then effect: @escaping (inout State, Elements.Choice, Content) -> Void
-  ) where Elements.Choice: BitwiseCopyable {
+  ) {
     self.init(
       name, each: path, fairness: fairness, fault: fault, file: file, line: line,
       when: { s, choice in content(s, choice) != nil },
@@ -196,7 +196,7 @@ extension Action {
     line: Int = #line,
     when content: @escaping (borrowing State, A, Elements.Choice) -> Content?,
     then effect: @escaping (inout State, A, Elements.Choice, Content) -> Void
-  ) where Elements.Choice: BitwiseCopyable {
+  ) {
     self.init(
       name, for: A.self, each: elements, fairness: fairness, fault: fault, file: file, line: line,
       when: { s, a, choice in content(s, a, choice) != nil },

@@ -9,10 +9,10 @@ import DistCheckKernel
 /// On("Charge", \.network, Message.charge) { s, customer in s.charges[customer] += 1 }
 /// On("Vote", \.network, Message.vote) { s, voter, term in term == s.term } then: { s, voter, term in … }
 /// ```
-/// The message is removed from the network, as with `receiving:`. A payload of more than three values is passed as one
+/// The message is removed from the network, as with `receiving:`. A payload of more than eight values is passed as one
 /// tuple.
 @inlinable @inline(__always)
-public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCopyable>(
+public func On<State, let capacity: Int, Message, A>(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A) -> Message,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
   when isEnabled: @escaping (borrowing State, A) -> Bool = { _, _ in true },
@@ -34,7 +34,7 @@ public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCop
 
 /// An action that receives a message of a case without payload: `On("Stop", \.network, .stop) { s in … }`.
 @inlinable @inline(__always)
-public func On<State: BitwiseCopyable, let capacity: Int, Message>(
+public func On<State, let capacity: Int, Message>(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: Message,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
   when isEnabled: @escaping (borrowing State) -> Bool = { _ in true },
@@ -52,7 +52,7 @@ public func On<State: BitwiseCopyable, let capacity: Int, Message>(
 
 /// An action that receives messages of a case with two associated values.
 @inlinable @inline(__always)
-public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCopyable, B: BitwiseCopyable>(
+public func On<State, let capacity: Int, Message, A, B>(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A, B) -> Message,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
   when isEnabled: @escaping (borrowing State, A, B) -> Bool = { _, _, _ in true },
@@ -75,7 +75,7 @@ public func On<State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCop
 /// An action that receives messages of a case with three associated values.
 @inlinable @inline(__always)
 public func On<
-  State: BitwiseCopyable, let capacity: Int, Message, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable
+  State, let capacity: Int, Message, A, B, C
 >(
   _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A, B, C) -> Message,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
@@ -102,13 +102,13 @@ public func On<
 /// On("Vote", \.network, Body.vote) { s, m, isGranted in if isGranted { s.votes[m.to].insert(m.from) } }
 /// ```
 @inlinable @inline(__always)
-public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: BitwiseCopyable>(
-  _ name: String, _ path: WritableKeyPath<State, Network<capacity, Packet<Node, Body>>>, _ kind: (A) -> Body,
+public func On<State, let capacity: Int, Message: AddressedMessage, A>(
+  _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A) -> Message.Body,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-  when isEnabled: @escaping (borrowing State, Packet<Node, Body>, A) -> Bool = { _, _, _ in true },
-  then effect: @escaping (inout State, Packet<Node, Body>, A) -> Void
+  when isEnabled: @escaping (borrowing State, Message, A) -> Bool = { _, _, _ in true },
+  then effect: @escaping (inout State, Message, A) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Body, A>(kind)
+  let matcher = CaseMatcher<Message.Body, A>(kind)
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -124,13 +124,13 @@ public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: Bitwise
 
 /// An action that receives packets whose body is of a case without payload.
 @inlinable @inline(__always)
-public func On<State: BitwiseCopyable, let capacity: Int, Node, Body>(
-  _ name: String, _ path: WritableKeyPath<State, Network<capacity, Packet<Node, Body>>>, _ kind: Body,
+public func On<State, let capacity: Int, Message: AddressedMessage>(
+  _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: Message.Body,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-  when isEnabled: @escaping (borrowing State, Packet<Node, Body>) -> Bool = { _, _ in true },
-  then effect: @escaping (inout State, Packet<Node, Body>) -> Void
+  when isEnabled: @escaping (borrowing State, Message) -> Bool = { _, _ in true },
+  then effect: @escaping (inout State, Message) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Body, Void>(equalTo: kind)
+  let matcher = CaseMatcher<Message.Body, Void>(equalTo: kind)
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -142,13 +142,13 @@ public func On<State: BitwiseCopyable, let capacity: Int, Node, Body>(
 
 /// An action that receives packets whose body is a case with two associated values.
 @inlinable @inline(__always)
-public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: BitwiseCopyable, B: BitwiseCopyable>(
-  _ name: String, _ path: WritableKeyPath<State, Network<capacity, Packet<Node, Body>>>, _ kind: (A, B) -> Body,
+public func On<State, let capacity: Int, Message: AddressedMessage, A, B>(
+  _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A, B) -> Message.Body,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-  when isEnabled: @escaping (borrowing State, Packet<Node, Body>, A, B) -> Bool = { _, _, _, _ in true },
-  then effect: @escaping (inout State, Packet<Node, Body>, A, B) -> Void
+  when isEnabled: @escaping (borrowing State, Message, A, B) -> Bool = { _, _, _, _ in true },
+  then effect: @escaping (inout State, Message, A, B) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Body, (A, B)>({ kind($0.0, $0.1) })
+  let matcher = CaseMatcher<Message.Body, (A, B)>({ kind($0.0, $0.1) })
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in
@@ -165,14 +165,14 @@ public func On<State: BitwiseCopyable, let capacity: Int, Node, Body, A: Bitwise
 /// An action that receives packets whose body is a case with three associated values.
 @inlinable @inline(__always)
 public func On<
-  State: BitwiseCopyable, let capacity: Int, Node, Body, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable
+  State, let capacity: Int, Message: AddressedMessage, A, B, C
 >(
-  _ name: String, _ path: WritableKeyPath<State, Network<capacity, Packet<Node, Body>>>, _ kind: (A, B, C) -> Body,
+  _ name: String, _ path: WritableKeyPath<State, Network<capacity, Message>>, _ kind: (A, B, C) -> Message.Body,
   fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
-  when isEnabled: @escaping (borrowing State, Packet<Node, Body>, A, B, C) -> Bool = { _, _, _, _, _ in true },
-  then effect: @escaping (inout State, Packet<Node, Body>, A, B, C) -> Void
+  when isEnabled: @escaping (borrowing State, Message, A, B, C) -> Bool = { _, _, _, _, _ in true },
+  then effect: @escaping (inout State, Message, A, B, C) -> Void
 ) -> Action<State> {
-  let matcher = CaseMatcher<Body, (A, B, C)>({ kind($0.0, $0.1, $0.2) })
+  let matcher = CaseMatcher<Message.Body, (A, B, C)>({ kind($0.0, $0.1, $0.2) })
   return Action(
     name, receiving: path, fairness: fairness, fault: fault, file: file, line: line,
     when: { s, m -> Bool in

@@ -24,7 +24,7 @@ extension Action {
   ///   .fair(for: Message.self) { s, m in m.isAcknowledgement }
   /// ```
   /// - Parameter a: The type of the first parameter, whichever way it is chosen: `for:`, `each:` or `receiving:`.
-  public func fair<A: BitwiseCopyable>(
+  public func fair<A>(
     for a: A.Type, where holds: @escaping (borrowing State, A) -> Bool
   ) -> Action {
     let arguments = InstanceArguments(table.identity)
@@ -34,7 +34,7 @@ extension Action {
   }
 
   /// Restricts the action's fairness to the instances whose first two parameters satisfy a condition.
-  public func fair<A: BitwiseCopyable, B: BitwiseCopyable>(
+  public func fair<A, B>(
     for a: A.Type, _ b: B.Type, where holds: @escaping (borrowing State, A, B) -> Bool
   ) -> Action {
     let arguments = InstanceArguments(table.identity)
@@ -46,7 +46,7 @@ extension Action {
   }
 
   /// Restricts the action's fairness to the instances whose first three parameters satisfy a condition.
-  public func fair<A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable>(
+  public func fair<A, B, C>(
     for a: A.Type, _ b: B.Type, _ c: C.Type, where holds: @escaping (borrowing State, A, B, C) -> Bool
   ) -> Action {
     let arguments = InstanceArguments(table.identity)
@@ -87,7 +87,7 @@ struct InstanceArguments {
     counts = if case .ordinals(_, let counts) = identity { counts() } else { [] }
   }
 
-  subscript<T: BitwiseCopyable>(_ parameter: Int, of instance: Int, in state: UnsafeRawPointer) -> T {
+  subscript<T>(_ parameter: Int, of instance: Int, in state: UnsafeRawPointer) -> T {
     switch identity {
     case .ordinals:
       var rest = instance
@@ -98,7 +98,7 @@ struct InstanceArguments {
         guard let bytes = bytes.baseAddress else { specificationFailure("a parameter has no value") }
         _ = write(state, instance, parameter, bytes)
         return T.self is any Finite.Type
-          ? value(ofOrdinal: bytes.load(as: Int.self)) : bytes.loadUnaligned(as: T.self)
+          ? value(ofOrdinal: bytes.load(as: Int.self)) : loadImage(bytes)
       }
     }
   }

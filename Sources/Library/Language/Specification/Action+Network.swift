@@ -44,7 +44,7 @@ extension Action {
   ///
   /// - Parameter path: The network, a stored property of the state: `\.network`.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: NetworkMessage>(
+  public init<let capacity: Int, Message: ValueMessage>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
     when isEnabled: @escaping (borrowing State, Message) -> Bool = { _, _ in true },
@@ -79,7 +79,7 @@ extension Action {
   /// }
   /// ```
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: NetworkMessage, Content>(
+  public init<let capacity: Int, Message: ValueMessage, Content>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
     when content: @escaping (borrowing State, Message) -> Content?,
@@ -105,7 +105,7 @@ extension Action {
   /// An action that receives one kind of message, and extracts its content. `finding:` names the type that the guard
   /// returns, so that the compiler does not have to infer it.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: NetworkMessage, Content>(
+  public init<let capacity: Int, Message: ValueMessage, Content>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>, finding: Content.Type,
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
     when content: @escaping (borrowing State, Message) -> Content?,
@@ -121,7 +121,7 @@ extension Action {
   ///
   /// - Parameter limit: How many messages the channel holds.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: NetworkMessage>(
+  public init<let capacity: Int, Message: ValueMessage>(
     _ name: String, losing path: WritableKeyPath<State, Network<capacity, Message>>, above limit: Int,
     file: String = #fileID, line: Int = #line
   ) {
@@ -141,7 +141,7 @@ extension Action {
   /// Declare this action once, next to the actions that receive. It is never enabled on a network that does not lose
   /// messages.
   @inlinable @inline(__always)
-  public init<let capacity: Int, Message: NetworkMessage>(
+  public init<let capacity: Int, Message: ValueMessage>(
     _ name: String, losing path: WritableKeyPath<State, Network<capacity, Message>>, file: String = #fileID,
     line: Int = #line
   ) {
@@ -161,7 +161,7 @@ extension Action {
 extension ActionTable {
   /// An action with an instance for each way to receive a message.
   @inlinable @inline(__always)
-  init<State, let capacity: Int, Message: NetworkMessage>(
+  init<State, let capacity: Int, Message: ValueMessage>(
     _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?,
     receiving network: Part<State, Network<capacity, Message>>, expand: @escaping Expand
   ) {
@@ -180,7 +180,7 @@ extension ActionTable {
 
   /// An optional action with an instance for each message of a network.
   @inlinable @inline(__always)
-  init<State, let capacity: Int, Message: NetworkMessage>(
+  init<State, let capacity: Int, Message: ValueMessage>(
     _ name: String, _ file: String, _ line: Int, _ fault: FaultKind?,
     eachMessageOf network: Part<State, Network<capacity, Message>>, expand: @escaping Expand
   ) {

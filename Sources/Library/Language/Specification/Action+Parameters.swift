@@ -140,7 +140,7 @@ func digit<P: Finite>(_: P.Type, _ rest: inout Int) -> P {
 
 // MARK: Parameters over what is in the state
 
-/// A container in the state whose elements a parameter can range over. The elements must be `BitwiseCopyable`.
+/// A container in the state whose elements a parameter can range over.
 public protocol Choosable {
   associatedtype Choice
   /// The number of slots to choose from.
@@ -179,12 +179,12 @@ extension Action {
   ///
   /// - Parameter path: A stored property of the state: `\.members`.
   @inlinable @inline(__always)
-  public init<Elements: Choosable & BitwiseCopyable>(
+  public init<Elements: Choosable>(
     _ name: String, each path: KeyPath<State, Elements>, fairness: Fairness = .none, fault: FaultKind? = nil,
     file: String = #fileID, line: Int = #line,
     when isEnabled: @escaping (borrowing State, Elements.Choice) -> Bool = { _, _ in true },
     then effect: @escaping (inout State, Elements.Choice) -> Void
-  ) where Elements.Choice: BitwiseCopyable {
+  ) {
     let part = Part(path)
     let choices = ValueIdentity<Elements.Choice>()
     table = ActionTable(
@@ -213,7 +213,7 @@ extension Action {
     fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID, line: Int = #line,
     when isEnabled: @escaping (borrowing State, A, Elements.Choice) -> Bool = { _, _, _ in true },
     then effect: @escaping (inout State, A, Elements.Choice) -> Void
-  ) where Elements.Choice: BitwiseCopyable {
+  ) {
     let choices = ValueIdentity<Elements.Choice>()
 
     // The owner changes fastest in the ordinal. Every owner gets as many slots as the fullest container has.
@@ -256,7 +256,7 @@ extension Action {
 /// Writes bytes that identify a value within its type. A value of a finite type is identified by its ordinal, just as
 /// it is when a parameter ranges over the whole type.
 @usableFromInline
-struct ValueIdentity<T: BitwiseCopyable> {
+struct ValueIdentity<T> {
   private let ordinal: ((UnsafeRawPointer) -> Int)?
 
   @usableFromInline @inline(never)
@@ -283,7 +283,7 @@ extension Finite {
 
 /// Copies a value with its padding and unused payload bytes cleared, and returns its size.
 @inlinable @inline(__always)
-func write<T: BitwiseCopyable>(_ value: T, to bytes: UnsafeMutableRawPointer) -> Int {
+func write<T>(_ value: T, to bytes: UnsafeMutableRawPointer) -> Int {
   UnusedBytes.write(value, to: bytes)
   return MemoryLayout<T>.size
 }

@@ -24,7 +24,7 @@ import DistCheckKernel
 ///
 /// An enabled instance whose effect changes nothing is still a step, and counts as a generated state, as in TLC.
 @frozen
-public struct Action<State: BitwiseCopyable> {
+public struct Action<State> {
   @usableFromInline var table: ActionTable
   @usableFromInline var declaration: ActionDeclaration?
 
@@ -49,12 +49,12 @@ enum ActionDeclaration {
 }
 
 /// The actions of a specification, in the order of their declaration.
-public typealias Actions<State: BitwiseCopyable> = [Action<State>]
+public typealias Actions<State> = [Action<State>]
 
 /// Builds the list of actions. It is not inlined, because it runs only once and would be recompiled for every size of
 /// every model.
 @resultBuilder
-public enum ActionsBuilder<State: BitwiseCopyable> {
+public enum ActionsBuilder<State> {
   public static func buildExpression(_ action: Action<State>) -> Actions<State> { [action] }
   public static func buildExpression(_ actions: Actions<State>) -> Actions<State> { actions }
   public static func buildBlock(_ parts: Actions<State>...) -> Actions<State> { parts.flatMap { $0 } }

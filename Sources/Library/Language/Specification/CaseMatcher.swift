@@ -4,14 +4,17 @@ import DistCheckKernel
 /// through its constructor, so the matcher identifies the case by calling that constructor. The matcher's memory is
 /// never released.
 @frozen @usableFromInline
-struct CaseMatcher<Value: BitwiseCopyable, Payload: BitwiseCopyable> {
+struct CaseMatcher<Value, Payload> {
   @usableFromInline let tests: UnsafeBufferPointer<Layout.ByteTest>
   /// The bits of each byte that belong to the payload. The other bits may hold the enum's tag.
   @usableFromInline let mask: UnsafePointer<UInt8>
+  /// Takes the place of the other fields if the values have references.
+  @usableFromInline var pooled: UnsafePointer<PooledCase>?
 
   @inlinable @inline(__always)
   func matches(_ value: Value) -> Bool {
-    withMemory(of: value) { bytes in
+    guard _isPOD(Value.self) else { return withImage(of: value) { pooled.unsafelyUnwrapped.pointee.matches($0) } }
+    return withMemory(of: value) { bytes in
       for test in tests where !test.passes(bytes) { return false }
       return true
     }
@@ -19,7 +22,8 @@ struct CaseMatcher<Value: BitwiseCopyable, Payload: BitwiseCopyable> {
 
   @inlinable @inline(__always)
   func payload(of value: Value) -> Payload {
-    withUnsafeTemporaryAllocation(of: Payload.self, capacity: 1) { payload in
+    guard _isPOD(Value.self) else { return withImage(of: value) { Images.loadPooled(PooledCase.payload(of: $0)) } }
+    return withUnsafeTemporaryAllocation(of: Payload.self, capacity: 1) { payload in
       let target = UnsafeMutableRawPointer(payload.baseAddress.unsafelyUnwrapped)
       withMemory(of: value) { source in
         for byte in 0..<MemoryLayout<Payload>.size {
@@ -34,8 +38,29 @@ struct CaseMatcher<Value: BitwiseCopyable, Payload: BitwiseCopyable> {
   /// - Parameter constructor: The constructor of a case with a payload.
   @usableFromInline @inline(never)
   init(_ constructor: (Payload) -> Value) {
+    guard _isPOD(Value.self) else {
+      guard let pooled = PooledCase(constructor) else { Self.refuse() }
+      self = Self(pooled: pooled)
+      return
+    }
+    self = Self(bounded: constructor)
+  }
+
+  /// - Parameter value: A case without a payload.
+  @usableFromInline @inline(never)
+  init(equalTo value: Value) {
+    self = _isPOD(Value.self) ? Self(equalToBounded: value) : Self(pooled: PooledCase(equalTo: value))
+  }
+
+  private init(pooled: PooledCase) {
+    tests = UnsafeBufferPointer(start: nil, count: 0)
+    mask = UnsafeBufferPointer(lasting: [0]).baseAddress!
+    self.pooled = UnsafeBufferPointer(lasting: [pooled]).baseAddress
+  }
+
+  private init(bounded constructor: (Payload) -> Value) {
     guard let layout = try? Layout.of(Value.self), case .enumeration(let enumeration) = layout.kind,
-      let payloadLayout = try? Layout.of(Payload.self), payloadLayout.size <= layout.size
+      _isPOD(Payload.self), let payloadLayout = try? Layout.of(Payload.self), payloadLayout.size <= layout.size
     else { Self.refuse() }
     let bits = Packing.significantBits(payloadLayout).withUnsafeBytes { Array($0) }
 
@@ -66,9 +91,7 @@ struct CaseMatcher<Value: BitwiseCopyable, Payload: BitwiseCopyable> {
     mask = UnsafeBufferPointer(lasting: bits).baseAddress!
   }
 
-  /// - Parameter value: A case without a payload.
-  @usableFromInline @inline(never)
-  init(equalTo value: Value) {
+  private init(equalToBounded value: Value) {
     guard let layout = try? Layout.of(Value.self) else { Self.refuse() }
     var bytes = [UInt8](repeating: 0, count: layout.size + 1)
     UnusedBytes.write(value, to: &bytes)

@@ -15,7 +15,7 @@ import DistCheckTemporal
 /// A formula is true or false at each position of a behaviour, and a property claims that it is true at the first
 /// position. A behaviour is a sequence of steps, each of which changes the state. If a behaviour stops, its last state
 /// is repeated forever. (Pnueli, "The Temporal Logic of Programs", 1977.)
-public struct Formula<State: BitwiseCopyable> {
+public struct Formula<State> {
   var formula: LTL
   /// The distinct predicates of the formula. A subformula that occurs twice is evaluated only once.
   private(set) var atoms: [Atom]
@@ -56,6 +56,15 @@ public struct Formula<State: BitwiseCopyable> {
 
   func map(_ make: (LTL) -> LTL) -> Formula { Formula(make(formula), atoms, triggers) }
 
+  /// The formula with predicates that take the images of states.
+  func adapted(by bridge: StateBridge) -> Formula {
+    let adapted = atoms.map { atom in
+      guard case .predicate(let predicate) = atom.content else { return atom }
+      return Atom(.predicate(bridge.adapted(predicate)))
+    }
+    return Formula(formula, adapted, triggers)
+  }
+
   func joined(_ other: Formula, hasTrigger: Bool = false, _ make: (LTL, LTL) -> LTL) -> Formula {
     var all = atoms
     let numbers = other.atoms.map { atom in
@@ -89,14 +98,14 @@ extension LTL {
 
 /// The state at this position satisfies a condition.
 @inlinable @inline(__always)
-public func now<State: BitwiseCopyable>(_ holds: @escaping (borrowing State) -> Bool) -> Formula<State> {
+public func now<State>(_ holds: @escaping (borrowing State) -> Bool) -> Formula<State> {
   Formula(atom: .state { holds($0.assumingMemoryBound(to: State.self).pointee) })
 }
 
 /// The next step satisfies a condition on the states before and after it. If the behaviour stops here, both are the
 /// same state.
 @inlinable @inline(__always)
-public func step<State: BitwiseCopyable>(
+public func step<State>(
   _ holds: @escaping (_ before: borrowing State, _ after: borrowing State) -> Bool
 ) -> Formula<State> {
   Formula(
@@ -145,7 +154,7 @@ public func always<State>(_ f: Formula<State>) -> Formula<State> { f.map { .alwa
 
 /// The condition is true in this state and in all later ones: `always { s in … }` is `always(now { s in … })`.
 @inlinable @inline(__always)
-public func always<State: BitwiseCopyable>(_ holds: @escaping (borrowing State) -> Bool) -> Formula<State> {
+public func always<State>(_ holds: @escaping (borrowing State) -> Bool) -> Formula<State> {
   always(now(holds))
 }
 
@@ -154,7 +163,7 @@ public func eventually<State>(_ f: Formula<State>) -> Formula<State> { f.map { .
 
 /// The condition is true in this state or in some later one: `eventually { s in … }` is `eventually(now { s in … })`.
 @inlinable @inline(__always)
-public func eventually<State: BitwiseCopyable>(_ holds: @escaping (borrowing State) -> Bool) -> Formula<State> {
+public func eventually<State>(_ holds: @escaping (borrowing State) -> Bool) -> Formula<State> {
   eventually(now(holds))
 }
 
@@ -163,7 +172,7 @@ public func next<State>(_ f: Formula<State>) -> Formula<State> { f.map { .next($
 
 /// The condition is true in the next state: `next { s in … }` is `next(now { s in … })`.
 @inlinable @inline(__always)
-public func next<State: BitwiseCopyable>(_ holds: @escaping (borrowing State) -> Bool) -> Formula<State> {
+public func next<State>(_ holds: @escaping (borrowing State) -> Bool) -> Formula<State> {
   next(now(holds))
 }
 

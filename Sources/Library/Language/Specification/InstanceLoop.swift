@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// The loop over instances that actions, lines of programs and servers share.
 @usableFromInline
-enum InstanceLoop<State: BitwiseCopyable> {
+enum InstanceLoop<State> {
   /// Writes the successor of each enabled instance. The guard and the effect are inlined into the loop.
   ///
   /// The function types here have no type parameters of their own; otherwise the optimiser leaves a call and a
@@ -26,7 +26,7 @@ enum InstanceLoop<State: BitwiseCopyable> {
       if isEnabled(state, ordinal) {
         if buffer.pointee.room == 0 { return ordinal }
         let successor = buffer.pointee.next.assumingMemoryBound(to: State.self)
-        successor.pointee = state.pointee
+        if _isPOD(State.self) { successor.pointee = state.pointee } else { successor.initialize(to: state.pointee) }
         effect(successor, state, ordinal)
         buffer.pointee.commit(ordinal: ordinal)
       }

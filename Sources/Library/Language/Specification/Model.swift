@@ -43,7 +43,7 @@ public struct Model {
   @usableFromInline let lower: (ConstantChange) throws(SpecificationError) -> TransitionSystem
 
   @inlinable @inline(__always)
-  public init<S: Specification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
+  public init<S: ValueSpecification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
     self.init(name: name, at: SourceLocation(file: file, line: line), specification) {
       change throws(SpecificationError) in
       var copy = specification
@@ -53,7 +53,7 @@ public struct Model {
   }
 
   @usableFromInline @inline(never)
-  init<S: Specification>(
+  init<S: ValueSpecification>(
     name: String, at location: SourceLocation, _ specification: S,
     lower: @escaping (ConstantChange) throws(SpecificationError) -> TransitionSystem
   ) {

@@ -17,14 +17,14 @@ import DistCheckKernel
 /// The mapping is evaluated twice for each transition. For each transition that changes the abstract state, all actions
 /// of the abstract specification are tried.
 @inlinable @inline(__always)
-public func Refines<State: BitwiseCopyable, Abstract: Specification>(
+public func Refines<State, Abstract: ValueSpecification>(
   _ name: String, _ abstract: Abstract, file: String = #fileID, line: Int = #line,
   by mapping: @escaping (borrowing State) -> Abstract.State
 ) -> Property<State> {
   Property(
     name, file, line,
     RefinementClaim(
-      abstract: Abstract.self,
+      abstract: Abstract.self, state: Abstract.State.self,
       lower: { () throws(SpecificationError) in try abstract.lowered(properties: { _ in [] }) },
       map: {
         $1.initializeMemory(as: Abstract.State.self, to: mapping($0.assumingMemoryBound(to: State.self).pointee))
@@ -35,22 +35,38 @@ public func Refines<State: BitwiseCopyable, Abstract: Specification>(
 @usableFromInline
 struct RefinementClaim {
   private let abstract: Any.Type
+  private let state: Any.Type
   private let lower: () throws(SpecificationError) -> TransitionSystem
   private let map: (UnsafeRawPointer, UnsafeMutableRawPointer) -> Void
 
   @usableFromInline
   init(
-    abstract: Any.Type, lower: @escaping () throws(SpecificationError) -> TransitionSystem,
+    abstract: Any.Type, state: Any.Type, lower: @escaping () throws(SpecificationError) -> TransitionSystem,
     map: @escaping (UnsafeRawPointer, UnsafeMutableRawPointer) -> Void
   ) {
     self.abstract = abstract
+    self.state = state
     self.lower = lower
     self.map = map
   }
 
+  /// The claim with a mapping that takes the image of a concrete state.
+  func adapted(by bridge: StateBridge) -> RefinementClaim {
+    RefinementClaim(abstract: abstract, state: state, lower: lower) { image, target in
+      bridge.codec.withValue(of: image) { map($0, target) }
+    }
+  }
+
   func lowered(of property: String, at location: SourceLocation) throws(SpecificationError) -> Refinement {
     do throws(SpecificationError) {
-      return Refinement(name: "\(abstract)", abstract: try lower(), map: map)
+      let system = try lower()
+      guard system.hasPooledValues else { return Refinement(name: "\(abstract)", abstract: system, map: map) }
+
+      let codec = ImageCodec.of(state)
+      return Refinement(name: "\(abstract)", abstract: system) { concrete, image in
+        map(concrete, image)
+        codec.consume(image, .current)
+      }
     } catch {
       throw .formula(property, location, reason: "\(abstract) cannot be used: \(error)")
     }

@@ -6,7 +6,7 @@ import DistCheckKernel
 /// Returns("Get", for: Key.self) { s, next, key in s.value[key] }
 /// ```
 @inlinable @inline(__always)
-public func Returns<State: BitwiseCopyable, Result: BitwiseCopyable>(
+public func Returns<State, Result>(
   _ action: String, file: String = #fileID, line: Int = #line,
   result: @escaping (borrowing State, borrowing State) -> Result
 ) -> Property<State> {
@@ -17,25 +17,25 @@ public func Returns<State: BitwiseCopyable, Result: BitwiseCopyable>(
 
 /// Declares the value that a step of an action returns, given the two states and the step's first argument.
 @inlinable @inline(__always)
-public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, Result: BitwiseCopyable>(
+public func Returns<State, A, Result>(
   _ action: String, for a: A.Type, file: String = #fileID, line: Int = #line,
   result: @escaping (borrowing State, borrowing State, A) -> Result
 ) -> Property<State> {
   Property(action, file, line, parameters: [a]) { s, next, arguments in
-    Value(describing: result(s.load(as: State.self), next.load(as: State.self), arguments[0].load(as: A.self)))
+    Value(describing: result(s.load(as: State.self), next.load(as: State.self), loadImage(arguments[0])))
   }
 }
 
 /// Declares the value that a step of an action returns, given the two states and the step's first two arguments.
 @inlinable @inline(__always)
-public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, B: BitwiseCopyable, Result: BitwiseCopyable>(
+public func Returns<State, A, B, Result>(
   _ action: String, for a: A.Type, _ b: B.Type, file: String = #fileID, line: Int = #line,
   result: @escaping (borrowing State, borrowing State, A, B) -> Result
 ) -> Property<State> {
   Property(action, file, line, parameters: [a, b]) { s, next, arguments in
     Value(
       describing: result(
-        s.load(as: State.self), next.load(as: State.self), arguments[0].load(as: A.self), arguments[1].load(as: B.self))
+        s.load(as: State.self), next.load(as: State.self), loadImage(arguments[0]), loadImage(arguments[1]))
     )
   }
 }
@@ -43,7 +43,7 @@ public func Returns<State: BitwiseCopyable, A: BitwiseCopyable, B: BitwiseCopyab
 /// Declares the value that a step of an action returns, given the two states and the step's first three arguments.
 @inlinable @inline(__always)
 public func Returns<
-  State: BitwiseCopyable, A: BitwiseCopyable, B: BitwiseCopyable, C: BitwiseCopyable, Result: BitwiseCopyable
+  State, A, B, C, Result
 >(
   _ action: String, for a: A.Type, _ b: B.Type, _ c: C.Type, file: String = #fileID, line: Int = #line,
   result: @escaping (borrowing State, borrowing State, A, B, C) -> Result
@@ -51,7 +51,7 @@ public func Returns<
   Property(action, file, line, parameters: [a, b, c]) { s, next, arguments in
     Value(
       describing: result(
-        s.load(as: State.self), next.load(as: State.self), arguments[0].load(as: A.self), arguments[1].load(as: B.self),
-        arguments[2].load(as: C.self)))
+        s.load(as: State.self), next.load(as: State.self), loadImage(arguments[0]), loadImage(arguments[1]),
+        loadImage(arguments[2])))
   }
 }

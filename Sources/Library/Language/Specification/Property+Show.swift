@@ -5,8 +5,8 @@ import DistCheckKernel
 /// Show("leader") { s in Server.all.first { n in s.role[n] == .leader } }
 /// ```
 /// It is evaluated only for the states of traces, so it may be slow.
-@inlinable @inline(__always)
-public func Show<State: BitwiseCopyable, Shown: BitwiseCopyable>(
+@inlinable @inline(__always) @_disfavoredOverload
+public func Show<State, Shown>(
   _ name: String, file: String = #fileID, line: Int = #line, value: @escaping (borrowing State) -> Shown
 ) -> Property<State> {
   Property(name, file, line, showing: Shown.self) {
@@ -16,7 +16,7 @@ public func Show<State: BitwiseCopyable, Shown: BitwiseCopyable>(
 
 /// A text that traces show next to the state.
 @inlinable @inline(__always)
-public func Show<State: BitwiseCopyable>(
+public func Show<State>(
   _ name: String, file: String = #fileID, line: Int = #line, text: @escaping (borrowing State) -> String
 ) -> Property<State> {
   Property(name, file, line, showing: String.self) { .name(text($0.assumingMemoryBound(to: State.self).pointee)) }

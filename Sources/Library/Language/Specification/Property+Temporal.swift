@@ -4,7 +4,7 @@ import DistCheckKernel
 
 /// In every behaviour, the condition becomes true at some time. It may become false again.
 @inlinable @inline(__always)
-public func Eventually<State: BitwiseCopyable>(
+public func Eventually<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Temporal(name, file: file, line: line, eventually(now(holds)))
@@ -13,7 +13,7 @@ public func Eventually<State: BitwiseCopyable>(
 /// Whenever the first condition is true, the second one is true then or later. If the property holds only because the
 /// first condition is never true, the report says so.
 @inlinable @inline(__always)
-public func LeadsTo<State: BitwiseCopyable>(
+public func LeadsTo<State>(
   _ name: String, file: String = #fileID, line: Int = #line, when trigger: @escaping (borrowing State) -> Bool,
   then goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -29,7 +29,7 @@ public func LeadsTo<State: BitwiseCopyable>(
 ///   !s.waiting.contains(c)
 /// }
 /// ```
-public func LeadsTo<State: BitwiseCopyable, Parameter: Finite>(
+public func LeadsTo<State, Parameter: Finite>(
   _ name: String, for type: Parameter.Type, file: String = #fileID, line: Int = #line,
   when trigger: @escaping (borrowing State, Parameter) -> Bool,
   then goal: @escaping (borrowing State, Parameter) -> Bool
@@ -40,7 +40,7 @@ public func LeadsTo<State: BitwiseCopyable, Parameter: Finite>(
 
 /// In every behaviour, the condition is true infinitely often.
 @inlinable @inline(__always)
-public func AlwaysEventually<State: BitwiseCopyable>(
+public func AlwaysEventually<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Temporal(name, file: file, line: line, always(eventually(now(holds))))
@@ -48,7 +48,7 @@ public func AlwaysEventually<State: BitwiseCopyable>(
 
 /// In every behaviour, the condition eventually becomes true and stays true forever.
 @inlinable @inline(__always)
-public func EventuallyAlways<State: BitwiseCopyable>(
+public func EventuallyAlways<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Temporal(name, file: file, line: line, eventually(always(now(holds))))
@@ -56,7 +56,7 @@ public func EventuallyAlways<State: BitwiseCopyable>(
 
 /// In every behaviour, the second condition becomes true, and the first one is true until then.
 @inlinable @inline(__always)
-public func Until<State: BitwiseCopyable>(
+public func Until<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool,
   until goal: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
@@ -65,7 +65,7 @@ public func Until<State: BitwiseCopyable>(
 
 /// Every behaviour satisfies a formula of linear temporal logic.
 @inlinable @inline(__always)
-public func Temporal<State: BitwiseCopyable>(
+public func Temporal<State>(
   _ name: String, file: String = #fileID, line: Int = #line, _ formula: Formula<State>
 ) -> Property<State> {
   Property(name, file, line, formula)

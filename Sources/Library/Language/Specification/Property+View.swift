@@ -11,7 +11,7 @@
 /// responsible for the claim. The search tests the claim on samples, and its verdict says that it depends on the view.
 /// Traces show the states without the view. A counterexample that is not a real execution is reported as an error.
 @inlinable @inline(__always)
-public func View<State: BitwiseCopyable>(
+public func View<State>(
   _ name: String, file: String = #fileID, line: Int = #line, represent: @escaping (inout State) -> Void
 ) -> Property<State> {
   Property(name, file, line, representing: { represent(&$0.assumingMemoryBound(to: State.self).pointee) })

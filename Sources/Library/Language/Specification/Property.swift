@@ -1,10 +1,10 @@
 import DistCheckKernel
 
 /// A claim about a specification. Create one with `Always`, `Step`, `Sometimes` or a similar function.
-public struct Property<State: BitwiseCopyable> {
+public struct Property<State> {
   let name: String
   private let location: SourceLocation
-  private let claim: Claim
+  private var claim: Claim
   private var isStrengthening: Bool = false
   fileprivate(set) var isLemma: Bool = false
 
@@ -97,6 +97,23 @@ public struct Property<State: BitwiseCopyable> {
     return view
   }
 
+  /// The property with functions that take the images of states.
+  func adapted(by bridge: StateBridge) -> Property {
+    var property = self
+    property.claim =
+      switch claim {
+      case .predicate(let predicate): .predicate(bridge.adapted(predicate))
+      case .formula(let formula): .formula(formula.adapted(by: bridge))
+      case .refinement(let refinement): .refinement(refinement.adapted(by: bridge))
+      case .view(let value, let type): .view(bridge.reading(value), type)
+      case .result(let result): .result(bridge.adapted(result))
+      case .representative(let represent): .representative(bridge.changing(represent))
+      case .quantity(let quantity): .quantity(bridge.adapted(quantity))
+      case .noQuantity: .noQuantity
+      }
+    return property
+  }
+
   /// The property with its type erased.
   func lowered(
     _ actions: [ActionTable], _ layout: Layout, initialStates: [[UInt64]]
@@ -121,14 +138,14 @@ public struct Property<State: BitwiseCopyable> {
 }
 
 /// The properties of a specification.
-public typealias Properties<State: BitwiseCopyable> = [Property<State>]
+public typealias Properties<State> = [Property<State>]
 
 /// An invariant: true in every reachable state.
 ///
 /// Like `Step` and `Sometimes`, this is a function instead of a type. The builder then has only one kind of expression,
 /// so the compiler reports a mistake in a closure at the right place.
 @inlinable @inline(__always)
-public func Always<State: BitwiseCopyable>(
+public func Always<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Property(name, file, line, .always { holds($0.assumingMemoryBound(to: State.self).pointee) })
@@ -139,7 +156,7 @@ public func Always<State: BitwiseCopyable>(
 ///
 /// A search ignores this property. Only a proof shows whether it is true.
 @inlinable @inline(__always)
-public func Inductive<State: BitwiseCopyable>(
+public func Inductive<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Property(
@@ -149,7 +166,7 @@ public func Inductive<State: BitwiseCopyable>(
 /// A property of every transition: it sees the state before and the state after. It must also be true of steps that
 /// change nothing.
 @inlinable @inline(__always)
-public func Step<State: BitwiseCopyable>(
+public func Step<State>(
   _ name: String, file: String = #fileID, line: Int = #line,
   holds: @escaping (_ before: borrowing State, _ after: borrowing State) -> Bool
 ) -> Property<State> {
@@ -163,7 +180,7 @@ public func Step<State: BitwiseCopyable>(
 /// A condition that must be true in at least one reachable state. If a complete search finds no such state, the
 /// property is violated. That means that the model is too small, or that the protocol is too cautious.
 @inlinable @inline(__always)
-public func Sometimes<State: BitwiseCopyable>(
+public func Sometimes<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Property(name, file, line, .sometimes { holds($0.assumingMemoryBound(to: State.self).pointee) })
@@ -177,7 +194,7 @@ public func Sometimes<State: BitwiseCopyable>(
 /// ``Eventually``. In computation tree logic, this is `AG EF` (Clarke and Emerson 1981). The check keeps all states in
 /// memory, uncompressed.
 @inlinable @inline(__always)
-public func AlwaysPossible<State: BitwiseCopyable>(
+public func AlwaysPossible<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> Property<State> {
   Property(name, file, line, .possible { holds($0.assumingMemoryBound(to: State.self).pointee) })
@@ -185,7 +202,7 @@ public func AlwaysPossible<State: BitwiseCopyable>(
 
 /// Properties that support the protocol's guarantees. All are checked, but a summary only counts those that hold.
 @inlinable @inline(__always)
-public func Lemmas<State: BitwiseCopyable>(@PropertiesBuilder<State> _ body: () -> Properties<State>) -> Properties<
+public func Lemmas<State>(@PropertiesBuilder<State> _ body: () -> Properties<State>) -> Properties<
   State
 > {
   markedAsLemmas(body())
@@ -199,7 +216,7 @@ func markedAsLemmas<State>(_ properties: Properties<State>) -> Properties<State>
 }
 
 @resultBuilder
-public enum PropertiesBuilder<State: BitwiseCopyable> {
+public enum PropertiesBuilder<State> {
   public static func buildExpression(_ property: Property<State>) -> Properties<State> { [property] }
   public static func buildExpression(_ properties: Properties<State>) -> Properties<State> { properties }
   public static func buildBlock(_ parts: Properties<State>...) -> Properties<State> { parts.flatMap { $0 } }

@@ -16,7 +16,7 @@ import DistCheckKernel
 /// Invariants and step properties are checked along the way, and the last state is checked for a deadlock. So
 /// `.expects(.violates(…))` works as it does for a model. `--from` starts a search at the end of a scenario.
 @inlinable @inline(__always)
-public func Scenario<S: Specification>(
+public func Scenario<S: ValueSpecification>(
   _ name: String, _ specification: S, file: String = #fileID, line: Int = #line,
   @ScenarioBuilder<S.State> steps: () -> [ScenarioItem<S.State>]
 ) -> Model {
@@ -24,7 +24,7 @@ public func Scenario<S: Specification>(
 }
 
 /// A step or a check of a ``Scenario``.
-public struct ScenarioItem<State: BitwiseCopyable> {
+public struct ScenarioItem<State> {
   fileprivate let item: Script.Item
   fileprivate let location: SourceLocation
 
@@ -35,20 +35,20 @@ public struct ScenarioItem<State: BitwiseCopyable> {
 
   @usableFromInline
   init(_ name: String, _ file: String, _ line: Int, holds: @escaping (UnsafeRawPointer) -> Bool) {
-    self.init(.check(name, holds), file, line)
+    self.init(.check(name) { ImageCodec.of(State.self).withValue(of: $0, holds) }, file, line)
   }
 }
 
 /// A condition that has to be true at this point of a ``Scenario``.
 @inlinable @inline(__always)
-public func Check<State: BitwiseCopyable>(
+public func Check<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
 ) -> ScenarioItem<State> {
   ScenarioItem(name, file, line) { holds($0.assumingMemoryBound(to: State.self).pointee) }
 }
 
 @resultBuilder
-public enum ScenarioBuilder<State: BitwiseCopyable> {
+public enum ScenarioBuilder<State> {
   public typealias Items = [ScenarioItem<State>]
 
   public static func buildExpression(_ step: String, file: String = #fileID, line: Int = #line) -> Items {

@@ -5,7 +5,7 @@ import DistCheckKernel
 ///
 /// ```swift
 /// struct TwoPhaseCommit<let resourceManagers: Int>: Specification {
-///   struct State: BitwiseCopyable { … }
+///   struct State { … }
 ///   var initial: Initial<State> { State() }
 ///   var actions: Actions<State> { Action("RMPrepare", …) … }
 ///   var properties: Properties<State> { Always("consistent") { s in … } }
@@ -14,11 +14,11 @@ import DistCheckKernel
 /// ```
 /// A constant that gives a size is an integer generic parameter. Any other constant is a stored property: a variable
 /// with a default.
-public protocol Specification {
-  /// Everything that the future of the system depends on: a struct of finite types.
-  ///
-  /// `BitwiseCopyable` keeps out arrays, strings, dictionaries and classes.
-  associatedtype State: BitwiseCopyable
+///
+/// With the command, and with `import DistCheckSwift`, you can write `Specification` for this protocol.
+public protocol ValueSpecification {
+  /// Everything that the future of the system depends on: a struct of value types.
+  associatedtype State
 
   /// The constants with their defaults.
   init()
@@ -50,7 +50,13 @@ public protocol Specification {
   @ModelsBuilder static var models: Models { get }
 }
 
-extension Specification {
+/// A specification whose state consists of bounded types: ``ValueSpecification`` describes its members.
+///
+/// The command also accepts this name for a state with arrays, sets, dictionaries and strings. In a package, write
+/// `import DistCheckSwift` for that.
+public protocol Specification: ValueSpecification where State: BitwiseCopyable {}
+
+extension ValueSpecification {
   @inlinable @inline(__always)
   public var assumptions: Assumptions { [] }
   @inlinable @inline(__always)
@@ -63,7 +69,7 @@ extension Specification {
   public static var models: Models { [] }
 }
 
-extension Specification where State: Variables {
+extension ValueSpecification where State: ValueVariables {
   /// The state in which every field has its default.
   @inlinable @inline(__always)
   public var initial: Initial<State> { [State()] }

@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// The actions of a ``Store``: it answers, lets leases expire, and can give stale reads.
 @inlinable @inline(__always)
-public func Serve<State: BitwiseCopyable, Key, let keys: Int, Value, let capacity: Int>(
+public func Serve<State, Key, let keys: Int, Value, let capacity: Int>(
   _ name: String, _ path: WritableKeyPath<State, Store<Key, keys, Value, capacity>>, fairness: Fairness = .none,
   expiry: LeaseExpiry = .anyTime, file: String = #fileID, line: Int = #line
 ) -> Actions<State> {
@@ -12,7 +12,7 @@ public func Serve<State: BitwiseCopyable, Key, let keys: Int, Value, let capacit
 
 /// The actions of a ``WatchedStore``: it answers requests, lets leases expire, and can give stale reads.
 @inlinable @inline(__always)
-public func Serve<State: BitwiseCopyable, Key, let keys: Int, Value, let capacity: Int, let history: Int>(
+public func Serve<State, Key, let keys: Int, Value, let capacity: Int, let history: Int>(
   _ name: String, _ path: WritableKeyPath<State, WatchedStore<Key, keys, Value, capacity, history>>,
   fairness: Fairness = .none, expiry: LeaseExpiry = .anyTime, file: String = #fileID, line: Int = #line
 ) -> Actions<State> {
@@ -22,7 +22,7 @@ public func Serve<State: BitwiseCopyable, Key, let keys: Int, Value, let capacit
 
 /// Builds the actions of a store in the state.
 @frozen @usableFromInline
-struct StoreServer<State: BitwiseCopyable, Content: KeyValueStore, let capacity: Int> {
+struct StoreServer<State, Content: KeyValueStore, let capacity: Int> {
   @usableFromInline typealias Request = StoreRequest<Content.Key, Content.Value>
 
   @usableFromInline let store: Part<State, Content>

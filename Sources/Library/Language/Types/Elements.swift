@@ -9,7 +9,7 @@ import DistCheckKernel
 /// Elements are written through pointers. Otherwise, Swift 6.3 can read a stale copy of the whole array, from before an
 /// element was stored.
 @frozen @usableFromInline
-struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
+struct Elements<let capacity: Int, Element> {
   @usableFromInline var storage: InlineArray<capacity, Element>
   /// The number of elements. It comes after them, where it needs padding only if they take an odd number of bytes.
   @usableFromInline var size: UInt16
@@ -21,7 +21,8 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
     UnusedBytes.learn(Element.self)
   }
 
-  /// The value whose bytes are all zero, which is valid for every type that a state may contain.
+  /// The value whose bytes are all zero, which fills the unused slots. If it has references, it can only be copied
+  /// and destroyed.
   @inlinable @inline(__always)
   static var zero: Element {
     withUnsafeTemporaryAllocation(of: Element.self, capacity: 1) { buffer in
@@ -124,9 +125,11 @@ struct Elements<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   }
 }
 
+extension Elements: BitwiseCopyable where Element: BitwiseCopyable {}
+
 /// Iterates over the elements of a log, queue, bag, set or network, in order.
 @frozen
-public struct ElementIterator<let capacity: Int, Element: BitwiseCopyable>: IteratorProtocol {
+public struct ElementIterator<let capacity: Int, Element>: IteratorProtocol {
   @usableFromInline let elements: Elements<capacity, Element>
   @usableFromInline var index = 0
 
@@ -141,6 +144,8 @@ public struct ElementIterator<let capacity: Int, Element: BitwiseCopyable>: Iter
   }
 }
 
+extension ElementIterator: BitwiseCopyable where Element: BitwiseCopyable {}
+
 extension Elements {
   @usableFromInline
   static func layout(
@@ -150,9 +155,10 @@ extension Elements {
     guard (1...65_535).contains(capacity) else { throw LayoutError("a capacity must be 1 to 65,535, not \(capacity)") }
     var list = Layout.List(
       capacity: capacity, countOffset: MemoryLayout<Self>.offset(of: \.size)!,
-      elementsOffset: MemoryLayout<Self>.offset(of: \.storage)!, element: try Layout.of(Element.self),
+      elementsOffset: MemoryLayout<Self>.offset(of: \.storage)!, element: try Layout.ofElement(Element.self),
       isOrdered: isOrdered, links: links)
-    if !isOrdered { list.areEqual = (Element.self as? any Equatable.Type)?.equalityAtAddresses }
+    list.needsClearing = !_isPOD(Element.self)
+    if !isOrdered && !list.element.has(\.isOrdinary) { list.areEqual = (Element.self as? any Equatable.Type)?.equalityAtAddresses }
     list.isSet = isSet
     list.firstIndex = firstIndex
     return Layout(Self.self, .list(list))

@@ -12,7 +12,7 @@ import DistCheckKernel
 /// To compute the new value from the old one, an effect calls `s.$acknowledged.update { … }`. A ghost takes one byte
 /// more than its value.
 @frozen @propertyWrapper
-public struct Ghost<Value: BitwiseCopyable>: BitwiseCopyable {
+public struct Ghost<Value> {
   @usableFromInline var value: Value
   /// The ghost's number, counted from 1, if the search has erased its value. Otherwise 0.
   @usableFromInline var mark: UInt8 = 0
@@ -40,6 +40,8 @@ public struct Ghost<Value: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   public mutating func update(_ change: (inout Value) -> Void) { if mark == 0 { change(&value) } }
 }
+
+extension Ghost: BitwiseCopyable where Value: BitwiseCopyable {}
 
 /// Ghosts make no difference to `==`, so that comparing two structs does not read them.
 extension Ghost: Equatable {

@@ -66,7 +66,7 @@ public struct ID<Kind, let size: Int>: Finite, Hashable {
   public typealias Set = Subset<Self>
 
   /// A value for each identity.
-  public typealias Map<Value: BitwiseCopyable> = DistCheckLanguage.Map<Self, size, Value>
+  public typealias Map<Value> = DistCheckLanguage.Map<Self, size, Value>
 }
 
 extension ID: CustomStringConvertible {

@@ -5,7 +5,7 @@ import DistCheckKernel
 /// For identities write `Server.Map<Role>`. For an enum, give its number of cases: `Map<Color, 3, Bool>`. Takes the
 /// memory of `size` values. Access takes one indexed load.
 @frozen
-public struct Map<Key: Finite, let size: Int, Value: BitwiseCopyable>: BitwiseCopyable {
+public struct Map<Key: Finite, let size: Int, Value> {
   @usableFromInline var storage: InlineArray<size, Value>
 
   /// The same value for every key.
@@ -63,6 +63,8 @@ public struct Map<Key: Finite, let size: Int, Value: BitwiseCopyable>: BitwiseCo
     Subset { predicate(self[$0]) }
   }
 }
+
+extension Map: BitwiseCopyable where Value: BitwiseCopyable {}
 
 extension Map where Value: Equatable {
   /// Whether some key has this value.

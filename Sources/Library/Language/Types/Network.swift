@@ -1,13 +1,17 @@
 import DistCheckKernel
 
 /// A message that a network can carry. It is usually your own enum with payloads, or a ``Packet``.
-public protocol NetworkMessage: BitwiseCopyable {
+public protocol NetworkMessage: ValueMessage, BitwiseCopyable {}
+
+/// Like ``NetworkMessage``, for any value type. With the command, and with `import DistCheckSwift`, you can write
+/// `NetworkMessage`.
+public protocol ValueMessage {
   /// Messages with the same link keep their order on a first-in, first-out network. All are on link 0 unless the
   /// message says otherwise; a ``Packet`` has one link for each pair of nodes.
   var link: Int { get }
 }
 
-extension NetworkMessage {
+extension ValueMessage {
   @inlinable @inline(__always)
   public var link: Int { 0 }
 }
@@ -18,7 +22,7 @@ extension NetworkMessage {
 /// receive are the same for every transport. Having more than `capacity` messages in flight is an evaluation error. A
 /// network takes three bytes plus the memory of `capacity` messages. Operations are O(capacity).
 @frozen
-public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyable {
+public struct Network<let capacity: Int, Message: ValueMessage> {
   @usableFromInline var elements = Elements<capacity, Message>()
   /// How the messages are treated.
   public let transport: Transport
@@ -118,6 +122,8 @@ public struct Network<let capacity: Int, Message: NetworkMessage>: BitwiseCopyab
   func deliverable(at index: Int) -> Message? { isDeliverable(at: index) ? elements[index] : nil }
 }
 
+extension Network: BitwiseCopyable where Message: BitwiseCopyable {}
+
 extension Network {
   /// Sends a message from one node to another.
   @inlinable @inline(__always)
@@ -158,7 +164,7 @@ extension Network: LayoutDescribing {
     let distance = MemoryLayout<Self>.offset(of: \.transport)! - MemoryLayout<Self>.offset(of: \.elements)!
     let links = Layout.Links(
       keepsOrder: { ($0 + distance).load(as: Transport.self).isFIFO },
-      link: { $0.loadUnaligned(as: Message.self).link })
+      link: { loadImage($0, as: Message.self).link })
     let list = try Elements<capacity, Message>.layout(
       isOrdered: false, links: links, isSet: { ($0 + distance).load(as: Transport.self).isGrowing })
     let messages = Layout.Field(name: "messages", offset: MemoryLayout<Self>.offset(of: \.elements)!, layout: list)

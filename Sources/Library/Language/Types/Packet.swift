@@ -4,7 +4,7 @@ import DistCheckKernel
 ///
 /// Takes the memory of two nodes and the body.
 @frozen
-public struct Packet<Node: Finite, Body: BitwiseCopyable>: NetworkMessage {
+public struct Packet<Node: Finite, Body: BitwiseCopyable>: NetworkMessage, AddressedMessage {
   public var body: Body
   public var from: Node
   public var to: Node
@@ -21,11 +21,22 @@ public struct Packet<Node: Finite, Body: BitwiseCopyable>: NetworkMessage {
 }
 
 extension Packet: LayoutDescribing {
-  public static func layout() throws(LayoutError) -> Layout {
+  public static func layout() throws(LayoutError) -> Layout { try layout(from: \.from, to: \.to, body: \.body) }
+}
+
+/// A ``Packet`` or a ``ValuePacket``.
+public protocol AddressedMessage: ValueMessage {
+  associatedtype Body
+  var body: Body { get }
+}
+
+extension AddressedMessage {
+  static func layout<Node>(from: KeyPath<Self, Node>, to: KeyPath<Self, Node>, body: KeyPath<Self, Body>)
+    throws(LayoutError) -> Layout
+  {
     func field<T>(_ name: String, _ path: KeyPath<Self, T>) throws(LayoutError) -> Layout.Field {
       do { return try Layout.Field(name, path) } catch { throw error.inside(name) }
     }
-    return try Layout(
-      Self.self, .packet(from: field("from", \.from), to: field("to", \.to), body: field("body", \.body)))
+    return try Layout(Self.self, .packet(from: field("from", from), to: field("to", to), body: field("body", body)))
   }
 }

@@ -6,7 +6,7 @@ import DistCheckKernel
 /// which may be more than it needs. A search stores only the values of actual keys. An ``Enumeration`` gets room for 8
 /// cases, and a ``Bounded`` for the numbers from 0 to its upper bound. For more keys, use ``Map``.
 @frozen
-public struct Table<Key: Finite, let room: Int, Value: BitwiseCopyable>: BitwiseCopyable {
+public struct Table<Key: Finite, let room: Int, Value> {
   /// All values but the last, which follows them directly in memory.
   @usableFromInline var first: InlineArray<room, Value>
   @usableFromInline var last: Value
@@ -64,6 +64,8 @@ public struct Table<Key: Finite, let room: Int, Value: BitwiseCopyable>: Bitwise
   public func keys(where predicate: (Value) -> Bool) -> Subset<Key> { Subset { predicate(self[$0]) } }
 }
 
+extension Table: BitwiseCopyable where Value: BitwiseCopyable {}
+
 extension Table: Equatable where Value: Equatable {
   /// Whether some key has this value.
   @inlinable @inline(__always)
@@ -91,16 +93,16 @@ extension Table: LayoutDescribing {
         "\(Key.self) has \(Key.count) values, too many for \(Key.self).Map; "
           + "write Map<\(Key.self), \(Key.count), \(Value.self)>")
     }
-    return Layout(Self.self, .map(keys: try Key.values(), value: try Layout.of(Value.self)), domain: try Key.domain())
+    return Layout(Self.self, .map(keys: try Key.values(), value: try Layout.ofElement(Value.self)), domain: try Key.domain())
   }
 }
 
 extension Bounded {
   /// A value for each of these numbers.
-  public typealias Map<Value: BitwiseCopyable> = Table<Self, upper, Value>
+  public typealias Map<Value> = Table<Self, upper, Value>
 }
 
 extension Finite {
   /// A map with a value for each value of this type. The type can have at most 8 values.
-  public typealias Map<Value: BitwiseCopyable> = Table<Self, 7, Value>
+  public typealias Map<Value> = Table<Self, 7, Value>
 }

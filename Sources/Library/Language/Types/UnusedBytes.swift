@@ -4,7 +4,7 @@ import DistCheckKernel
 /// The unused bytes of each type: its padding, and the payload bytes that a case of an enum leaves unused (``Blanks``).
 ///
 /// A type is registered when the first container of it is made. While no registered type has unused bytes, clearing and
-/// comparing cost one extra load.
+/// comparing cost one extra load. A type with references is not registered, because its ``ImageCodec`` does this work.
 @usableFromInline
 enum UnusedBytes {
   /// Whether some type has unused bytes.
@@ -17,29 +17,32 @@ enum UnusedBytes {
 
   /// Registers a type. Even a single byte can be padding: a map gives one to a value of size zero.
   @inlinable @inline(__always)
-  static func learn<T: BitwiseCopyable>(_ type: T.Type) {
-    if MemoryLayout<T>.size > 0 { register(type) }
+  static func learn<T>(_ type: T.Type) {
+    if _isPOD(T.self) && MemoryLayout<T>.size > 0 { register(type) }
   }
 
   @inlinable @inline(never)
-  static func register<T: BitwiseCopyable>(_ type: T.Type) { _ = unusedBytes(of: type) }
+  static func register<T>(_ type: T.Type) { _ = unusedBytes(of: type) }
 
-  /// Copies a value with its padding and unused payload bytes cleared.
+  /// Writes the image of a value, with its padding and unused payload bytes cleared.
   @inlinable @inline(__always)
-  static func write<T: BitwiseCopyable>(_ value: T, to bytes: UnsafeMutableRawPointer) {
+  static func write<T>(_ value: T, to bytes: UnsafeMutableRawPointer) {
+    guard _isPOD(T.self) else { return withMemory(of: value) { Images.write($0, T.self, to: bytes) } }
     withMemory(of: value) { bytes.copyMemory(from: $0, byteCount: MemoryLayout<T>.size) }
     if MemoryLayout<T>.size > 0 { unusedBytes(of: T.self)?.clearAll(bytes) }
   }
 
   /// A value with its unused payload bytes cleared. Padding stays as it is.
   @inlinable @inline(__always)
-  static func cleared<T: BitwiseCopyable>(_ value: T) -> T {
-    MemoryLayout<T>.size <= 1 || !exist ? value : clearedIfNeeded(value)
+  static func cleared<T>(_ value: T) -> T {
+    // A rebuilt value is in the thread's cache, so the comparisons that follow need not encode it again.
+    guard _isPOD(T.self) else { return withImage(of: value) { Images.loadPooled($0) } }
+    return MemoryLayout<T>.size <= 1 || !exist ? value : clearedIfNeeded(value)
   }
 
   /// This is not inlined, because its size would stop whole effects from being inlined.
   @inlinable @inline(never)
-  static func clearedIfNeeded<T: BitwiseCopyable>(_ value: T) -> T {
+  static func clearedIfNeeded<T>(_ value: T) -> T {
     guard let unusedBytes = unusedBytes(of: T.self) else { return value }
     let program = unusedBytes.address.assumingMemoryBound(to: ce_blank_program.self)
     if MemoryLayout<T>.size <= 8 {
@@ -54,25 +57,25 @@ enum UnusedBytes {
 
   /// Compares two cleared values by their bytes, and skips padding.
   @inlinable @inline(never)
-  static func compare<T: BitwiseCopyable>(_ left: T, _ right: T) -> Int {
+  static func compare<T>(_ left: T, _ right: T) -> Int {
     compare(left, right, skipping: padding(of: T.self))
   }
 
   @inlinable @inline(__always)
-  static func compare<T: BitwiseCopyable>(_ left: T, _ right: T, skipping padding: Blanks?) -> Int {
+  static func compare<T>(_ left: T, _ right: T, skipping padding: Blanks?) -> Int {
     guard let padding else { return compareBytes(left, right) }
     return withMemory(of: left) { left in withMemory(of: right) { padding.compare(left, $0) } }
   }
 
   /// The padding of a type, or nil if it has none.
   @inlinable @inline(__always)
-  static func padding<T: BitwiseCopyable>(of type: T.Type) -> Blanks? {
-    guard MemoryLayout<T>.size > 0, let unusedBytes = unusedBytes(of: type), unusedBytes.isPadded else { return nil }
+  static func padding<T>(of type: T.Type) -> Blanks? {
+    guard _isPOD(T.self), MemoryLayout<T>.size > 0, let unusedBytes = unusedBytes(of: type), unusedBytes.isPadded else { return nil }
     return unusedBytes
   }
 
   @inlinable @inline(__always)
-  static func unusedBytes<T: BitwiseCopyable>(of type: T.Type) -> Blanks? {
+  static func unusedBytes<T>(of type: T.Type) -> Blanks? {
     if let entry = ce_find_type(unsafeBitCast(type, to: UnsafeRawPointer.self)) {
       return entry.pointee.blanks.map { Blanks(at: $0) }
     }
@@ -81,7 +84,7 @@ enum UnusedBytes {
 
   /// - Returns: nil for a type without unused bytes.
   @usableFromInline @inline(never)
-  static func discover(_ type: any BitwiseCopyable.Type) -> Blanks? {
+  static func discover(_ type: Any.Type) -> Blanks? {
     let layout: Layout
     do { layout = try Layout.of(type) } catch {
       // In a state, this type would have been rejected before the search. Here only an effect uses it, so no field can

@@ -18,17 +18,22 @@ package func withMemory<T, Result, Failure: Error>(
   return try result!.get()
 }
 
-/// The bytes of a value of at most eight bytes, as an integer.
+/// The bytes of a value of at most eight bytes, as an integer. The value must have no references.
 @inlinable @inline(__always)
-func firstWord<T: BitwiseCopyable>(_ value: T) -> UInt64 {
+func firstWord<T>(_ value: T) -> UInt64 {
   var word: UInt64 = 0
-  withUnsafeMutableBytes(of: &word) { $0.baseAddress!.storeBytes(of: value, as: T.self) }
-  return word
+  return withUnsafeMutableBytes(of: &word) { bytes in
+    bytes.baseAddress!.initializeMemory(as: T.self, to: value)
+    return bytes.baseAddress!.loadUnaligned(as: UInt64.self)
+  }
 }
 
 /// Compares two values by their bytes. The result is negative if the left one comes first. The type must not be empty.
 @inlinable @inline(__always)
-func compareBytes<T: BitwiseCopyable>(_ left: T, _ right: T) -> Int {
+func compareBytes<T>(_ left: T, _ right: T) -> Int {
+  guard _isPOD(T.self) else {
+    return withMemory(of: left) { left in withMemory(of: right) { Images.compare(left, $0, T.self) } }
+  }
   if MemoryLayout<T>.size <= 8 {
     let left = firstWord(left)
     let right = firstWord(right)

@@ -13,6 +13,7 @@ struct Declarations {
     "Bool", "Int", "String", "Optional", "Array", "ID", "Bounded", "Subset", "AllValues", "Map", "Table", "Network",
     "Packet", "ValueSet", "Transport", "CrashPoint", "ConsistencyModel", "SessionGuarantee",
     "Equatable", "CaseIterable", "RawRepresentable", "Finite", "Specification", "Variables",
+    "ValuePacket", "ValueSpecification", "ValueVariables",
   ]
   /// Library types whose names a specification may reuse for its own types, provided that it does not also use the
   /// library's.

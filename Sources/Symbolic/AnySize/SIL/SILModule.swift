@@ -109,11 +109,11 @@ final class SILModule {
 
   private static let wordsOfLibraryProtocols: [String] = [
     "Comparable", "Hashable", "Strideable", "Numeric", "Arithmetic", "Integer", "Sequence", "Collection", "Expressi",
-    "Iterator", "Convertible", "SetAlgebra", "Choosable", "Layout", "Traversable", "NetworkMessage", "Volatile",
+    "Iterator", "Convertible", "SetAlgebra", "Choosable", "Layout", "Traversable", "NetworkMessage", "ValueMessage", "AddressedMessage", "Volatile",
     "codable", "Representable", "_",
   ]
 
-  /// - Parameter requirement: The name with its protocol: `Specification.actions`.
+  /// - Parameter requirement: The name with its protocol: `ValueSpecification.actions`.
   func witness(_ requirement: Substring, of type: SwiftType) throws -> Closure {
     guard
       let symbol = methods(of: requirement.before("."), by: type).first(where: { $0.requirement == requirement })?.thunk

@@ -23,7 +23,7 @@ final class ModelListing {
     // The command also asks for the models with every size at 1.
     let listed = SwiftType(name: type.name, arguments: type.arguments.map { _ in SwiftType(name: "1") })
     do {
-      _ = try machine.call(.closure(module.witness("Specification.models", of: listed)), [.type(listed)])
+      _ = try machine.call(.closure(module.witness("ValueSpecification.models", of: listed)), [.type(listed)])
     } catch { hasSkipped = true }
   }
 

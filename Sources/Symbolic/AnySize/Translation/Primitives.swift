@@ -442,7 +442,7 @@ struct Primitives {
           ? number & 1 != 0 : number & 2 != 0 && !Shape.transports[number].hasPrefix("growing"))
     }
 
-    add("Packet.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
+    add("Packet.init(from:to:_:) ValuePacket.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
     add("Network.init(_:)") { call in
       let transport = try call[0].term
       call.machine.placesOfTransports[transport] = call.machine.placesOfTransports[transport] ?? call.place
@@ -508,13 +508,13 @@ struct Primitives {
       return call.arguments.last!
     }
 
-    add("Specification.assumptions Specification.properties") { _ in .array([]) }
-    term("Specification.constraint(_:)") { _ in .yes }
-    add("Specification.initial") { call in
+    add("ValueSpecification.assumptions ValueSpecification.properties") { _ in .array([]) }
+    term("ValueSpecification.constraint(_:)") { _ in .yes }
+    add("ValueSpecification.initial") { call in
       let state = call.machine.types.type("Self.State", ["Self": call.types[0]])
       return .array([
         Element(
-          try call.machine.call(.closure(call.machine.module.witness("Variables.init", of: state)), [.type(state)]))
+          try call.machine.call(.closure(call.machine.module.witness("ValueVariables.init", of: state)), [.type(state)]))
       ])
     }
   }

@@ -112,8 +112,8 @@ extension Transition {
   /// - Returns: The arguments for the closures of an `On` action.
   private mutating func receiveCase(_ action: LibraryCall, at path: [String]) throws -> [Symbolic] {
     let machine = action.machine
-    let hasPacket = action.callee.text.includes("DistCheckLanguage.Packet<")
-    let payload = try action.types.dropFirst(hasPacket ? 4 : 3).map { try unknowns.choose(machine.types.shape(of: $0)) }
+    let hasPacket = action.callee.text.includes("DistCheckLanguage.AddressedMessage")
+    let payload = try action.types.dropFirst(3).map { try unknowns.choose(machine.types.shape(of: $0)) }
     var message = payload.isEmpty ? action[2] : try machine.pure { try machine.call(action[2], payload) }.result
 
     var given: Set<Term> = []
@@ -126,7 +126,9 @@ extension Transition {
       }
     }
 
-    if hasPacket, case let node = try machine.types.shape(of: action.types[2]) {
+    if hasPacket {
+      guard ["Packet", "ValuePacket"].contains(action.types[2].name) else { throw action.refusal }
+      let node = try machine.types.shape(of: action.types[2].arguments[0])
       message = .record(["from": try unknowns.choose(node), "to": try unknowns.choose(node), "body": message])
     }
     try take(message, at: path, isLost: false)

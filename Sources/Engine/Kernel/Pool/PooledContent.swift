@@ -1,0 +1,95 @@
+public import CDistCheckEngine
+import DistCheckRuntime
+
+/// The content of an array, a string or another value that does not fit into a state. The state holds only its number.
+///
+/// The number is a hash of the content, so it does not depend on which thread or process met the value first. The pool
+/// compares whole contents, and stops the search if two of them get the same number. Contents are never released.
+@usableFromInline
+package struct PooledContent {
+  @usableFromInline let header: UnsafePointer<ce_content>
+
+  @inlinable package var number: UInt64 { header.pointee.number }
+  /// Distinguishes the cases of an enum, or the types in an existential. It is 0 for a collection.
+  @inlinable package var tag: UInt64 { header.pointee.tag }
+  /// The canonical bytes of the elements, one stride after another.
+  @inlinable package var bytes: UnsafeRawPointer { UnsafeRawPointer(header + 1) }
+  @inlinable package var size: Int { header.pointee.size }
+
+  package var text: String { String(decoding: UnsafeRawBufferPointer(start: bytes, count: size), as: UTF8.self) }
+
+  /// Finds a content in the pool, or adds it.
+  @inlinable
+  package init(tag: UInt64 = 0, bytes: UnsafeRawPointer?, size: Int) {
+    guard let header = ce_intern(ce_shared_pool(), tag, bytes, size) else {
+      specificationFailure("a value cannot be stored, because memory is exhausted or another value has the same hash")
+    }
+    self.header = header
+  }
+
+  package init(text: String) {
+    var text = text
+    self = text.withUTF8 { PooledContent(bytes: $0.baseAddress, size: $0.count) }
+  }
+
+  /// Returns nil if no content has this number.
+  @inlinable
+  package init?(number: UInt64) {
+    guard let header = ce_find_content(ce_shared_pool(), number) else { return nil }
+    self.header = header
+  }
+
+  /// The content that a pooled field of a state refers to.
+  @inlinable
+  package init?(at field: UnsafeRawPointer) { self.init(number: field.loadUnaligned(as: UInt64.self)) }
+
+  private init(header: UnsafePointer<ce_content>) { self.header = header }
+
+  /// Overwrites a pooled field of `size` bytes with the number of this content.
+  package func store(at field: UnsafeMutableRawPointer, size: Int) {
+    field.initializeMemory(as: UInt8.self, repeating: 0, count: size)
+    field.storeBytes(of: number, as: UInt64.self)
+  }
+
+  /// The memory that all contents of this process take, in bytes.
+  package static var byteCount: Int { ce_pool_bytes(ce_shared_pool()) }
+}
+
+// MARK: Checkpoints
+
+extension PooledContent {
+  /// Writes all contents of this process.
+  package static func saveAll(to writer: inout CheckpointWriter) throws(FileError) {
+    // Another search in this process may add contents meanwhile, so both passes start from the same one.
+    let newest = ce_earlier_content(ce_shared_pool(), nil)
+    func all() -> some Sequence<PooledContent> {
+      sequence(state: newest) { next -> PooledContent? in
+        guard let header = next else { return nil }
+        next = ce_earlier_content(ce_shared_pool(), header)
+        return PooledContent(header: header)
+      }
+    }
+
+    try writer.put(all().count { _ in true })
+    for content in all() {
+      try writer.put(content.tag)
+      try writer.put(content.size)
+      for offset in stride(from: 0, to: content.size, by: 8) {
+        try writer.put(content.bytes.load(fromByteOffset: offset, as: UInt64.self))
+      }
+    }
+  }
+
+  package static func restoreAll(from reader: inout CheckpointReader) throws(FileError) {
+    for _ in 0..<(try reader.readCount("the number of pooled values", words: 2)) {
+      let tag = try reader.read()
+      let size = try reader.readNumber("the size of a pooled value", atMost: 8 * reader.rest)
+      var words: [UInt64] = []
+      while 8 * words.count < size { words.append(try reader.read()) }
+
+      guard ce_intern(ce_shared_pool(), tag, words, size) != nil else {
+        throw FileError(reader.path, reason: "there is not enough memory to load its values")
+      }
+    }
+  }
+}

@@ -1,0 +1,140 @@
+internal import CDistCheckEngine
+import Synchronization
+
+/// Describes how to interpret the contents of a type whose values are kept in the pool.
+///
+/// A content is a run of elements that have an ordinary layout, and may refer to further contents. A type can contain
+/// itself, so the layouts of its elements are computed on demand.
+package final class PooledType: Equatable {
+  package enum Form: Equatable {
+    /// The bytes are UTF-8.
+    case text
+    case sequence
+    /// The elements are sorted by their bytes.
+    case set
+    /// A set whose elements are records of a key and a value.
+    case dictionary
+    /// The tag is 1 plus the index of the case. The only element is the payload, if the case has one.
+    case cases([String], isOptional: Bool)
+    /// The only element represents the value.
+    case wrapper
+    /// The only element has the stored properties of an object that never changes.
+    case object
+    /// The tag is the number of a type's name, and the only element has that type.
+    case existential
+    /// The content only tells values apart, and shows nothing.
+    case opaque
+    /// The value is not part of the state, and has no number.
+    case ignored
+  }
+
+  /// The tag of the forms `wrapper`, `object` and `opaque`.
+  package static var onlyTag: UInt64 { 1 }
+
+  package let identifier: ObjectIdentifier
+  package let form: Form
+  private let makeElement: (_ tag: UInt64) -> Layout?
+  private let lock: Mutex<Void> = Mutex(())
+  private var elements: [UInt64: Layout] = [:]
+
+  package init(_ identifier: ObjectIdentifier, _ form: Form, element: @escaping (_ tag: UInt64) -> Layout?) {
+    self.identifier = identifier
+    self.form = form
+    makeElement = element
+  }
+
+  package static func == (left: PooledType, right: PooledType) -> Bool { left.identifier == right.identifier }
+
+  package var isSorted: Bool { form == .set || form == .dictionary }
+  package var isCollection: Bool { isSorted || form == .sequence }
+
+  /// The tags of the contents that can have elements. Those of an existential are not known in advance.
+  package var tags: [UInt64] {
+    switch form {
+    case .sequence, .set, .dictionary: [0]
+    case .cases(let names, _): names.indices.map { UInt64($0 + 1) }
+    case .wrapper, .object: [Self.onlyTag]
+    case .text, .existential, .opaque, .ignored: []
+    }
+  }
+
+  /// The layout of the elements of a content, or nil if it has none.
+  package func element(tag: UInt64 = 0) -> Layout? {
+    var known: Layout?
+    lock.withLock { _ in known = elements[tag] }
+    if let known { return known }
+
+    let made = makeElement(tag)
+    lock.withLock { _ in elements[tag] = made }
+    return made
+  }
+
+  /// The addresses of a content's elements.
+  package func addresses(in content: PooledContent) -> [UnsafeRawPointer] {
+    guard let element = element(tag: content.tag) else { return [] }
+    return stride(from: 0, to: content.size, by: element.stride).map { content.bytes + $0 }
+  }
+
+  /// Makes a content from the bytes of its elements, which need not be canonical or sorted.
+  package func content(tag: UInt64 = 0, elements: [[UInt8]]) -> PooledContent {
+    guard let layout = element(tag: tag), !elements.isEmpty else { return PooledContent(tag: tag, bytes: nil, size: 0) }
+
+    var bytes = [UInt8](repeating: 0, count: elements.count * layout.stride)
+    return bytes.withUnsafeMutableBytes { bytes in
+      for (index, element) in elements.enumerated() {
+        let target = bytes.baseAddress! + index * layout.stride
+        target.copyMemory(from: element, byteCount: layout.size)
+        layout.canonicalize(target)
+      }
+      if isSorted { ce_sort_elements(bytes.baseAddress, elements.count, layout.stride) }
+      return PooledContent(tag: tag, bytes: bytes.baseAddress, size: bytes.count)
+    }
+  }
+
+  /// The same type, with a change applied to the layouts of its elements.
+  func changingElements(_ change: @escaping (Layout) -> Layout) -> PooledType {
+    PooledType(identifier, form) { self.element(tag: $0).map(change) }
+  }
+}
+
+extension Layout {
+  /// The layout of a pooled field. Its first eight bytes hold the number of its content, and the others are padding.
+  package init(typeName: String, size: Int, stride: Int, pooled: PooledType) {
+    let nothing = Layout(typeName: typeName, size: 0, stride: 1, kind: .record([]))
+    let number = Layout(typeName: "number", size: 8, stride: 8, kind: .integer(isSigned: false))
+    let stored = Field(name: "number", offset: 0, layout: pooled.form == .ignored ? nothing : number)
+
+    self.init(
+      typeName: typeName, size: size, stride: stride,
+      kind: .hidden(stored, behind: Field(name: "", offset: 0, layout: nothing)))
+    feature = .pooled(pooled)
+  }
+
+  package var pooled: PooledType? { if case .pooled(let type)? = feature { type } else { nil } }
+
+  /// Whether the value, or a part of it, is kept in the pool.
+  package var hasPooledValues: Bool { has(\.isPooled) }
+
+  /// The layouts of the elements of all pooled types in a value, at any depth.
+  package var pooledElements: [Layout] { pooledTypes.flatMap { $0.type.tags.compactMap($0.type.element) } }
+
+  /// Each pooled type that occurs in a value at any depth, with the path of its first field.
+  package var pooledTypes: [(field: String, layout: Layout, type: PooledType)] {
+    var found: [(field: String, layout: Layout, type: PooledType)] = []
+    func visit(_ layout: Layout, _ outer: String) {
+      for site in layout.sites(where: \.isPooled) {
+        guard let type = site.layout.pooled, !found.contains(where: { $0.type == type }) else { continue }
+        let field = [outer, site.field].filter { !$0.isEmpty }.joined(separator: ".")
+        found.append((field, site.layout, type))
+
+        for element in type.tags.compactMap(type.element) {
+          // Nobody has declared the fields `key` and `value`, so paths leave them out.
+          for part in type.form == .dictionary ? element.storedFields.map(\.layout) : [element] { visit(part, field) }
+        }
+      }
+    }
+
+    visit(self, "")
+    return found
+  }
+}

@@ -1,0 +1,27 @@
+extension TransitionSystem {
+  /// Whether the specification's state has arrays, strings or other values that are kept in the pool.
+  package var hasPooledValues: Bool { earlierPoolBytes != nil }
+
+  /// The memory that has been added to the pool since this system was made, in bytes.
+  package var poolBytes: Int { earlierPoolBytes.map { PooledContent.byteCount - $0 } ?? 0 }
+
+  /// Names the first pooled field, and the bounded type that can replace it. Nil if there is no such field.
+  package var adviceOnBoundedTypes: String? {
+    let types = layout.pooledTypes
+    // An enum is usually pooled only because of a collection or a string in its payload.
+    guard let (field, layout, type) = types.first(where: { $0.type.isCollection || $0.type.form == .text }) ?? types.first
+    else { return nil }
+
+    let element = type.element()?.typeName ?? ""
+    let replacement: String =
+      switch type.form {
+      case .text: "an enum or an ID"
+      case .sequence: "Queue<4, \(element)>, or a Map if the length never changes,"
+      case .set: "ValueSet<4, \(element)>"
+      case .dictionary: "Key.Map<\(type.element()?.storedFields.last?.layout.typeName ?? "")?>, with an ID as the key,"
+      default: "a struct or an enum of bounded types"
+      }
+    return "the state must consist of bounded types, but the field \(field) contains the type \(layout.typeName); "
+      + "use \(replacement) instead"
+  }
+}

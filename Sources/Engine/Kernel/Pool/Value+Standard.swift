@@ -1,0 +1,89 @@
+// Strings, arrays, dictionaries and floating-point numbers are variants with names that no enum case can have. New cases
+// of `Value` would break the exhaustive switches of released programs.
+extension Value {
+  private static let stringName: String = "Swift.String"
+  private static let arrayName: String = "Swift.Array"
+  private static let dictionaryName: String = "Swift.Dictionary"
+  private static let doubleName: String = "Swift.Double"
+
+  package static func string(_ text: String) -> Value { .variant(stringName, .name(text)) }
+
+  /// Unlike a sequence, which may be a `Log`, an array is known to be indexed from 0.
+  package static func array(_ elements: [Value]) -> Value { .variant(arrayName, .sequence(elements)) }
+
+  /// Unlike the keys of a map, the keys of a dictionary come and go.
+  package static func dictionary(_ entries: [Entry]) -> Value { .variant(dictionaryName, .map(entries)) }
+
+  package static func double(_ number: some BinaryFloatingPoint) -> Value { .variant(doubleName, .name("\(number)")) }
+
+  package var asString: String? { if case .variant(Self.stringName, .name(let text)) = self { text } else { nil } }
+
+  package var asArray: [Value]? {
+    if case .variant(Self.arrayName, .sequence(let elements)) = self { elements } else { nil }
+  }
+
+  package var asDictionary: [Entry]? {
+    if case .variant(Self.dictionaryName, .map(let entries)) = self { entries } else { nil }
+  }
+
+  package var asDouble: Double? {
+    if case .variant(Self.doubleName, .name(let text)) = self { Double(text) } else { nil }
+  }
+
+  /// The text of one of these four kinds of values as a Swift literal; nil for other values.
+  package var standardLiteral: String? {
+    if let elements = asArray { return Value.sequence(elements).description }
+    if let entries = asDictionary { return entries.isEmpty ? "[:]" : Value.map(entries).description }
+    return asString?.debugDescription ?? asDouble?.description
+  }
+
+  /// The order in which reports list the elements of a `Set` and the keys of a `Dictionary`.
+  func precedes(_ other: Value) -> Bool {
+    switch (self, other) {
+    case (.integer(let left), .integer(let right)): left < right
+    case (.integer, _): true
+    case (_, .integer): false
+    default: description < other.description
+    }
+  }
+
+  /// The changes of an array: those inside its elements if it has kept its length, and otherwise the elements that it
+  /// has lost and those that were appended. Any other change replaces the whole array.
+  static func changes(from old: [Value], to new: [Value], path: String) -> [Change] {
+    if old.count == new.count {
+      return old.indices.flatMap { changes(from: old[$0], to: new[$0], path: "\(path)[\($0)]") }
+    }
+
+    // The longest beginning of the new array that remains if elements are removed from the old one.
+    var kept = 0
+    var removed: [String] = []
+    for element in old {
+      if kept < new.count && new[kept] == element { kept += 1 } else { removed.append(element.description) }
+    }
+    let added = new[kept...].map(\.description)
+
+    guard removed.contains(where: added.contains) else {
+      return [Change(path: path, kind: .membership(added: added, removed: removed))]
+    }
+    return [Change(path: path, kind: .replaced(before: "\(Value.array(old))", after: "\(Value.array(new))"))]
+  }
+
+  /// The entries that a dictionary has gained and lost, followed by the changes inside the others.
+  static func changes(from old: [Entry], to new: [Entry], path: String) -> [Change] {
+    func texts(of entries: [Entry], notIn others: [Entry]) -> [String] {
+      entries.filter { entry in !others.contains { $0.key == entry.key } }.map { "\($0.key): \($0.value)" }
+    }
+    let added = texts(of: new, notIn: old)
+    let removed = texts(of: old, notIn: new)
+
+    var found: [Change] = []
+    if !added.isEmpty || !removed.isEmpty {
+      found.append(Change(path: path, kind: .membership(added: added, removed: removed)))
+    }
+    for entry in new {
+      guard let earlier = old.first(where: { $0.key == entry.key }) else { continue }
+      found += changes(from: earlier.value, to: entry.value, path: "\(path)[\(entry.key)]")
+    }
+    return found
+  }
+}

@@ -1,0 +1,28 @@
+import DistCheckKernel
+import DistCheckStateSpace
+
+extension Checker {
+  /// The limits of a search in which a collection seems to grow without end. They leave room to find a counterexample.
+  private static let statesDespiteGrowth: Int = 200_000
+  private static let depthDespiteGrowth: Int = 2_000
+
+  /// Runs a search. If a collection seems to grow without end and the user has set no limit, the search stops early.
+  /// An unfinished search names the collection.
+  func limitingGrowth<Failure>(_ search: (Checker) throws(Failure) -> CheckResult) throws(Failure) -> CheckResult {
+    guard system.hasPooledValues, let growth = GrowthProbe.run(on: system) else { return try search(self) }
+
+    var checker = self
+    var remark = growth.remark
+    if bounds.maxStates == nil && bounds.maxDepth == nil && bounds.timeout == nil {
+      checker.bounds.maxStates = Self.statesDespiteGrowth
+      checker.bounds.maxDepth = growth.explosiveDepth ?? Self.depthDespiteGrowth
+      remark = "the search has stopped early (set --max-states to go further), because \(remark)"
+    }
+
+    var result = try search(checker)
+    if result.verdict == .inconclusive && !result.isComplete {
+      result.remarks.append((system.actions[growth.action].location, remark))
+    }
+    return result
+  }
+}

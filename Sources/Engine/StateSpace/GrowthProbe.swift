@@ -1,0 +1,111 @@
+import DistCheckKernel
+
+/// Looks for a collection that grows without end, which would keep a search from finishing.
+///
+/// A breadth-first search drowns in short collections, so the probe always expands the largest state that it knows.
+/// The result is only a suspicion, and never decides whether a property holds.
+package final class GrowthProbe {
+  package struct Growth {
+    /// Names the field, and gives a state constraint that limits it.
+    package var remark: String
+    /// The index of the action that last made the state larger.
+    package var action: Int
+    /// The depth of the probe's path if values become huge along it; nil if they grow slowly.
+    package var explosiveDepth: Int?
+  }
+
+  /// How often the largest state has to be outdone.
+  private static let neededRecords: Int = 200
+  private static let hugeSize: Int = 50_000
+  /// The probe gives up after expanding this many states without finding a larger one.
+  private static let patience: Int = 400
+
+  private let system: TransitionSystem
+  private let sizes: PooledSizes = PooledSizes()
+  private var seen: Set<[UInt64]> = []
+  /// The states that have not been expanded, by their size.
+  private var waiting: [Int: ArraySlice<(state: [UInt64], depth: Int, action: Int)>] = [:]
+
+  private init(_ system: TransitionSystem) { self.system = system }
+
+  package static func run(on system: TransitionSystem) -> Growth? {
+    let limit = EvaluationLimit(.seconds(5))
+    let scan = SuccessorScan(system)
+    defer {
+      limit.end()
+      scan.deallocate()
+    }
+
+    // After an evaluation error, the search will end by itself.
+    let probe = GrowthProbe(system)
+    return unlessFailing { probe.climb(scan, until: limit) }
+  }
+
+  private func climb(_ scan: SuccessorScan, until limit: EvaluationLimit) -> Growth? {
+    let fields = PooledSizes.fields(of: system.layout)
+    func add(_ state: [UInt64], depth: Int, action: Int) {
+      guard seen.insert(state).inserted, evaluating({ system.isWithinConstraint(state) }) else { return }
+      waiting[sizes.total(of: fields, at: state), default: []].append((state, depth, action))
+    }
+    for state in system.initialStates.prefix(Self.patience) { add(state, depth: 1, action: 0) }
+
+    var largest = waiting.keys.max() ?? 0
+    var records = 0
+    var sinceRecord = 0
+    while let size = waiting.keys.max(), sinceRecord < Self.patience, !limit.isReached {
+      guard let (state, depth, action) = waiting[size]?.popFirst() else {
+        waiting[size] = nil
+        continue
+      }
+
+      sinceRecord += 1
+      if size > largest {
+        let isHuge = size - largest > Self.hugeSize && records > 3
+        largest = size
+        records += 1
+        sinceRecord = 0
+        if records == Self.neededRecords || isHuge {
+          return Growth(remark: remark(on: state, depth: depth), action: action, explosiveDepth: isHuge ? depth : nil)
+        }
+      }
+      for step in scan.steps(from: state) { add(system.canonical(step.target), depth: depth + 1, action: step.choice.action) }
+    }
+    return nil
+  }
+
+  private func remark(on state: [UInt64], depth: Int) -> String {
+    let field = GrowingField(in: system.layout, at: state, sizes)
+    let advice = field.condition.map { "func constraint(_ s: State) -> Bool { \($0) }" }
+    return "\(field.name) seems to grow without end: it was still growing after \(depth - 1) steps; "
+      + "limit it with a guard, or with a state constraint\(advice.map { ": \($0)" } ?? "")"
+  }
+}
+
+/// Counts the elements of pooled values, including the elements of those elements.
+final class PooledSizes {
+  typealias Fields = [(offset: Int, type: PooledType)]
+
+  private var sizes: [ObjectIdentifier: [UInt64: Int]] = [:]
+
+  static func fields(of layout: Layout) -> Fields {
+    layout.sites(where: \.isPooled).compactMap { site in
+      site.layout.pooled.flatMap { $0.form == .ignored ? nil : (site.offset, $0) }
+    }
+  }
+
+  func total(of fields: Fields, at address: UnsafeRawPointer) -> Int {
+    fields.reduce(0) { $0 + size(of: $1.type, at: address + $1.offset) }
+  }
+
+  private func size(of type: PooledType, at field: UnsafeRawPointer) -> Int {
+    guard let content = PooledContent(at: field) else { return 0 }
+    if let known = sizes[type.identifier]?[content.number] { return known }
+    guard let element = type.element(tag: content.tag) else { return content.size }
+
+    let inner = Self.fields(of: element)
+    var size = content.size / element.stride
+    if !inner.isEmpty { size += type.addresses(in: content).reduce(0) { $0 + total(of: inner, at: $1) } }
+    sizes[type.identifier, default: [:]][content.number] = size
+    return size
+  }
+}

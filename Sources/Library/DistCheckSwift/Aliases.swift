@@ -1,0 +1,14 @@
+// Import this module instead of DistCheck to use arrays, sets, dictionaries and strings in a state. Its names shadow
+// those of DistCheck, which require `BitwiseCopyable`, and have to go on doing so for the programs that rely on that.
+@_exported import DistCheck
+
+/// A specification whose state can be any value type.
+public typealias Specification = ValueSpecification
+/// A struct of any values whose fields all have defaults.
+public typealias Variables = ValueVariables
+/// A message of any value type.
+public typealias NetworkMessage = ValueMessage
+/// The part of a node's state that is lost in a crash, of any value type.
+public typealias Volatile = ValueVolatile
+/// A message from one node to another, with a body of any value type.
+public typealias Packet = ValuePacket

@@ -1,0 +1,100 @@
+import CDistCheckEngine
+import DistCheckKernel
+
+/// The values of a parameter that ranges over a constant collection. Their memory is never released.
+@frozen @usableFromInline
+struct ConstantChoices<Element> {
+  @usableFromInline let first: UnsafePointer<Element>
+  @usableFromInline let count: Int
+
+  @usableFromInline @inline(never)
+  init<Values: Sequence<Element>>(_ values: Values) {
+    let limit = 1 << 20
+    let elements = Array(values.prefix(limit + 1))
+    if elements.count > limit { specificationFailure("a parameter can range over at most % values", limit) }
+
+    // A set iterates differently in each process.
+    let isOrdered = values is any BidirectionalCollection
+    first = UnsafePointer(UnsafeMutablePointer.copying(isOrdered ? elements : sortedByContent(elements)))
+    count = elements.count
+  }
+
+  /// The value at a position, which wraps around.
+  @inlinable @inline(__always)
+  subscript(position: Int) -> Element { first[position % count] }
+
+  /// Describes the parameter whose value changes after every `period` instances.
+  @usableFromInline @inline(never)
+  func parameter(period: Int) -> ChosenParameter { ChosenParameter { _, ordinal in self[ordinal / period] } }
+}
+
+extension Finite {
+  @usableFromInline static var inOrder: [Self] { (0..<count).map { Self(uncheckedOrdinal: $0) } }
+}
+
+/// Puts values into an order that depends only on their content, so that an ordinal means the same in every process.
+@usableFromInline @inline(never)
+func sortedByContent<Element>(_ elements: [Element]) -> [Element] {
+  guard elements.count > 1 else { return elements }
+  let order = elements.withUnsafeBufferPointer { orderByContent($0.baseAddress!, count: $0.count, Element.self) }
+  return order.map { elements[$0] }
+}
+
+private func orderByContent(_ elements: UnsafeRawPointer, count: Int, _ type: Any.Type) -> [Int] {
+  let codec = ImageCodec.of(type)
+  let stride = codec.stride
+  return withScratch(count * stride) { images in
+    for index in 0..<count {
+      codec.writeCanonicalImage(of: elements + index * stride, to: images + index * stride, .current)
+    }
+    return (0..<count).sorted { ce_compare_elements(images + $0 * stride, images + $1 * stride, codec.size) < 0 }
+  }
+}
+
+/// Describes a parameter that is chosen from a Swift collection, for reports and for fairness.
+@usableFromInline
+struct ChosenParameter {
+  let type: Any.Type
+  let describe: (UnsafeRawPointer, Int) -> Value?
+  let write: (UnsafeRawPointer, Int, UnsafeMutableRawPointer) -> Int
+
+  /// - Parameter value: Returns the argument of an instance in a state, or nil if there is no such instance.
+  @usableFromInline @inline(never)
+  init<T>(_ value: @escaping (_ state: UnsafeRawPointer, _ ordinal: Int) -> T?) {
+    let identity = ValueIdentity<T>()
+    type = T.self
+    describe = { value($0, $1).map { Value(describing: $0) } }
+    write = { identity.write(value($0, $1), to: $2) }
+  }
+
+  /// The parameter that names the process of a line. A `Single` process is left out.
+  @usableFromInline @inline(never)
+  static func process<Identity: Finite>(_: Identity.Type) -> [ChosenParameter] {
+    Identity.self == Single.self ? [] : [ChosenParameter { Identity(uncheckedOrdinal: $1 % Identity.count) }]
+  }
+
+  fileprivate var flaw: String? {
+    do {
+      _ = try ImageCodec.validated(type)
+      _ = try Layout.ofElement(type, hasUnusedSlots: false)
+      return nil
+    } catch { return "a parameter cannot have the type \(type): \(error)" }
+  }
+}
+
+extension ActionTable {
+  @usableFromInline @inline(never)
+  init(
+    _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?,
+    choosing parameters: [ChosenParameter], instanceCount: @escaping (UnsafeRawPointer) -> Int, expand: @escaping Expand
+  ) {
+    let limit = parameters.reduce(8) { max($0, TypeSize(of: $1.type).size) }
+    self.init(
+      name: name, location: SourceLocation(file: file, line: line), expand: expand, instanceCount: instanceCount,
+      arguments: { state, ordinal in parameters.compactMap { $0.describe(state, ordinal) } },
+      fairness: fairness, fault: fault,
+      identity: .bytes(parameters: parameters.count, limit: limit) { state, ordinal, index, bytes in
+        parameters[index].write(state, ordinal, bytes)
+      }, parameterTypes: parameters.map(\.type), flaw: { parameters.lazy.compactMap(\.flaw).first })
+  }
+}

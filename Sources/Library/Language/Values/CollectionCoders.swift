@@ -1,0 +1,244 @@
+import CDistCheckEngine
+import DistCheckKernel
+import DistCheckSystem
+
+/// Codes a collection as the images of its elements.
+class CollectionCoder<Values: Collection>: ValueCoder {
+  private let isSorted: Bool
+  private let make: ([Values.Element], _ capacity: Int) -> Values
+
+  /// - Parameter make: Builds a collection. A set or a dictionary has to reserve the given capacity.
+  init(_ form: PooledType.Form, make: @escaping ([Values.Element], _ capacity: Int) -> Values) {
+    isSorted = form != .sequence
+    self.make = make
+    super.init(Values.self, form)
+  }
+
+  override func elementType(tag: UInt64) -> Any.Type? { Values.Element.self }
+
+  override func elementLayout(tag: UInt64) throws(LayoutError) -> Layout? {
+    do { return try super.elementLayout(tag: tag) } catch {
+      guard pooled.form == .dictionary else { throw error }
+      // Nobody has declared the fields `key` and `value`, so paths leave them out.
+      throw LayoutError(error.reason, path: error.path.split(separator: ".").dropFirst().joined(separator: "."))
+    }
+  }
+
+  override var assumption: String? {
+    Values.SubSequence.self == Values.self ? "is compared by its elements, and is indexed from 0 again after each step" : nil
+  }
+
+  override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+    let values = value.assumingMemoryBound(to: Values.self)
+    let count = values.pointee.count
+    let stride = codecs[0].unsafelyUnwrapped.stride
+
+    return withScratch(count * stride) { memory in
+      let copy = memory.bindMemory(to: Values.Element.self, capacity: count)
+      _ = values.pointee._copyContents(initializing: UnsafeMutableBufferPointer(start: copy, count: count))
+      defer { copy.deinitialize(count: count) }
+      return encode(elements: memory, count: count, cache)
+    }
+  }
+
+  /// Returns the number of the content that has a run of Swift values as its elements.
+  final func encode(elements: UnsafeRawPointer, count: Int, _ cache: ValueCache) -> UInt64 {
+    let codec = codecs[0].unsafelyUnwrapped
+    let size = count * codec.stride
+    if codec.isVerbatim && !isSorted { return PooledContent(bytes: elements, size: size).number }
+
+    return withScratch(size) { images in
+      if codec.isVerbatim {
+        images.copyMemory(from: elements, byteCount: size)
+      } else {
+        memset(images, 0, size)
+        for offset in stride(from: 0, to: size, by: codec.stride) {
+          codec.writeCanonicalImage(of: elements + offset, to: images + offset, cache)
+        }
+      }
+      if isSorted { ce_sort_elements(images, count, codec.stride) }
+      return PooledContent(bytes: images, size: size).number
+    }
+  }
+
+  override func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
+    let codec = codecs[0].unsafelyUnwrapped
+    let count = content.size / codec.stride
+    let elements = [Values.Element](unsafeUninitializedCapacity: count) { buffer, initialized in
+      for offset in stride(from: 0, to: content.size, by: codec.stride) {
+        codec.initialize(UnsafeMutableRawPointer(buffer.baseAddress!) + offset, from: content.bytes + offset, cache)
+      }
+      initialized = count
+    }
+
+    let values = isSorted && cache.order > 0 ? reordered(elements, content, cache) : make(elements, count)
+    if isSorted && values.count != count {
+      evaluationFailure("a \(type) cannot be rebuilt, because two of its elements have become equal")
+    }
+    value.initializeMemory(as: Values.self, to: values)
+  }
+
+  /// Builds a set or a dictionary for a `RepetitionTest`. In a small one, each element gets its turn to come first.
+  private func reordered(_ elements: [Values.Element], _ content: PooledContent, _ cache: ValueCache) -> Values {
+    guard (2...4).contains(elements.count) else { return make(elements, (elements.count + 1) << (cache.order % 3)) }
+    let codec = codecs[0].unsafelyUnwrapped
+    let wanted = content.bytes + cache.order % elements.count * codec.stride
+
+    // The order depends on the capacity and on the address, so rejected attempts have to stay alive.
+    var attempts: [Values] = []
+    while attempts.count < 16 {
+      let values = make(elements, elements.count << (attempts.count % 4))
+      let first = withMemory(of: values[values.startIndex]) { codec.canonicalImage(of: $0) }
+      if memcmp(first, wanted, codec.size) == 0 { return values }
+      attempts.append(values)
+    }
+    return attempts[0]
+  }
+}
+
+/// Reads the elements of an array in place.
+final class ArrayCoder<Element>: CollectionCoder<[Element]> {
+  init() { super.init(.sequence) { elements, _ in elements } }
+
+  override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+    value.assumingMemoryBound(to: [Element].self).pointee.withUnsafeBufferPointer { elements in
+      guard let first = elements.baseAddress else { return 0 }
+      return encode(elements: first, count: elements.count, cache)
+    }
+  }
+}
+
+/// Codes a `String`, a `Substring` or a `Character` as UTF-8.
+final class TextCoder: ValueCoder {
+  init(_ type: Any.Type) { super.init(type, .text) }
+
+  override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+    if type == String.self { return PooledContent(text: value.load(as: String.self)).number }
+    let text = type == Character.self ? String(value.load(as: Character.self)) : String(value.load(as: Substring.self))
+    // Every type of text needs a value with the number 0.
+    return type == Character.self && text == "\0" ? 0 : PooledContent(text: text).number
+  }
+
+  override func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
+    if type == String.self {
+      value.initializeMemory(as: String.self, to: content.text)
+    } else if type == Substring.self {
+      value.initializeMemory(as: Substring.self, to: content.text[...])
+    } else {
+      value.initializeMemory(as: Character.self, to: content.size == 0 ? "\0" : Character(content.text))
+    }
+  }
+}
+
+/// Codes SwiftNIO's `ByteBuffer` by its readable bytes. This library cannot import SwiftNIO, so the coder wraps each
+/// buffer in a `ByteBufferView`, which is an ordinary collection.
+final class ByteBufferCoder: ValueCoder {
+  /// The offsets of the stored properties that the coder relies on.
+  struct Anatomy {
+    let view: any RangeReplaceableCollection.Type
+    let range: Int
+    let readerIndex: Int
+    let writerIndex: Int
+
+    /// Returns nil for a version of SwiftNIO with different stored properties.
+    init?(_ buffer: Any.Type) {
+      func offset(_ name: String, _ type: Any.Type, in owner: Any.Type) -> Int? {
+        StoredProperty.all(of: owner).first { $0.name == name && $0.type == type }?.offset
+      }
+      guard let view = _typeByName("7NIOCore14ByteBufferViewV") as? any RangeReplaceableCollection.Type,
+        StoredProperty.all(of: view).count == 2, offset("_buffer", buffer, in: view) == 0,
+        let range = offset("_range", Range<Int>.self, in: view),
+        let readerIndex = offset("_readerIndex", UInt32.self, in: buffer),
+        let writerIndex = offset("_writerIndex", UInt32.self, in: buffer)
+      else { return nil }
+
+      self.view = view
+      self.range = range
+      self.readerIndex = readerIndex
+      self.writerIndex = writerIndex
+    }
+  }
+
+  private let anatomy: Anatomy
+
+  init(_ type: Any.Type, _ anatomy: Anatomy) {
+    self.anatomy = anatomy
+    super.init(type, .sequence)
+  }
+
+  override func elementType(tag: UInt64) -> Any.Type? { UInt8.self }
+
+  override var assumption: String? { "is compared by its readable bytes, and loses the others after each step" }
+
+  private func readableRange(of buffer: UnsafeRawPointer) -> Range<Int> {
+    let reader = buffer.load(fromByteOffset: anatomy.readerIndex, as: UInt32.self)
+    let writer = buffer.load(fromByteOffset: anatomy.writerIndex, as: UInt32.self)
+    return Int(reader)..<Int(writer)
+  }
+
+  override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+    let codec = cache.codec(of: anatomy.view)
+    return withScratch(2 * codec.stride) { view in
+      memset(view, 0, codec.size)
+      view.copyMemory(from: value, byteCount: handle.pointee.witnesses.size)
+      (view + anatomy.range).initializeMemory(as: Range<Int>.self, to: readableRange(of: value))
+
+      let image = view + codec.stride
+      codec.writeImage(of: view, to: image, cache)
+      return image.load(as: UInt64.self)
+    }
+  }
+
+  override func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
+    let codec = cache.codec(of: anatomy.view)
+    withScratch(codec.size) { image in
+      content.store(at: image, size: codec.size)
+      codec.withValue(of: image, cache) { handle.pointee.witnesses.initialize(value, withCopyOf: $0) }
+    }
+
+    if readableRange(of: value) != 0..<content.size {
+      specificationFailure("this version of ByteBuffer is not supported; make it conform to StateRepresentable")
+    }
+  }
+}
+
+/// A collection of the standard library that has its own coder.
+protocol StandardCollection {
+  static func makeCoder() -> ValueCoder
+}
+
+extension Array: StandardCollection {
+  static func makeCoder() -> ValueCoder { ArrayCoder<Element>() }
+}
+
+extension Set: StandardCollection {
+  static func makeCoder() -> ValueCoder {
+    CollectionCoder<Self>(.set) { elements, capacity in
+      var set = Self(minimumCapacity: capacity)
+      for element in elements { set.insert(element) }
+      return set
+    }
+  }
+}
+
+extension Dictionary: StandardCollection {
+  static func makeCoder() -> ValueCoder {
+    CollectionCoder<Self>(.dictionary) { elements, capacity in
+      var dictionary = Self(minimumCapacity: capacity)
+      for (key, value) in elements { dictionary.updateValue(value, forKey: key) }
+      return dictionary
+    }
+  }
+}
+
+extension RangeReplaceableCollection {
+  static func makeSequenceCoder() -> ValueCoder { CollectionCoder<Self>(.sequence) { elements, _ in Self(elements) } }
+}
+
+extension Collection where Self: ExpressibleByArrayLiteral {
+  static func makeLiteralCoder() -> ValueCoder {
+    // A variadic parameter is passed as an array.
+    let make = unsafeBitCast(Self.init(arrayLiteral:), to: (([ArrayLiteralElement]) -> Self).self)
+    return CollectionCoder<Self>(.sequence) { elements, _ in make(elements.compactMap { $0 as? ArrayLiteralElement }) }
+  }
+}

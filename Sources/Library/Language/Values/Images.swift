@@ -1,0 +1,81 @@
+import DistCheckKernel
+
+/// Gives the library's generic code the images of values that cannot be handled as bytes. Callers first test
+/// `_isPOD`, so that none of this remains in the code of a specification with bounded types.
+@usableFromInline
+enum Images {
+  @usableFromInline @inline(never)
+  static func write(_ value: UnsafeRawPointer, _ type: Any.Type, to image: UnsafeMutableRawPointer) {
+    ImageCodec.of(type).writeCanonicalImage(of: value, to: image, .current)
+  }
+
+  /// Compares two values in the order in which a container sorts their images.
+  @usableFromInline @inline(never)
+  static func compare(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ type: Any.Type) -> Int {
+    let codec = ImageCodec.of(type)
+    return withScratch(2 * codec.stride) { first in
+      let second = first + codec.stride
+      codec.writeCanonicalImage(of: left, to: first, .current)
+      codec.writeCanonicalImage(of: right, to: second, .current)
+
+      if haveSameBytes(first, second, count: codec.size) { return 0 }
+      let bytes = UnsafeRawBufferPointer(start: first, count: codec.size)
+      return bytes.precedesInContainers(UnsafeRawBufferPointer(start: second, count: codec.size)) ? -1 : 1
+    }
+  }
+
+  /// Turns a value into its image for the duration of the body, which may change the image.
+  @usableFromInline @inline(never)
+  static func edit(_ value: UnsafeMutableRawPointer, _ type: Any.Type, _ body: () -> Void) {
+    let codec = ImageCodec.of(type)
+    codec.consume(value, .current)
+    body()
+    codec.initialize(value, from: value, .current)
+  }
+
+  @usableFromInline @inline(never)
+  static func loadPooled<T>(_ image: UnsafeRawPointer) -> T { ImageCodec.of(T.self).load(from: image) }
+}
+
+/// The value that an image stands for.
+@inlinable @inline(__always)
+package func loadImage<T>(_ image: UnsafeRawPointer, as type: T.Type = T.self) -> T {
+  _isPOD(T.self) ? image.loadUnaligned(as: T.self) : Images.loadPooled(image)
+}
+
+/// Runs code that changes the bytes of the value at an address. If the value has references, the code sees its image.
+@inlinable @inline(__always)
+func editingBytes<T>(of type: T.Type, at address: UnsafeMutableRawPointer, _ body: () -> Void) {
+  if _isPOD(T.self) { body() } else { Images.edit(address, T.self, body) }
+}
+
+/// Calls the body with the bytes of a value, or with its canonical image if it has references.
+@inlinable @inline(__always)
+func readingBytes<T>(of value: T, _ body: (UnsafePointer<UInt8>) -> Void) {
+  if _isPOD(T.self) {
+    withMemory(of: value) { body(UnsafeRawPointer($0).assumingMemoryBound(to: UInt8.self)) }
+  } else {
+    withImage(of: value) { body($0.assumingMemoryBound(to: UInt8.self)) }
+  }
+}
+
+/// Calls the body with the canonical image of a value that has references.
+@inlinable @inline(__always)
+func withImage<T, Result>(of value: T, _ body: (UnsafeRawPointer) -> Result) -> Result {
+  withUnsafeTemporaryAllocation(byteCount: MemoryLayout<T>.stride, alignment: 16) { buffer in
+    let image = buffer.baseAddress.unsafelyUnwrapped
+    withMemory(of: value) { Images.write($0, T.self, to: image) }
+    return body(image)
+  }
+}
+
+extension Layout {
+  /// Describes the Swift value at an address, which has this layout's type, as reports show it.
+  package func value(at address: UnsafeRawPointer, as type: Any.Type) -> Value {
+    guard hasPooledValues else { return value(at: address) }
+    if let codec = try? ImageCodec.validated(type) { return value(at: codec.canonicalImage(of: address)) }
+
+    func describe<T>(_: T.Type) -> Value { .name("\(address.assumingMemoryBound(to: T.self).pointee)") }
+    return _openExistential(type, do: describe)
+  }
+}

@@ -1,0 +1,206 @@
+import CDistCheckEngine
+import DistCheckKernel
+import DistCheckSystem
+
+/// Adapts the functions of a specification whose state has pooled values. Those functions take Swift values, and the
+/// adapted ones take the images that the engine stores.
+struct StateBridge {
+  /// How much memory each thread may use for Swift values before it forgets them. Tests lower it.
+  @TaskLocal static var cacheLimit: Int = 16 << 20
+
+  let codec: ImageCodec
+  private let cacheLimit: Int = Self.cacheLimit
+
+  /// Returns nil for a state that is its own image.
+  init?(_ type: Any.Type, _ layout: Layout) throws(SpecificationError) {
+    guard layout.hasPooledValues else { return nil }
+
+    let result: Result<ImageCodec, LayoutError>
+    do {
+      result = try resultCatchingTraps { () throws(LayoutError) in try ImageCodec.validated(type) }
+    } catch { throw .typeFault(type: "a type in the state", error) }
+    do { codec = try result.get() } catch { throw .layout(type: "State", error) }
+  }
+
+  // MARK: Functions that read
+
+  func reading<Result>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
+    { codec.withValue(of: $0, .current, function) }
+  }
+
+  func reading<Result>(instance function: @escaping (UnsafeRawPointer, Int) -> Result)
+    -> (UnsafeRawPointer, Int) -> Result
+  {
+    { image, ordinal in codec.withValue(of: image, .current) { function($0, ordinal) } }
+  }
+
+  /// Adapts a function on which a verdict depends, and tests it on a sample.
+  @inline(__always)
+  func judging<Result: Equatable>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
+    let test = RepetitionTest()
+    return { image in Self.tested(by: test) { codec.withValue(of: image, $0, function) } }
+  }
+
+  @inline(__always)
+  func judging<Result: Equatable>(step function: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Result)
+    -> (UnsafeRawPointer, UnsafeRawPointer) -> Result
+  {
+    let test = RepetitionTest()
+    return { before, after in
+      Self.tested(by: test) { cache in
+        codec.withValue(of: before, cache) { before in codec.withValue(of: after, cache) { function(before, $0) } }
+      }
+    }
+  }
+
+  @inline(__always)
+  private static func tested<Result: Equatable>(by test: RepetitionTest, _ evaluate: (ValueCache) -> Result) -> Result {
+    let cache = ValueCache.current
+    RepetitionTest.end(in: cache)
+
+    let result = evaluate(cache)
+    let isPositive = result as? Bool ?? true
+    if test.isDue(after: isPositive, cache) { test.run(after: isPositive, cache) { evaluate(cache) == result } }
+    return result
+  }
+
+  func adapted(_ predicate: PropertyTable.Predicate) -> PropertyTable.Predicate {
+    switch predicate {
+    case .always(let holds): .always(judging(holds))
+    case .sometimes(let holds): .sometimes(judging(holds))
+    case .possible(let holds): .possible(judging(holds))
+    case .step(let holds): .step(judging(step: holds))
+    case .temporal: preconditionFailure("a formula is adapted atom by atom")
+    }
+  }
+
+  func adapted(_ atom: TemporalProperty.Atom) -> TemporalProperty.Atom {
+    switch atom {
+    case .state(let holds): .state(judging(holds))
+    case .step(let holds): .step(judging(step: holds))
+    }
+  }
+
+  func adapted(_ quantity: QuantityTable) -> QuantityTable {
+    func adapted(_ reward: RewardTable) -> RewardTable {
+      var reward = reward
+      reward.state = reward.state.map { judging($0) }
+      reward.step = reward.step.map { judging(step: $0) }
+      return reward
+    }
+
+    var quantity = quantity
+    quantity.goal = quantity.goal.map { judging($0) }
+    quantity.condition = quantity.condition.map { judging($0) }
+    quantity.value = quantity.value.map { judging($0) }
+    quantity.reward = quantity.reward.map(adapted)
+    quantity.per = quantity.per.map(adapted)
+    return quantity
+  }
+
+  func adapted(_ result: ActionResult) -> ActionResult {
+    ActionResult(action: result.action, parameters: result.parameters) { before, after, arguments in
+      codec.withValue(of: before) { before in codec.withValue(of: after) { result.value(before, $0, arguments) } }
+    }
+  }
+
+  // MARK: Functions that write
+
+  func changing(_ change: @escaping (UnsafeMutableRawPointer) -> Void) -> (UnsafeMutableRawPointer) -> Void {
+    { state in
+      codec.initialize(state, from: state, .current)
+      change(state)
+      codec.consume(state, .current)
+    }
+  }
+
+  func adapted(_ action: ActionTable, comparingBy comparison: SuccessorComparison) -> ActionTable {
+    var adapted = action
+    adapted.expand = tested(action.expand, comparison)
+    adapted.instanceCount = reading(action.instanceCount)
+    adapted.arguments = reading(instance: action.arguments)
+    adapted.isFair = action.isFair.map { reading(instance: $0) }
+    adapted.isFaulty = action.isFaulty.map { reading(instance: $0) }
+    adapted.takesMessage = action.takesMessage.map { reading(instance: $0) }
+    adapted.messageOffset = action.messageOffset.map { reading(instance: $0) }
+    adapted.rate = action.rate.map { reading(instance: $0) }
+
+    if let actor = action.actor {
+      adapted.actor = { image, ordinal, arguments in codec.withValue(of: image) { actor($0, ordinal, arguments) } }
+    }
+    if case .bytes(let parameters, let limit, let write) = action.identity {
+      adapted.identity = .bytes(parameters: parameters, limit: limit) { image, ordinal, parameter, bytes in
+        codec.withValue(of: image) { write($0, ordinal, parameter, bytes) }
+      }
+    }
+    return adapted
+  }
+
+  func adapted(_ expand: @escaping ActionTable.Expand) -> ActionTable.Expand {
+    { run(expand, $0, $1, $2, $3, .current) }
+  }
+
+  private func tested(_ expand: @escaping ActionTable.Expand, _ comparison: SuccessorComparison) -> ActionTable.Expand {
+    let test = RepetitionTest()
+    return { image, buffer, first, limit in
+      let cache = ValueCache.current
+      RepetitionTest.end(in: cache)
+      cache.trim(to: cacheLimit)
+
+      let start = buffer.pointee
+      let draws = ce_current_draws().unsafelyUnwrapped
+      var earlierDraws = draws.pointee
+      let next = run(expand, image, buffer, first, limit, cache)
+
+      let count = start.room - buffer.pointee.room
+      guard test.isDue(after: count > 0, cache) else { return next }
+
+      // Each repetition makes the same random draws, and does not record them again.
+      let laterDraws = draws.pointee
+      earlierDraws.record = nil
+      test.run(after: count > 0, cache) {
+        draws.pointee = earlierDraws
+        return comparison.agrees(with: start, count: count) { run(expand, image, $0, first, limit, cache) == next }
+      }
+      draws.pointee = laterDraws
+      return next
+    }
+  }
+
+  /// Lets an action write its successors as Swift values, and turns them into images.
+  private func run(
+    _ expand: ActionTable.Expand, _ image: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>,
+    _ first: Int, _ limit: Int, _ cache: ValueCache
+  ) -> Int {
+    codec.withValue(of: image, cache) { state in
+      // The caller's buffer advances last, so that it has no Swift values after an evaluation error.
+      var own = buffer.pointee
+      let next = expand(state, &own, first, limit)
+      for index in 0..<buffer.pointee.room - own.room {
+        codec.consume(buffer.pointee.next + index * own.stride, cache, origin: (state, image))
+      }
+      buffer.pointee = own
+      return next
+    }
+  }
+
+  // MARK: Reports
+
+  /// What verdicts assume about the pooled fields of a state, one sentence for each.
+  static func assumptions(about layout: Layout) -> [String] {
+    layout.pooledTypes.compactMap { field, layout, type in
+      ValueCoder.of(type).assumption.map { "the field \(field) (\(layout.typeName)) \($0)" }
+    }
+  }
+
+  /// The reason why identities cannot be permuted in the pooled fields of a state, or nil if they can.
+  static func flawOfSymmetry(_ kinds: [Layout.IdentityKind], _ layout: Layout) -> String? {
+    let found = layout.pooledTypes.first {
+      $0.type.form == .existential || $0.type.form == .object && $0.layout.contains(anyOf: kinds)
+    }
+    return found.map {
+      "identities cannot be swapped inside the field \($0.field), which holds \($0.layout.typeName); "
+        + "use a struct or an enum there, or check without symmetry"
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import DistCheckKernel
+
+/// Compares the successors that an action has written with those of a repetition.
+final class SuccessorComparison {
+  private let packing: Packing
+  private let ghosts: [Range<Int>]
+
+  /// - Parameter layout: The layout of a state, including its program counters.
+  init(_ layout: Layout) {
+    packing = Packing(layout.withFreshCounters)
+    ghosts = layout.sites { $0 == .ghost }.map { $0.offset..<$0.offset + $0.layout.size }
+  }
+
+  /// Whether `expand` returns true, and writes the same successors that were written at the start of a buffer.
+  func agrees(with start: SuccessorBuffer, count: Int, _ expand: (UnsafeMutablePointer<SuccessorBuffer>) -> Bool) -> Bool {
+    let stride = 8 * packing.stateWords
+    return withScratch((count + 1) * stride + 4 * count) { original in
+      let states = original + stride
+      let ordinals = (states + count * stride).bindMemory(to: UInt32.self, capacity: count + 1)
+      var buffer = SuccessorBuffer(next: states, room: count, stride: stride, ordinals: ordinals)
+      guard expand(&buffer), buffer.room == 0 else { return false }
+
+      return (0..<count).allSatisfy { index in
+        original.copyMemory(from: start.next + index * start.stride, byteCount: stride)
+        return ordinals[index] == start.ordinals[index]
+          && packing.haveSameBits(cleared(original), cleared(states + index * stride))
+      }
+    }
+  }
+
+  private func cleared(_ state: UnsafeMutableRawPointer) -> UnsafePointer<UInt64> {
+    // The last byte of a ghost says that it is erased. Its value is then arbitrary.
+    for ghost in ghosts where state.load(fromByteOffset: ghost.upperBound - 1, as: UInt8.self) != 0 {
+      (state + ghost.lowerBound).initializeMemory(as: UInt8.self, repeating: 0, count: ghost.count - 1)
+    }
+
+    let words = state.assumingMemoryBound(to: UInt64.self)
+    packing.clearUnusedPayloads(words)
+    return UnsafePointer(words)
+  }
+}

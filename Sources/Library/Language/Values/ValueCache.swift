@@ -1,0 +1,185 @@
+import CDistCheckEngine
+import DistCheckKernel
+import DistCheckRuntime
+import DistCheckSystem
+
+/// The Swift values that one thread has built from pooled contents.
+///
+/// Each thread has its own values, because threads that share an array contend for its reference count. Values are
+/// always built from their contents, so nothing depends on how the first of several equal values came about.
+///
+/// The cache keeps a reference to each value, so Swift copies the value's storage before it writes to it. A value that
+/// has the same bytes as a cached one therefore has the same content. `RepetitionTest` tests this on a sample.
+struct ValueCache {
+  /// The header of a cached value, which follows it in memory.
+  private struct Entry {
+    static var valueOffset: Int { 32 }
+
+    let coder: ValueCoder.Handle
+    let number: UInt64
+    let order: Int
+  }
+
+  private struct Storage {
+    var byNumber: PointerTable = PointerTable()
+    var byBytes: PointerTable = PointerTable()
+    /// The codecs that the thread has used, by their types.
+    var codecs: PointerTable = PointerTable()
+    /// An estimate of the memory that the values take.
+    var byteCount: Int = 0
+    var order: Int = 0
+    var isCareful: Bool = false
+    var draws: UInt64 = 0
+    var runningTest: Unmanaged<RepetitionTest>?
+    var acceptsConstants: Bool = false
+  }
+
+  private let storage: UnsafeMutablePointer<Storage>
+
+  /// The cache of the calling thread.
+  static var current: ValueCache { ValueCache(at: ce_value_cache() ?? makeStorage()) }
+
+  private init(at address: UnsafeMutableRawPointer) { storage = address.assumingMemoryBound(to: Storage.self) }
+
+  private static func makeStorage() -> UnsafeMutableRawPointer {
+    let storage = UnsafeMutablePointer<Storage>.allocate(capacity: 1)
+    storage.initialize(to: Storage())
+    ce_set_value_cache(storage) { address in
+      let cache = ValueCache(at: address!)
+      cache.destroyValues()
+      cache.storage.pointee.codecs.deallocate()
+      cache.storage.deallocate()
+    }
+    return UnsafeMutableRawPointer(storage)
+  }
+
+  // MARK: Settings of the thread
+
+  /// Selects copies of the sets and dictionaries that iterate differently. It is 0 except during a `RepetitionTest`.
+  var order: Int {
+    get { storage.pointee.order }
+    nonmutating set { storage.pointee.order = newValue }
+  }
+
+  /// Whether every value is encoded, even if it has the bytes of a known one.
+  var isCareful: Bool {
+    get { storage.pointee.isCareful }
+    nonmutating set { storage.pointee.isCareful = newValue }
+  }
+
+  var runningTest: Unmanaged<RepetitionTest>? {
+    get { storage.pointee.runningTest }
+    nonmutating set { storage.pointee.runningTest = newValue }
+  }
+
+  /// Whether `constantFields` may get new values, because the thread is computing initial states.
+  var acceptsConstants: Bool {
+    get { storage.pointee.acceptsConstants }
+    nonmutating set { storage.pointee.acceptsConstants = newValue }
+  }
+
+  func randomWord() -> UInt64 {
+    storage.pointee.draws &+= 1
+    return hash(storage.pointee.draws)
+  }
+
+  func codec(of type: Any.Type) -> ImageCodec {
+    let key = hash(unsafeBitCast(type, to: UnsafeRawPointer.self).word)
+    if let known = storage.pointee.codecs.find(key, where: { ImageCodec(at: $0).type == type }) {
+      return ImageCodec(at: known)
+    }
+
+    do {
+      let codec = try ImageCodec.validated(type)
+      storage.pointee.codecs.insert(codec.address, hash: key)
+      return codec
+    } catch { evaluationFailure("a value of type \(type) cannot be stored: \(error)") }
+  }
+
+  // MARK: Values
+
+  /// The address of the value with a number. It is valid until the next call of `trim`.
+  @inline(__always)
+  func value(_ number: UInt64, _ coder: ValueCoder.Handle) -> UnsafeRawPointer {
+    let order = order
+    let key = mix(number, UnsafeRawPointer(coder).word &+ order.word)
+    let known = storage.pointee.byNumber.find(key) {
+      let entry = $0.load(as: Entry.self)
+      return entry.number == number && entry.coder == coder && entry.order == order
+    }
+    return UnsafeRawPointer(known ?? build(number, coder, key: key)) + Entry.valueOffset
+  }
+
+  @inline(never)
+  private func build(_ number: UInt64, _ coder: ValueCoder.Handle, key: UInt64) -> UnsafeMutableRawPointer {
+    guard let content = PooledContent(number: number) else {
+      specificationFailure("the state refers to a value that does not exist")
+    }
+
+    let size = coder.pointee.witnesses.size
+    let entry = UnsafeMutableRawPointer.allocate(byteCount: Entry.valueOffset + size, alignment: 16)
+    let value = entry + Entry.valueOffset
+    entry.initializeMemory(as: Entry.self, to: Entry(coder: coder, number: number, order: order))
+    value.initializeMemory(as: UInt8.self, repeating: 0, count: size)
+    let isPlaceholder = coder.pointee.coder._withUnsafeGuaranteedRef { $0.build(content, at: value, self) }
+
+    storage.pointee.byNumber.insert(entry, hash: key)
+    if !isPlaceholder { storage.pointee.byBytes.insert(entry, hash: Self.hashOfBytes(value, coder)) }
+    storage.pointee.byteCount += 200 + size + 2 * content.size
+    return entry
+  }
+
+  /// The number of a value's content, which is added to the pool if it is new.
+  func number(of value: UnsafeRawPointer, _ coder: ValueCoder.Handle) -> UInt64 {
+    let known = storage.pointee.byBytes.find(Self.hashOfBytes(value, coder)) {
+      $0.load(as: Entry.self).coder == coder && memcmp($0 + Entry.valueOffset, value, coder.pointee.witnesses.size) == 0
+    }?.load(as: Entry.self).number
+    if let known, !isCareful { return known }
+
+    return coder.pointee.coder._withUnsafeGuaranteedRef { coder in
+      let number = coder.encode(value, self)
+      if let known, known != number {
+        evaluationFailure("a shared \(coder.type) has been changed in place; it must be constant, or be copied on write")
+      }
+      return number
+    }
+  }
+
+  @inline(__always)
+  private static func hashOfBytes(_ value: UnsafeRawPointer, _ coder: ValueCoder.Handle) -> UInt64 {
+    let seed = UnsafeRawPointer(coder).word
+    let size = coder.pointee.witnesses.size
+    return size == 8 ? mix(seed, value.loadUnaligned(as: UInt64.self)) : ce_hash_bytes(seed, value, size)
+  }
+
+  /// Forgets all values if they take more than `limit` bytes. No borrowed value may be in use.
+  @inline(__always)
+  func trim(to limit: Int) {
+    guard storage.pointee.byteCount > limit else { return }
+    destroyValues()
+    storage.pointee.byNumber = PointerTable()
+    storage.pointee.byBytes = PointerTable()
+    storage.pointee.byteCount = 0
+  }
+
+  private func destroyValues() {
+    storage.pointee.byNumber.forEachEntry { entry, _ in
+      entry.load(as: Entry.self).coder.pointee.witnesses.destroy(entry + Entry.valueOffset)
+      entry.deallocate()
+    }
+    storage.pointee.byNumber.deallocate()
+    storage.pointee.byBytes.deallocate()
+  }
+}
+
+/// Like `specificationFailure`, for a message that has to be computed.
+func evaluationFailure(_ message: String) -> Never {
+  ce_begin_failure()
+  ce_fail(message, "")
+}
+
+/// Calls the body with uninitialised memory that is aligned for any value.
+@inline(__always)
+func withScratch<Result>(_ size: Int, _ body: (UnsafeMutableRawPointer) -> Result) -> Result {
+  withUnsafeTemporaryAllocation(byteCount: size &+ 8, alignment: 16) { body($0.baseAddress.unsafelyUnwrapped) }
+}

@@ -1,0 +1,164 @@
+import DistCheckKernel
+import DistCheckRuntime
+import DistCheckSystem
+import Synchronization
+
+/// Converts the values of one pooled type to their contents and back. There is a subclass for each kind of type.
+///
+/// Coders live as long as the process. Nothing that `encode` and `decode` read changes after `prepare`, unless a
+/// subclass protects it with `lock`.
+class ValueCoder {
+  /// The parts of a coder that the search reads, which it reaches without counting references.
+  struct Summary {
+    let coder: Unmanaged<ValueCoder>
+    let witnesses: ValueWitnesses
+  }
+  typealias Handle = UnsafeMutablePointer<Summary>
+
+  let type: Any.Type
+  let handle: Handle = .allocate(capacity: 1)
+  let lock: Mutex<Void> = Mutex(())
+  private(set) var pooled: PooledType!
+  /// The codecs of the elements, by the tag of the content.
+  @exclusivity(unchecked) private(set) final var codecs: UnsafeBufferPointer<ImageCodec?> = .init(start: nil, count: 0)
+  /// The number of the first value that `wrap` has encoded, or 0.
+  private let example: Atomic<UInt64> = Atomic(0)
+
+  init(_ type: Any.Type, _ form: PooledType.Form) {
+    self.type = type
+    handle.initialize(to: Summary(coder: .passRetained(self), witnesses: ValueWitnesses(of: type)))
+    pooled = PooledType(ObjectIdentifier(self), form) { try? self.elementLayout(tag: $0) }
+  }
+
+  // MARK: Requirements of subclasses
+
+  /// The type of the elements of a content, or nil if it has none.
+  func elementType(tag: UInt64) -> Any.Type? { nil }
+
+  func elementLayout(tag: UInt64) throws(LayoutError) -> Layout? {
+    guard let type = elementType(tag: tag) else { return nil }
+    return try Layout.of(type)
+  }
+
+  /// Returns the number of a value's content.
+  func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 { preconditionFailure("not overridden") }
+
+  /// Writes the value that has a content to zeroed memory.
+  func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
+    preconditionFailure("not overridden")
+  }
+
+  /// What a verdict assumes about such values, as the rest of a sentence that begins with a field's name.
+  var assumption: String? { nil }
+
+  // MARK: Preparation
+
+  /// Makes the codecs of the elements.
+  ///
+  /// - Throws: `LayoutError` if the elements cannot be in a pooled value.
+  final func prepare() throws(LayoutError) {
+    var made = [ImageCodec?](repeating: nil, count: pooled.tags.count + 1)
+    for tag in pooled.tags {
+      guard let type = elementType(tag: tag), let layout = try elementLayout(tag: tag) else { continue }
+      try validate(element: layout)
+      made[Int(tag)] = ImageCodec(type, layout)
+    }
+    lock.withLock { _ in if codecs.isEmpty { codecs = .init(lasting: made) } }
+  }
+
+  /// Refuses the library's types that the search has to find at a fixed offset.
+  final func validate(element: Layout) throws(LayoutError) {
+    let fixed = element.sites { $0.isCounter || [.ghost, .processes, .perRequest, .service, .chance].contains($0) }
+    guard let site = fixed.first else { return }
+
+    let what = site.layout.feature == .chance ? "Chance" : site.layout.typeName
+    let advice = site.layout.feature?.isCounter == true ? "use an Int, or only bounded types" : "make it a field of the state"
+    throw LayoutError("\(what) cannot be inside \(type); \(advice)")
+  }
+
+  // MARK: Values
+
+  /// Returns the number of the content whose only element is the value at an address.
+  final func wrap(_ value: UnsafeRawPointer, tag: UInt64, _ codec: ImageCodec, _ cache: ValueCache) -> UInt64 {
+    let number = withScratch(codec.stride) { image in
+      memset(image, 0, codec.stride)
+      codec.writeCanonicalImage(of: value, to: image, cache)
+      return PooledContent(tag: tag, bytes: image, size: codec.stride).number
+    }
+    if example.load(ordering: .relaxed) == 0 { example.store(number, ordering: .releasing) }
+    return number
+  }
+
+  /// Whether the number 0 stands for a real value, such as the empty array.
+  private var hasZero: Bool { pooled.isCollection || [.text, .opaque, .ignored].contains(pooled.form) }
+
+  /// Like `decode`, but accepts the number 0 for any type, because the search zeroes the ghost fields that it erases.
+  ///
+  /// - Returns: Whether the value is only a placeholder for such a field.
+  final func build(_ content: PooledContent, at value: UnsafeMutableRawPointer, _ cache: ValueCache) -> Bool {
+    if content.number != 0 || hasZero {
+      decode(content, to: value, cache)
+      return false
+    }
+
+    guard let stand = placeholder(enclosing: []).flatMap(PooledContent.init(number:)) else { failToRebuild() }
+    decode(stand, to: value, cache)
+    return true
+  }
+
+  /// The number of some valid value, or nil if none can be made up.
+  func placeholder(enclosing: [ValueCoder]) -> UInt64? {
+    if hasZero { return 0 }
+    if let bare = pooled.tags.first(where: { codecs[Int($0)] == nil }) {
+      return PooledContent(tag: bare, bytes: nil, size: 0).number
+    }
+    if case let known = example.load(ordering: .acquiring), known != 0 { return known }
+    guard pooled.form != .object, !enclosing.contains(where: { $0 === self }) else { return nil }
+
+    for tag in pooled.tags {
+      guard let codec = codecs[Int(tag)] else { continue }
+      var image = [UInt8](repeating: 0, count: codec.stride)
+      if codec.writePlaceholder(to: &image, enclosing: enclosing + [self]) {
+        return PooledContent(tag: tag, bytes: image, size: image.count).number
+      }
+    }
+    return nil
+  }
+
+  /// Fails for a value that only the specification can create, and that it has not created in this process.
+  final func failToRebuild() -> Never {
+    evaluationFailure("a value of type \(type) cannot be rebuilt from a checkpoint, a log or a driver's reply")
+  }
+}
+
+// MARK: The registry
+
+extension ValueCoder {
+  private struct Key: Hashable {
+    var type: ObjectIdentifier
+    var field: String?
+  }
+
+  private static let registryLock: Mutex<Void> = Mutex(())
+  nonisolated(unsafe) private static var byKey: [Key: ValueCoder] = [:]
+  nonisolated(unsafe) private static var byIdentifier: [ObjectIdentifier: ValueCoder] = [:]
+
+  /// The one coder of a type, or of a field of that type. Only the first call makes it.
+  static func shared(for type: Any.Type, field: String? = nil, _ make: @autoclosure () -> ValueCoder) -> ValueCoder {
+    let key = Key(type: ObjectIdentifier(type), field: field)
+    var found: ValueCoder?
+    registryLock.withLock { _ in
+      let coder = byKey[key] ?? make()
+      byKey[key] = coder
+      byIdentifier[ObjectIdentifier(coder)] = coder
+      found = coder
+    }
+    return found!
+  }
+
+  static func of(_ type: PooledType) -> ValueCoder {
+    var found: ValueCoder?
+    registryLock.withLock { _ in found = byIdentifier[type.identifier] }
+    return found!
+  }
+}
