@@ -58,7 +58,7 @@ public struct Map<Key: Finite, let size: Int, Value: BitwiseCopyable>: BitwiseCo
   }
 
   /// The keys whose values satisfy the predicate. There can be at most 64 keys.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload  // Otherwise, `map.keys` would mean this method.
   public func keys(where predicate: (Value) -> Bool) -> Subset<Key> {
     Subset { predicate(self[$0]) }
   }

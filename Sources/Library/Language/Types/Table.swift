@@ -60,7 +60,7 @@ public struct Table<Key: Finite, let room: Int, Value: BitwiseCopyable>: Bitwise
   public func allSatisfy(_ predicate: (Value) -> Bool) -> Bool { !contains { !predicate($0) } }
 
   /// The keys whose values satisfy the predicate. There can be at most 64 keys.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload  // Otherwise, `map.keys` would mean this method.
   public func keys(where predicate: (Value) -> Bool) -> Subset<Key> { Subset { predicate(self[$0]) } }
 }
 

@@ -1,0 +1,59 @@
+import DistCheckKernel
+
+// Some operations of Swift's `Set`. They are disfavoured overloads, so that a specification's own extension with the
+// same name keeps its meaning.
+
+extension Bag {
+  /// Creates a bag from a sequence. Exceeding the capacity is an evaluation error.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public init(_ sequence: some Sequence<Element>) {
+    self.init()
+    for element in sequence { insert(element) }
+  }
+
+  /// The element that a loop visits first. Like `first(where:)`, it can depend on the order of identities, which
+  /// breaks symmetry. To try every element, declare the action with `each:`.
+  @inlinable @inline(__always)  // If this were disfavoured, `first` would mean the method `first(where:)`.
+  public var first: Element? { isEmpty ? nil : elements[0] }
+
+  /// Removes and returns ``first``. It is an evaluation error if the bag is empty.
+  @inlinable @inline(__always) @_disfavoredOverload @discardableResult
+  public mutating func removeFirst() -> Element {
+    guard let element = first else { specificationFailure("cannot remove the first element of an empty bag") }
+    elements.remove(at: 0)
+    return element
+  }
+
+  /// Removes and returns ``first``, or returns nil if the bag is empty.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public mutating func popFirst() -> Element? { isEmpty ? nil : .some(removeFirst()) }
+
+  @inlinable @inline(__always) @_disfavoredOverload
+  public mutating func removeAll() { elements.truncate(to: 0) }
+
+  /// Removes the elements that satisfy a predicate.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public mutating func removeAll(where isRemoved: (Element) -> Bool) { elements.removeAll(where: isRemoved) }
+
+  /// The elements that satisfy a predicate. Unless the context needs a bag, `filter` returns an array instead.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public func filter(_ isIncluded: (Element) -> Bool) -> Self {
+    var result = self
+    result.removeAll { !isIncluded($0) }
+    return result
+  }
+}
+
+extension Bag: ExpressibleByArrayLiteral {
+  /// Creates a bag from a literal such as `[]` or `[a, b]`.
+  @inlinable @inline(__always)
+  public init(arrayLiteral elements: Element...) { self.init(elements) }
+}
+
+extension Bag: Hashable where Element: Hashable {
+  @inlinable
+  public func hash(into hasher: inout Hasher) {
+    hasher.combine(count)
+    for element in self { hasher.combine(element) }
+  }
+}

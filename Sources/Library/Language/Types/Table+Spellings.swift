@@ -1,0 +1,100 @@
+import DistCheckKernel
+
+// The operations of Swift's `Dictionary`. They are disfavoured overloads, so that a specification's own extension with the
+// same name keeps its meaning.
+
+extension Table {
+  /// All values of the key type, including keys whose value is nil.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public var keys: AllValues<Key> { Key.allValues }
+
+  /// The values, in the order of their keys.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public var values: ValueView { ValueView(self) }
+
+  /// The keys with their values: `for (key, value) in map.entries`.
+  ///
+  /// This module does not make the map itself a sequence. In `map.contains { $0.key == k }`, `$0` is a value, and
+  /// the compiler could silently take it for an entry instead.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public var entries: EntryView { EntryView(self) }
+
+  /// A map with the same keys and transformed values.
+  @inlinable @inline(__always) @_disfavoredOverload
+  public func mapValues<Result>(_ transform: (Value) -> Result) -> Table<Key, room, Result> {
+    .init { (key: Key) in transform(self[key]) }
+  }
+
+  /// The values of a map. Proofs for all sizes recognise the methods that are declared here.
+  @frozen
+  public struct ValueView: RandomAccessCollection {
+    @usableFromInline let base: Table<Key, room, Value>
+
+    @inlinable @inline(__always)
+    init(_ base: Table<Key, room, Value>) { self.base = base }
+
+    @inlinable @inline(__always)
+    public var startIndex: Int { 0 }
+
+    @inlinable @inline(__always)
+    public var endIndex: Int { Key.count }
+
+    @inlinable @inline(__always)
+    public subscript(position: Int) -> Value { base[Key(ordinal: position)] }
+
+    @inlinable @inline(__always)
+    public func contains(where predicate: (Value) -> Bool) -> Bool { base.contains(where: predicate) }
+
+    @inlinable @inline(__always)
+    public func contains(_ value: Value) -> Bool where Value: Equatable { base.contains(value) }
+
+    @inlinable @inline(__always)
+    public func allSatisfy(_ predicate: (Value) -> Bool) -> Bool { base.allSatisfy(predicate) }
+
+    @inlinable @inline(__always)
+    public func count(where predicate: (Value) -> Bool) -> Int { base.count(where: predicate) }
+  }
+
+  /// The keys of a map with their values.
+  @frozen
+  public struct EntryView: RandomAccessCollection {
+    @usableFromInline let base: Table<Key, room, Value>
+
+    @inlinable @inline(__always)
+    init(_ base: Table<Key, room, Value>) { self.base = base }
+
+    @inlinable @inline(__always)
+    public var startIndex: Int { 0 }
+
+    @inlinable @inline(__always)
+    public var endIndex: Int { Key.count }
+
+    @inlinable @inline(__always)
+    public subscript(position: Int) -> (key: Key, value: Value) {
+      let key = Key(ordinal: position)
+      return (key, base[key])
+    }
+  }
+}
+
+extension Table: ExpressibleByDictionaryLiteral where Value: ExpressibleByNilLiteral {
+  /// Creates a map of optionals from a literal such as `[:]` or `[.red: 1]`. The other keys have the value nil.
+  @inlinable @inline(__always)
+  public init(dictionaryLiteral entries: (Key, Value)...) {
+    self.init { (key: Key) -> Value in
+      var found: Value? = .none
+      for entry in entries where entry.0.ordinal == key.ordinal {
+        if case .some = found { specificationFailure("a map literal has the same key twice") }
+        found = .some(entry.1)
+      }
+      return found ?? Value(nilLiteral: ())
+    }
+  }
+}
+
+extension Table: Hashable where Value: Hashable {
+  @inlinable
+  public func hash(into hasher: inout Hasher) {
+    for value in values { hasher.combine(value) }
+  }
+}
