@@ -13,6 +13,7 @@ struct Primitives {
     all.addLogs()
     all.addRanges()
     all.addNetworks()
+    all.addSpellings()
     all.addDeclarations()
     return all.meanings
   }()
