@@ -64,6 +64,9 @@ import Testing
                    the specification fails here
             faults.swift:35: action Log(0): a log of capacity 1 is full (log)
             replay: distcheck faults.swift --replay TOKEN
+            hint: raise the capacity in the type of log: Log<2, …>
+            hint: if log fills up at any capacity, also limit the search with a state constraint:
+              func constraint(_ s: State) -> Bool { s.log.count <= 1 }
 
         """)
   }

@@ -152,18 +152,24 @@ public final class TextRecorder: Recorder {
       return write("    in \(states); shown by --model \(report.model.shellName)")
     }
     show(
-      trace, report.fault, of: report.specification, context, remarks: report.exclusions(style) + report.refusal(style))
+      trace, report.fault, of: report.specification, context, remarks: report.exclusions(style) + report.refusal(style),
+      hints: report.hints)
   }
 
   private func show(
     _ trace: Report.Trace, _ fault: Report.Fault?, of file: String, _ context: RunEvent.Context,
-    remarks: [String] = []
+    remarks: [String] = [], hints: [TraceHint] = []
   ) {
     write(lines(of: trace), indent: 6)
     let location = fault?.line.map { "\(fault?.file ?? file):\($0): " } ?? ""
     if let fault { say(["\(location)\(fault.place): \(fault.message)"], indent: 4) }
     say(trace.reasons + (trace.simplicity.map { [style.dim($0.text)] } ?? []) + remarks, indent: 4)
     if let command = context.replayCommand { write("    \(trace.replayLine(command))") }
+
+    for hint in hints {
+      say(["hint: \(hint.text)"], indent: 4)
+      if let code = hint.code { write([code], indent: 6) }
+    }
   }
 
   private func lines(of trace: Report.Trace) -> [String] {
@@ -208,7 +214,7 @@ public final class TextRecorder: Recorder {
       return write("    \(shortening); shown by --model \(report.model.shellName)")
     }
     write("    \(shortening)")
-    show(trace, report.fault, of: report.specification, context)
+    show(trace, report.fault, of: report.specification, context, hints: report.hints)
   }
 
   private func show(_ replay: RunEvent.Replay) {
