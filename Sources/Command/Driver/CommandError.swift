@@ -43,7 +43,7 @@ package struct CommandError: Error {
 package func requireFile(_ path: String) throws(CommandError) {
   var isFolder: ObjCBool = false
   guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
-    throw CommandError(.usage, "\(path): no such file")
+    throw CommandError(.usage, "\(path): no such file" + Spelling.suggestion(forPath: path))
   }
   if isFolder.boolValue { throw CommandError(.usage, "\(path): is a folder") }
 }

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Mistakes that can be foreseen, and what is said beneath the compiler's message.
+/// Mistakes that can be foreseen, and what is said before the compiler's message.
 @Suite(.timed) struct AdviceTests {
   /// Where a mistake stands.
   enum Place { case field, helper, action, property }
@@ -58,9 +58,13 @@ import Testing
       4,
       of: [
         Mistake(
+          .action, "Action(\"Grant\") { s in true } then: { s in s.tries += 1; s.holdre = nil }",
+          "18: State has no member holdre; did you mean holder?"),
+        Mistake(
           .action, "Action(\"Grant\", for: Client.self) { s, c in s.holder == nil }", "18: an action with a guard"
         ),
-        Mistake(.helper, "func same(_ a: Request, _ b: Request) -> Bool { a != b }", "24: to compare your own struct"),
+        Mistake(
+          .helper, "func same(_ a: Request, _ b: Request) -> Bool { a != b }", "7: Request must conform to Equatable"),
         Mistake(
           .action, "Action(\"Grant\", receiving: \\.network) { s, m in true }", "18: an action with a guard"),
         Mistake(
@@ -90,15 +94,15 @@ import Testing
         Mistake(.property, "Always(\"free\") { s in s.holder = nil }", "22: a guard or a property must return a Bool"),
         Mistake(
           .action, "Action(\"Grant\", for: Int.self) { s, n in true } then: { s, n in s.holder = nil }",
-          "18: parameters, keys and Subset elements need a finite"),
+          "18: Int has too many values"),
         Mistake(
-          .field, "var number = Map<Int, 3, Bool>(false)", "13: parameters, keys and Subset elements need a finite"),
+          .field, "var number = Map<Int, 3, Bool>(false)", "13: a type after for:, the keys of a Map"),
         Mistake(
           .helper, "func waiting(_ s: borrowing State) -> Int { Client.all.count { s.waits[$0] } }",
           "24: if a helper's closures use the state, declare its parameter as `_ s: State`"),
         Mistake(
           .field, "func isLow() -> Bool { tries < limit }", "13: State cannot read the specification's constants"),
-        Mistake(.field, "var log: [Int] = []", "13: a state cannot contain arrays"),
+        Mistake(.field, "var log: [Int] = []", "8: a BitwiseCopyable type cannot hold [Int]"),
         Mistake(
           .action, "Action(\"Set\") { s in true } then: { s in s.tries = limit }",
           "18: convert the Int with Bounded(number)"
@@ -116,7 +120,7 @@ import Testing
     try workspace.write("lock.swift", Self.specification(mistake))
     let outcome = try await workspace.run("lock.swift", "--no-self-check")
     #expect(outcome.code == 65)
-    #expect(outcome.errors.contains("\ndistcheck: lock.swift:\(mistake.advice)"), "\(outcome.errors)")
+    #expect(outcome.errors.hasPrefix("distcheck: lock.swift:\(mistake.advice)"), "\(outcome.errors)")
     #expect(outcome.errors.hasSuffix("\ndistcheck: lock.swift: does not compile\n"))
     // Nothing of the library's own source, which the user may never have seen.
     #expect(!outcome.errors.contains("/Sources/Library/DistCheck/"), "\(outcome.errors)")

@@ -86,7 +86,7 @@ import Testing
   func noticed(model: String, place: String, depth: Int) async throws {
     let outcome = try await run("--model \(model) --threads 1")
     #expect(outcome.code == 75)
-    #expect(outcome.errors.isEmpty)
+    #expect(outcome.errors.contains("Bool.random() gives the checker only one of the possible results"))
     #expect(
       outcome.output.contains(
         "\(place): it is not deterministic: it gave different results when evaluated twice in the same state; "

@@ -94,9 +94,15 @@ package final class Builds: Sendable {
   private func show(_ outcome: SpecificationCompiler.Outcome) {
     func isNew(_ text: String) -> Bool { !text.isEmpty && state.withLock { $0.printed.insert(text).inserted } }
     ProgressLine.clear()
+    if file.object == nil, isNew(file.path) {
+      for part in file.parts { SourceHints.nondeterminism(in: part.source, path: part.path).forEach(Terminal.inform) }
+    }
     if isNew(outcome.diagnostics) {
+      if case .failure = outcome.program {
+        let sources = Dictionary(file.sources.map { ($0.path, $0.source) }) { $1 }
+        CompilerAdvice.lines(for: outcome.diagnostics, sources: sources).forEach(Terminal.complain)
+      }
       Terminal.passOn(outcome.diagnostics)
-      if case .failure = outcome.program { CompilerAdvice.lines(for: outcome.diagnostics).forEach(Terminal.complain) }
     }
     let notice = GeneratedSource.earlierOperatorsNotice(for: file)
     if outcome.usesEarlierOperators, isNew(notice) { Terminal.complain(notice) }

@@ -7,6 +7,13 @@ enum Diagnostics {
     text.contains(/:\d+: error: (?:expected |consecutive statements|unterminated |extraneous '\}')/)
   }
 
+  /// Whether the type checker may have reported a symptom, and not the mistake. See `IsolatedStatements`.
+  static func mayHideCause(_ text: String) -> Bool {
+    let messages = text.matches(of: /:\d+: error: (.*)/).map(\.1)
+    let vague = /'let' constant|^no exact matches|ambiguous|^failed to produce diagnostic/
+    return messages.contains { $0.contains(vague) || isConsequence($0) }
+  }
+
   /// Removes diagnostics about the generated file, and errors that are only consequences of other errors.
   ///
   /// A diagnostic begins with `path:line:column:`, and continues until the next one begins.

@@ -1,12 +1,17 @@
-/// A version of a source in which the compiler checks each statement of a program by itself.
+/// A version of a source in which the compiler checks each statement of a program, and each effect, by itself.
 ///
 /// A role is a single expression. If it contains a mistake, the compiler tries all combinations of the overloads in the
 /// role, and often blames the wrong line. But the compiler only checks a local function after it has settled the
 /// surrounding types. So each statement is wrapped in a local function, without changing line numbers. This version is
 /// only type-checked, and never built.
+///
+/// The effect of an action is wrapped for the same reason: after a mistake in it, the compiler tends to report only
+/// that the state is a constant.
 struct IsolatedStatements {
   private static let opening = "distcheckIsolate { distcheckSlot in func distcheckCheck() { distcheckSlot.statement = "
   private static let closing = " } /*distcheck*/ }"
+  private static let effectOpening: String = " func distcheckEffect() {"
+  private static let effectClosing: String = " /*distcheck effect*/ }"
   /// The error for a wrapper that gets no types from its context.
   static let strayMessage = "this statement is not part of a program"
   private static let vagueMessage = "the arguments do not fit this statement; check its key paths and closures"
@@ -31,9 +36,17 @@ struct IsolatedStatements {
     let wrapped = statements.filter { !$0.isRoot }
     let starts = Set(wrapped.map(\.range.lowerBound))
     let ends = Set(wrapped.map(\.range.upperBound))
+    let effects = SourceTokens(source).effects
+    let effectStarts = Set(effects.map(\.lowerBound))
+    let effectEnds = Set(effects.map(\.upperBound))
+
     var bytes: [UInt8] = []
     for (offset, byte) in (source + "\n").utf8.enumerated() {
-      let wrapper = (ends.contains(offset) ? Self.closing : "") + (starts.contains(offset) ? Self.opening : "")
+      var wrapper = ends.contains(offset) ? Self.closing : ""
+      if effectEnds.contains(offset) { wrapper += Self.effectClosing }
+      if effectStarts.contains(offset) { wrapper += Self.effectOpening }
+      if starts.contains(offset) { wrapper += Self.opening }
+
       bytes += wrapper.utf8 + [byte]
       origins[origins.count - 1] += wrapper.utf8.map { _ in (offset, starts.contains(offset)) } + [(offset, false)]
       if byte == UInt8(ascii: "\n") { origins.append([]) }
@@ -98,7 +111,8 @@ struct IsolatedStatements {
           text += "\(margin)\(indent.prefix(mark.column - 1))\(rest)\n"
         }
       } else {
-        text += "\(line.replacing(Self.opening, with: "").replacing(Self.closing, with: ""))\n"
+        let wrappers = [Self.opening, Self.closing, Self.effectOpening, Self.effectClosing]
+        text += wrappers.reduce(String(line)) { $0.replacing($1, with: "") } + "\n"
       }
     }
     return text

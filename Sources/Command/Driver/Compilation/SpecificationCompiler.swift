@@ -200,9 +200,9 @@ struct SpecificationCompiler: Sendable {
     let texts = Dictionary(zip(sources.map(\.compiled), file.sources.map(\.source))) { $1 }
     let checked = ForgottenEffects.promote(in: output, sources: texts)
     diagnostics = Diagnostics.filter(checked, sources: sources, generated: generated)
-    if hasPrograms, !result.isSuccess, !Diagnostics.hasSyntaxError(output) {
+    if !result.isSuccess, hasPrograms || Diagnostics.mayHideCause(output), !Diagnostics.hasSyntaxError(output) {
       let errors = try await errorsOfIsolatedStatements(main: main)
-      if errors.isEmpty, limitsTypeChecker, output.contains(Diagnostics.tooComplex) {
+      if errors.isEmpty, hasPrograms, limitsTypeChecker, output.contains(Diagnostics.tooComplex) {
         // The file may be correct, and merely hard to type-check.
         plain.limitsTypeChecker = false
         return try await plain.compile(build, main: main, in: work, &diagnostics)

@@ -155,7 +155,7 @@ package struct SpecificationFile: Sendable {
   package static func files(at path: String, with others: [String] = []) throws(CommandError) -> [SpecificationFile] {
     var isFolder: ObjCBool = false
     guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
-      throw CommandError(.usage, "\(path): no such file or folder")
+      throw CommandError(.usage, "\(path): no such file or folder" + Spelling.suggestion(forPath: path))
     }
     guard isFolder.boolValue else { return [try SpecificationFile(path: path, with: others)] }
     if !others.isEmpty { throw CommandError(.usage, "\(path): is a folder; --with needs a single specification") }

@@ -38,6 +38,13 @@ extension CheckCommand {
     await finish(comparisons, ledger, recorders)
 
     ledger.endOutput(recorders)
+    let isPlainCheck = !wantsDetails && !json.isSet && !symmetry && !list && models.names.isEmpty
+    if isPlainCheck, files.count == 1, !ledger.models.isEmpty, case .success(let file) = files[0].file,
+      let hint = SourceHints.unusedSymmetry(in: file)
+    {
+      Terminal.inform(hint)
+    }
+
     if Membership.isFirst { ledger.write(collector.run, to: exports) }
     return (collector.run, ledger.status)
   }

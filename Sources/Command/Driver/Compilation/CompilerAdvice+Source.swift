@@ -1,0 +1,255 @@
+// Advice that depends on the source around an error.
+extension CompilerAdvice {
+  struct Advice {
+    let text: String
+    /// The token to change, if that is not where the compiler points.
+    let index: Int?
+
+    init(_ text: String, at index: Int? = nil) {
+      self.text = text
+      self.index = index
+    }
+  }
+
+  /// Maps patterns in compiler messages to functions that look for the cause in the source.
+  static var examinations: KeyValuePairs<Regex<Substring>, (CompilerMessage) -> Advice?> {
+    [
+      /: '\w+' is a 'let' constant/: changeOfParameter,
+      /: 'self' is immutable/: changeOfConstant,
+      /^cannot find '\w+' in scope/: unknownName,
+      /' has no member '\w+'$/: unknownMember,
+      /^consecutive statements on a line/: labelWithoutColon,
+      /^contextual closure type '\((?:borrowing|inout) .*'\)? expects \d+ arguments?, but \d+ w/: wrongParameters,
+      /^cannot convert value of type '\(\)' to closure result type 'Bool'/: conditionWithoutResult,
+      /^declared closure result '.*' is incompatible with contextual type 'Bool'/: guardWithValue,
+      /^closure passed to parameter of type '\w*KeyPath<.*' that does not accept a closure/: closureForKeyPath,
+      /^missing argument for parameter 'then' in call/: missingEffect,
+      /^missing argument for parameter #1 in call/: missingTransport,
+      /^consecutive declarations on a line|cannot conform to 'BinaryInteger'/: expressionAsSize,
+      /^expected ',' separator|\(Formula<State>, Formula<State>\) -> Formula<State>/: infixFormula,
+      /has non-bitwise-copyable type/: explicitBitwiseCopyable,
+      /^binary operator '[!=]=' cannot be applied to two '/: { conformance(of: $0.quoted[1], to: "Equatable", $0) },
+      /' (?:does not )?conform to (?:protocol )?'/: missingConformance,
+    ]
+  }
+
+  // MARK: Changes
+
+  private static func changeOfParameter(_ error: CompilerMessage) -> Advice? {
+    guard let name = error.text.firstMatch(of: /'(\w+)' is a 'let' constant/).map({ String($0.1) }) else { return nil }
+    let code = error.code
+
+    if let closure = error.braces.first(where: { code[$0 + 1] == name && [",", "in", "-"].contains(code[$0 + 2]) }) {
+      guard error.isCondition(closure) else { return nil }
+      return Advice("guards and properties can only read the state; move this change into an action's then: closure")
+    }
+
+    guard let signature = error.signature, !["constraint", "mayStop"].contains(code[signature.lowerBound]),
+      let parameter = signature.first(where: { code[$0] == name && code[$0 + 1] == ":" && code[$0 + 2] == "State" })
+    else { return nil }
+    return Advice("a function that changes the state takes \(name): inout State, and is called with &s", at: parameter)
+  }
+
+  private static func changeOfConstant(_ error: CompilerMessage) -> Advice? {
+    guard let type = error.code.type(around: error.index),
+      type.header.contains(where: { error.code[$0] == "Specification" })
+    else { return nil }
+
+    let code = error.code
+    let members = code.members(of: type)
+    let statement = (0...error.index).reversed().prefix {
+      code.line(of: $0) == code.line(of: error.index) && !["{", ";"].contains(code[$0])
+    }
+    guard let target = statement.last(where: { members.contains(code[$0]) }) else { return nil }
+
+    let name = code[target]
+    if !code.occurrences(of: "func", name).isEmpty { return nil }
+    return Advice(
+      "\(name) is a constant of the specification; to change it, move its declaration into State, and write s.\(name)")
+  }
+
+  // MARK: Names and arguments
+
+  private static func unknownName(_ error: CompilerMessage) -> Advice? {
+    let name = String(error.quoted[0])
+    let code = error.code
+    if ["s", "me"].contains(name), error.isInProgram {
+      return Advice(
+        "s and me exist only in the closures of statements: put the code into Line(\"…\") { s, me in … }, and branch "
+          + "with If({ me in … }) { … }")
+    }
+
+    guard let state = code.type(named: "State"), code.members(of: state).contains(name),
+      error.braces.contains(where: { code.parameters(ofClosure: $0)?.first.map { code[$0] } == "s" })
+    else { return nil }
+    return Advice("\(name) belongs to the state; write s.\(name)")
+  }
+
+  private static func unknownMember(_ error: CompilerMessage) -> Advice? {
+    guard let name = error.quoted.last, let type = error.code.type(named: error.quoted[0]),
+      let meant = Spelling.closest(to: String(name), among: error.code.members(of: type))
+    else { return nil }
+    return Advice("\(type.name) has no member \(name); did you mean \(meant)?")
+  }
+
+  private static func missingTransport(_ error: CompilerMessage) -> Advice? {
+    let code = error.code
+    guard code[error.index - 2] == ">",
+      let sign = (0..<error.index - 1).last(where: { ["=", "("].contains(code[$0]) }),
+      code[sign + 1] == "Network"
+    else { return nil }
+    return Advice("a network needs to know how it delivers messages: Network<…>(.unordered), or Network<…>(.fifo)")
+  }
+
+  private static func expressionAsSize(_ error: CompilerMessage) -> Advice? {
+    guard error.line.contains(/[A-Z]\w* < (?:\w+ , )*\w+ [-+*\/] \w+ [,>]/) else { return nil }
+    return Advice(
+      "angle brackets take a number or a size parameter, not an expression; add a separate size parameter, as in "
+        + "struct Lock<let clients: Int, let room: Int>")
+  }
+
+  private static func infixFormula(_ error: CompilerMessage) -> Advice? {
+    guard error.line.contains(/[})] (?:until|weakUntil|release) \w/) else { return nil }
+    return Advice("until, weakUntil and release are functions: until(f, g)")
+  }
+
+  // MARK: Closures
+
+  private static func labelWithoutColon(_ error: CompilerMessage) -> Advice? {
+    let label = error.code[error.index + 1]
+    guard error.code[error.index] == "}", error.code[error.index + 2] == "{",
+      ["else", "then", "or", "reply", "timeout", "until", "listed"].contains(label)
+    else { return nil }
+    return Advice("the label of a closure needs a colon: } \(label): {")
+  }
+
+  private static func missingEffect(_ error: CompilerMessage) -> Advice? {
+    // LeadsTo has a then: closure too.
+    let call = (0...error.index).last { ["Action", "On", "Line", "Receive", "LeadsTo"].contains(error.code[$0]) }
+    guard let call, error.code[call] != "LeadsTo" else { return nil }
+    return Advice(needsEffect, at: call)
+  }
+
+  private static func wrongParameters(_ error: CompilerMessage) -> Advice? {
+    guard error.callee == "Action" else { return nil }
+    return Advice(
+      "the guard and the effect take the state, then one parameter for each type or collection after for: and for the "
+        + "value that each: or receiving: chooses, as in { s, client in … }; if the guard returns an optional, the "
+        + "effect also takes the unwrapped value")
+  }
+
+  private static func conditionWithoutResult(_ error: CompilerMessage) -> Advice? {
+    guard let closure = error.closure, error.isCondition(closure) else { return nil }
+    return Advice("a guard or a property must return a Bool; note that == compares, but = assigns")
+  }
+
+  private static func guardWithValue(_ error: CompilerMessage) -> Advice? {
+    guard let closure = error.closure, error.callee == "Action", error.code.isGuard(closure) else { return nil }
+    return Advice(
+      "to pass a value from the guard to the effect, return an optional, and add a parameter for it to the effect: "
+        + "{ s -> Value? in … } then: { s, value in … }")
+  }
+
+  private static func closureForKeyPath(_ error: CompilerMessage) -> Advice? {
+    guard ["each", "receiving"].contains(error.code[error.index - 2]) else { return nil }
+    return Advice(
+      "each: and receiving: take a key path to a stored property of the state, such as \\.network; for a part that "
+        + "belongs to one identity, write for: Server.self, each: { s, i in s.inbox[i] }")
+  }
+
+  // MARK: Conformances
+
+  private static func explicitBitwiseCopyable(_ error: CompilerMessage) -> Advice? {
+    guard let type = error.code.type(around: error.index),
+      let conformance = type.header.first(where: { error.code[$0] == "BitwiseCopyable" })
+    else { return nil }
+
+    let hasDefaults = type.keyword == "struct" && error.code.fieldsWithoutDefaults(in: type).isEmpty
+    let alternative = hasDefaults ? "write struct \(type.name): Variables, or " : ""
+    return Advice(
+      "a BitwiseCopyable type cannot hold \(error.quoted.last ?? "this value"); \(alternative)remove BitwiseCopyable "
+        + "from \(type.keyword) \(type.name)",
+      at: conformance)
+  }
+
+  private static func missingConformance(_ error: CompilerMessage) -> Advice? {
+    let pattern = /'([^']*)' (?:\(aka '[^']*'\) )?(?:does not )?conform to (?:protocol )?'(\w+)'/
+    guard let (_, subject, wanted) = error.text.firstMatch(of: pattern)?.output else { return nil }
+    let declared = error.code.type(at: error.index - 1)
+
+    switch wanted {
+    case "Equatable", "Hashable":
+      return conformance(of: subject, to: String(wanted), error)
+    case "NetworkMessage", "ValueMessage":
+      guard ["Int", "Bool", "String"].contains(subject) else {
+        return conformance(of: subject, to: "NetworkMessage", error)
+      }
+      return Advice("a network carries your own message type: enum Message: NetworkMessage { case value(\(subject)) }")
+    case "Variables", "ValueVariables":
+      guard let declared else { return conformance(of: subject, to: "Variables", error) }
+      return missingDefault(in: declared, error.code)
+    case "Specification", "ValueSpecification":
+      return declared.flatMap { missingDefault(in: $0, error.code) ?? missingInitialState(in: $0, error.code) }
+    case "BitwiseCopyable" where ["Store", "WatchedStore", "History", "Sessions"].contains(error.code[error.index]):
+      return Advice(
+        "the values in a \(error.code[error.index]) need a fixed size; use an enum instead of a string, and "
+          + "Log<4, Element> instead of an array")
+    case "Finite" where declared == nil:
+      return infiniteType(subject, error)
+    default: return nil
+    }
+  }
+
+  /// Advises adding a protocol to one of the user's own types.
+  private static func conformance(of subject: Substring, to wanted: String, _ error: CompilerMessage) -> Advice? {
+    guard let type = error.code.type(named: subject), !type.header.contains(where: { error.code[$0] == wanted }),
+      !type.header.contains(error.index)
+    else { return nil }
+
+    let written = type.header.dropFirst().map { error.code[$0] }
+    if written.contains("<") { return Advice("add \(wanted) to the protocols of \(type.name)", at: type.header.first) }
+
+    let header = written.map { [":", ","].contains($0) ? $0 + " " : $0 }.joined() + (written.count > 1 ? "," : ":")
+    return Advice(
+      "\(type.name) must conform to \(wanted); write \(type.keyword) \(header) \(wanted)", at: type.header.first)
+  }
+
+  private static func missingDefault(in type: SourceTokens.TypeDeclaration, _ code: SourceTokens) -> Advice? {
+    let hasInitializer = type.body.contains { code[$0] == "init" && code[$0 + 2] == ")" }
+    guard !hasInitializer, let field = code.fieldsWithoutDefaults(in: type).first else { return nil }
+
+    let examples: KeyValuePairs<Regex<Substring>, String> = [
+      /.*\?/: "nil", /U?Int\d*|Double/: "0", /Bool/: "false", /String/: "\"\"", /\[[\w.]+: .*\]/: "[:]",
+      /\[.*\]|Set<.*>/: "[]",
+    ]
+    let value = examples.first { field.type.wholeMatch(of: $0.key) != nil }?.value ?? "<#value#>"
+    return Advice(
+      "every stored property of \(type.name) needs a default value: var \(code[field.index]): \(field.type) = \(value)",
+      at: field.index)
+  }
+
+  private static func missingInitialState(in type: SourceTokens.TypeDeclaration, _ code: SourceTokens) -> Advice? {
+    guard code.occurrences(of: "var", "initial").isEmpty,
+      let state = type.body.lazy.compactMap(code.type(at:)).first(where: { $0.name == "State" }),
+      state.keyword == "struct", !state.header.contains(where: { code[$0].hasSuffix("Variables") })
+    else { return nil }
+    return Advice(
+      "\(type.name) has no initial state; to start from the fields' defaults, write struct State: Variables",
+      at: state.header.first)
+  }
+
+  private static func infiniteType(_ subject: Substring, _ error: CompilerMessage) -> Advice? {
+    if let type = error.code.type(named: subject), type.keyword == "enum",
+      !type.body.contains(where: { error.code[$0] == "(" })
+    {
+      return conformance(of: subject, to: "Enumeration", error)
+    }
+
+    if subject == "Int", error.code[error.index] == "Action" {
+      return Advice("Int has too many values to try them all; give a range, as in for: 0..<3")
+    }
+    return Advice(
+      "a type after for:, the keys of a Map and the elements of a Subset need a finite type, such as Bounded<0, 9>, "
+        + "Bool, an Enumeration or an ID")
+  }
+}

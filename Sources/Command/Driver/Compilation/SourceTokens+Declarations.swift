@@ -1,0 +1,56 @@
+extension SourceTokens {
+  /// A struct or an enum that the source declares.
+  struct TypeDeclaration {
+    let keyword: String
+    let name: String
+    /// The tokens from the keyword up to the opening brace.
+    let header: Range<Int>
+    /// The tokens of the body that are outside any nested braces and parentheses.
+    let body: [Int]
+  }
+
+  /// The only struct or enum with a name. The name can be qualified as in a compiler message: `Lock<n>.State`.
+  func type(named qualified: Substring) -> TypeDeclaration? {
+    guard let name = qualified.wholeMatch(of: /(?:\w+(?:<[^<>]*>)?\.)*(\w+)(?:<[^<>]*>)?/)?.1 else { return nil }
+    let starts = occurrences(of: "struct", String(name)) + occurrences(of: "enum", String(name))
+    return starts.count == 1 ? type(at: starts[0]) : nil
+  }
+
+  /// The struct or enum whose keyword is at an index.
+  func type(at start: Int) -> TypeDeclaration? {
+    guard ["struct", "enum"].contains(self[start]), let brace = tokens[start...].firstIndex(where: { $0.text == "{" }),
+      let end = partners[brace]
+    else { return nil }
+
+    let body = sequence(first: brace + 1) { max($0, partners[$0] ?? $0) + 1 }.prefix { $0 < end }
+    return TypeDeclaration(keyword: self[start], name: self[start + 1], header: start..<brace, body: Array(body))
+  }
+
+  /// The innermost struct or enum around a token.
+  func type(around index: Int) -> TypeDeclaration? {
+    let braces = braces(around: index)
+    return (0..<index).reversed().lazy.compactMap(type(at:)).first { braces.contains($0.header.upperBound) }
+  }
+
+  /// The names of a type's properties, methods and cases.
+  func members(of type: TypeDeclaration) -> [String] {
+    type.body.filter { ["var", "let", "func", "case", ","].contains(self[$0 - 1]) }.map { self[$0] }
+  }
+
+  /// The stored properties that keep Swift from synthesising `init()`.
+  func fieldsWithoutDefaults(in type: TypeDeclaration) -> [(index: Int, type: String)] {
+    type.body.compactMap { start in
+      guard ["var", "let"].contains(self[start]), self[start - 1] != "static", self[start + 2] == ":" else {
+        return nil
+      }
+
+      let row = line(of: start)
+      let rest = ((start + 3)..<tokens.count).prefix {
+        line(of: $0) == row && ![";", "}", "{", "="].contains(self[$0])
+      }
+      let annotation = rest.map { [":", ","].contains(self[$0]) ? self[$0] + " " : self[$0] }.joined()
+      if ["=", "{"].contains(self[rest.upperBound]) || self[start] == "var" && annotation.hasSuffix("?") { return nil }
+      return (start + 1, annotation)
+    }
+  }
+}

@@ -1,0 +1,73 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import DistCheckDriver
+
+/// Advice for messages of Swift 6.3. In each source, `^` marks the position of the error.
+@Suite(.timed) struct CompilerAdviceTests {
+  private static let constant: String = "cannot assign to property: 's' is a 'let' constant"
+  private static let immutable: String = "left side of mutating operator isn't mutable: 'self' is immutable"
+
+  private func advice(_ source: String, _ message: String) -> String {
+    let rows = source.prefix { $0 != "^" }.components(separatedBy: "\n")
+    let error = "a.swift:\(rows.count):\(rows[rows.count - 1].utf8.count + 1): error: \(message)"
+    return CompilerAdvice.lines(for: error, sources: ["a.swift": source.replacing("^", with: "")]).joined()
+  }
+
+  private static let advised: [(String, String, Int, String)] = [
+    ("Action(a) { s in s.^n = 1 } then: { s in }", constant, 1, "can only read"),
+    ("func f(_ s: State) {\ns.^n = 1 }", constant, 1, "s: inout State"),
+    ("struct A: Specification { var n = 0\nfunc f() { n ^+= 1 } }", immutable, 2, "write s.n"),
+    ("struct State { var n = 0 }\nAction(a) { s in ^n = 1 }", "cannot find 'n' in scope", 2, "write s.n"),
+    ("enum E { case a, added }\nf(.^aded)", "type 'A<n>.E' has no member 'aded'", 2, "did you mean added?"),
+    ("Action(a) { s in true }^ then { s in }", "consecutive statements on a line", 1, "} then: {"),
+    ("var n = Network<2, M>(^)", "missing argument for parameter #1 in call", 1, "(.unordered)"),
+    ("var q = ^Queue<Int>()", "generic type 'Queue' specialized with too few", 1, "q needs a capacity"),
+    ("struct S: BitwiseCopyable {\nvar ^a = [1] }", "has non-bitwise-copyable type '[Int]'", 1, "struct S: Variables"),
+    ("enum E: BitwiseCopyable {\ncase ^a([Int]) }", "has non-bitwise-copyable type '[Int]'", 1, "; remove Bitwise"),
+    ("var s = ^Store<K, 1, [Int], 2>()", "'[Int]' does not conform to protocol 'BitwiseCopyable'", 1, "fixed size"),
+    ("enum M: Equatable {}\n^x", "'A.M' does not conform to protocol 'ValueMessage'", 1, "Equatable, NetworkMessage"),
+    ("^x", "type 'Int' does not conform to protocol 'NetworkMessage'", 1, "case value(Int)"),
+    ("enum C { case a }\n^Action()", "requires that 'A.C' conform to 'Finite'", 1, "enum C: Enumeration"),
+    (
+      "struct ^S: Variables { var a: Int?; var b: Int { 1 }\nvar c: [Int: Job] }",
+      "type 'A.S' does not conform to protocol 'ValueVariables'", 2, "var c: [Int: Job] = [:]"
+    ),
+    (
+      "struct ^A: Specification {\nstruct State {} }", "type 'A' does not conform to protocol 'Specification'", 2,
+      "struct State: Variables"
+    ),
+  ]
+
+  @Test(arguments: advised)
+  func pointsAtTheLineToChange(source: String, message: String, line: Int, code: String) {
+    let text = advice(source, message)
+    #expect(text.hasPrefix("a.swift:\(line): ") && text.contains(code), "\(text)")
+  }
+
+  @Test(arguments: [
+    ("Action(a) { s in true } then: { s in s.^n = 1 }", constant),
+    ("Always(a) { t in let s = t; s.^n = 1 }", constant),
+    ("func mayStop(_ s: State) -> Bool { s.^n = 1 }", constant),
+    ("struct A: Specification { struct State { var n = 0; func f() { n ^+= 1 } } }", immutable),
+    ("func f() { ^s.n = 1 }", "cannot find 's' in scope"),
+    ("let a = 1^ let b = 2", "consecutive statements on a line must be separated by ';'"),
+    ("LeadsTo(a) { s in true }^", "missing argument for parameter 'then' in call"),
+    (
+      "struct Job {}; a ^== 1",
+      "operator function '==' on 'BinaryInteger' requires that 'Job' conform to 'BinaryInteger'"
+    ),
+    (
+      "Always(a) ^{ s, c in true }",
+      "contextual closure type '(borrowing S) -> Bool' expects 1 argument, but 2 were used"
+    ),
+  ])
+  func isSilentAboutOtherCauses(source: String, message: String) { #expect(advice(source, message) == "") }
+
+  @Test func isolatesEffectsWithNamedParameters() {
+    let source = "Action(a) { s in g } then: { s in e }; On(b) { (s, m) in f }; Action(c) { $0.n = 1 }"
+    let text = IsolatedStatements(source, statements: []).text
+    #expect(text.matches(of: /distcheckEffect\(\) \{ (\S+)/).map(\.1) == ["e", "f"])
+  }
+}
