@@ -5,6 +5,21 @@ import Testing
 @testable import DistCheckCommandLine
 
 @Suite(.timed) struct ManualTests {
+  @Test(arguments: [
+    ("ValueSet", "func insert("), ("valueset", "# ValueSet\n"), ("Network.send", "Network: func send("),
+    ("mayStop", "func mayStop("), ("Always", "func Always<"), ("always", "func always<"),
+  ])
+  func declarations(name: String, text: String) throws {
+    let page = try Manual.page(name)
+    #expect(page.contains(text) && !page.contains("\n##"))
+  }
+
+  @Test(arguments: [("ValeuSet", "ValueSet"), ("livenes", "liveness"), ("prvoe", "prove")])
+  func mistypedTopic(typed: String, meant: String) throws {
+    let error = try #require(throws: (any Error).self) { try Manual.page(typed) }
+    #expect(Main.refusal(for: error).message.hasSuffix("did you mean distcheck help \(meant)?"))
+  }
+
   /// Each page that some help names, and each topic of the releases.
   @Test func topics() throws {
     let help = Command._dumpHelp()

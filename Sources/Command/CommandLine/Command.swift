@@ -15,7 +15,7 @@ struct Command: AsyncParsableCommand {
                                     draws one model's counterexample
 
       "distcheck help language" summarises the specification language, "distcheck help topics" lists the pages of the \
-      manual, and "distcheck help exit-codes" says what each exit code means.
+      manual, "distcheck help ValueSet" describes a type, and "distcheck help exit-codes" says what each exit code means.
       """,
     version: Product.description,
     groupedSubcommands: [
@@ -39,7 +39,17 @@ struct Command: AsyncParsableCommand {
 
   static func parsed(_ arguments: [String]) throws -> any ParsableCommand {
     try Repetitions.refuse(arguments)
+    try refuseMistypedCommand(in: arguments)
     return try subcommand(for: arguments) ?? parseAsRoot(arguments)
+  }
+
+  /// Rejects a first argument that resembles a command, which `check` would otherwise take for a path.
+  private static func refuseMistypedCommand(in arguments: [String]) throws(CommandError) {
+    guard let word = arguments.first, word.allSatisfy(\.isLetter), !names.contains(word),
+      ![word, word + ".swift"].contains(where: FileManager.default.fileExists(atPath:)),
+      let meant = word == "version" ? "--version" : Spelling.closest(to: word, among: names)
+    else { return }
+    throw CommandError(.usage, "\(word): no such command, file or folder; did you mean distcheck \(meant)?")
   }
 
   /// Parses an ordinary command line without going through the root command, which would collect all options of `check`
@@ -67,6 +77,11 @@ package enum Main {
   private static func run() async -> (any Error)? {
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())
+      if arguments.isEmpty {
+        // A script whose list of files is empty has checked nothing, and must not pass.
+        Terminal.put(text: Command.helpMessage() + "\n")
+        return ExitCode(Status.usage)
+      }
       if let script = CompletionScript.text(askedFor: arguments) {
         Terminal.put(text: script)
         return nil

@@ -63,13 +63,25 @@ enum Manual {
     let section = sections[wanted]
     let topic = section?.page.lowercased() ?? wanted
     guard let file = try groups.flatMap(\.pages).first(where: { $0.topic.lowercased() == topic })?.file else {
-      throw CommandError(
-        .usage, "help \(name): there is no such command or page; run distcheck help topics to list the pages")
+      return try declaration(name)
     }
     let page = try text(of: file)
     guard let section, let start = page.range(of: "\n## \(section.heading)\n") else { return page }
     let rest = page[start.upperBound...]
     return "# \(section.heading)\n" + rest[..<(rest.range(of: "\n## ")?.lowerBound ?? rest.endIndex)]
+  }
+
+  /// Returns the documentation of a type, a function or a member of the library.
+  private static func declaration(_ name: String) throws(CommandError) -> String {
+    let file = try Installation.shared("Documentation").appending(path: "Reference.md")
+    let reference = ReferenceIndex(page: try text(of: file))
+    if let text = reference.text(for: name) { return text }
+
+    let pages = try groups.flatMap(\.pages).map { $0.topic.lowercased() }
+    let topics = Command.names + ["topics"] + pages + Array(sections.keys)
+    let meant = Spelling.closest(to: name, among: topics) ?? Spelling.closest(to: name, among: reference.names)
+    let advice = meant.map { "did you mean distcheck help \($0)?" } ?? "run distcheck help topics to list the pages"
+    throw CommandError(.usage, "help \(name): there is no such command, page or declaration; \(advice)")
   }
 
   private static func text(of file: URL) throws(CommandError) -> String {

@@ -24,6 +24,11 @@ import Testing
     #expect(groups.last == ["--version", "-h"] && !groups.contains([]))
   }
 
+  @Test func noArgumentsPrintTheHelp() async throws {
+    let outcome = try await workspace.shell("\"$distcheck\"")
+    #expect(outcome.code == 64 && outcome.output.hasPrefix("OVERVIEW: A model checker"))
+  }
+
   @Test func topics() async throws {
     #expect(try await workspace.run("help", "exit-codes").output.hasPrefix("# Exit codes\n"))
     #expect(try await workspace.run("help", "symmetry").output.hasPrefix("# Symmetry\n"))

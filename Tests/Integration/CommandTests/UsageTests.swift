@@ -7,6 +7,7 @@ import Testing
   @Test(arguments: [
     (["--bogus", "counter.swift"], "Unknown option '--bogus' (see distcheck --help)"),
     (["missing.swift"], "missing.swift: no such file or folder"),
+    (["simulat", "counter.swift"], "simulat: no such command, file or folder; did you mean distcheck simulate?"),
     (["counter.swift", "--symmetry"], "--symmetry: Counter declares nothing interchangeable"),
     (
       ["outcomes", "counter.swift", "--goal", "peace"],
@@ -23,6 +24,15 @@ import Testing
     #expect(outcome.code == 64)
     #expect(outcome.errors == "distcheck: \(message)\n")
     #expect(outcome.output.isEmpty)
+  }
+
+  @Test func mistypedFile() async throws {
+    let workspace = try Workspace()
+    try workspace.write("lock.swift", "")
+
+    let outcome = try await workspace.run("lokc.swift")
+    #expect(outcome.code == 64)
+    #expect(outcome.errors == "distcheck: lokc.swift: no such file or folder; did you mean lock.swift?\n")
   }
 
   @Test func unknownModel() async throws {

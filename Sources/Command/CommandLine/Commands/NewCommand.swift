@@ -43,6 +43,7 @@ struct NewCommand: ParsableCommand {
     "ID", "Initial", "Int", "Kind", "Message", "Model", "Models", "Network", "NetworkMessage", "Optional", "Properties",
     "Protocol", "Self", "Set", "Sometimes", "Specification", "SpecificationProgram", "State", "String", "Swift", "Type",
     "Call", "Clients", "Line", "Locals", "Loop", "On", "Request", "Role", "Serve", "Service", "Variables", "Void",
+    "DistCheckSwift",
   ]
 
   func validate() throws {
