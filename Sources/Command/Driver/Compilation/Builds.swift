@@ -20,7 +20,6 @@ package final class Builds: Sendable {
     /// A task returns nil if it is cancelled.
     var tasks: [Build: Task<SpecificationCompiler.Outcome?, Never>] = [:]
     var printed: Set<String> = []
-    var usesEarlierOperators = false
     /// The IR of the latest optimised build, so that a sieve or a proof need not wait for Swift again.
     var lastIR: (build: Build, text: String)?
     /// For each model, the hashes that the unoptimised build computed for a comparison before the optimised build was
@@ -52,7 +51,6 @@ package final class Builds: Sendable {
   package func program(_ build: Build, _ manner: Manner = .shown) async throws -> URL {
     if manner == .shown, Terminal.showsProgress, !isCached(build) { ProgressLine.show("compiling \(file.path) …") }
     let outcome = try await outcome(build, role: manner == .background ? .background : .disposable)
-    if outcome.usesEarlierOperators { state.withLock { $0.usesEarlierOperators = true } }
     if manner == .shown { show(outcome) }
     return try outcome.program.get()
   }
@@ -61,8 +59,7 @@ package final class Builds: Sendable {
   package func examine(
     _ version: SpecificationFile, _ arguments: [String], onlyFirst: Bool = false
   ) async throws -> ChildProcess.Result {
-    try await compiler.examine(
-      version, arguments, onlyFirst: onlyFirst, earlierOperators: state.withLock { $0.usesEarlierOperators })
+    try await compiler.examine(version, arguments, onlyFirst: onlyFirst)
   }
 
   private func outcome(_ build: Build, role: ChildProcess.Role) async throws -> SpecificationCompiler.Outcome {
@@ -85,7 +82,7 @@ package final class Builds: Sendable {
     var compiler = compiler
     compiler.role = role
     compiler.receiveIR = { [self] ir in state.withLock { $0.lastIR = (Build(.ir, sizes: build.sizes), ir) } }
-    compiler.knownIR = state.withLock { $0.lastIR?.build == build && !$0.usesEarlierOperators ? $0.lastIR?.text : nil }
+    compiler.knownIR = state.withLock { $0.lastIR?.build == build ? $0.lastIR?.text : nil }
     let outcome = await compiler.make(build)
     return Task.isCancelled ? nil : outcome
   }
@@ -98,7 +95,7 @@ package final class Builds: Sendable {
       Terminal.passOn(outcome.diagnostics)
       if case .failure = outcome.program { CompilerAdvice.lines(for: outcome.diagnostics).forEach(Terminal.complain) }
     }
-    let notice = GeneratedSource.earlierOperatorsNotice(for: file)
-    if outcome.usesEarlierOperators, isNew(notice) { Terminal.complain(notice) }
+    let notice = Dialect.earlierOperatorsNotice(for: file)
+    if outcome.dialect.contains(.earlierOperators), isNew(notice) { Terminal.complain(notice) }
   }
 }

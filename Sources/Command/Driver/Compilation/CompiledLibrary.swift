@@ -20,7 +20,11 @@ package struct CompiledLibrary: Sendable {
       "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Formulas", "Graphs", "JSON", "Kernel",
       "Language", "Logs", "Mappings", "Markov", "Messages", "Proofs", "Prover", "Reductions", "Reporting", "Runtime",
       "Scenarios", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Tables", "Temporal",
+      "Values",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
+
+  /// The modules that a specification can import. `DistCheckSwift` has only type aliases, and so no code to link.
+  static let moduleNames: [String] = targets + ["DistCheckSwift"]
 
   /// Finds the library in the folder that `DISTCHECK_LIBRARY` names, or else next to the executable.
   package init() throws(CommandError) {
@@ -53,7 +57,7 @@ package struct CompiledLibrary: Sendable {
   var linkerFlags: [String] { objects.isEmpty ? Platform.linkerFlags(wholeArchive: archive) : objects }
 
   /// All library files that a program depends on.
-  var files: [String] { Self.targets.flatMap(moduleFiles) + (objects.isEmpty ? [archive] : objects) }
+  var files: [String] { Self.moduleNames.flatMap(moduleFiles) + (objects.isEmpty ? [archive] : objects) }
 
   /// The version of the compiler that built the library, which is recorded near the start of a module.
   var compilerVersion: String? {

@@ -118,7 +118,7 @@ enum GeneratedSource {
   /// initialiser, which would compile the specification again for the sizes of each model.
   private static let noModels = """
     extension Model {
-      init<S: Specification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
+      init<S: ValueSpecification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
         fatalError("the verification of a log has no models")
       }
     }
@@ -134,32 +134,11 @@ enum GeneratedSource {
     return """
       extension Model {
         @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-        init<S: Specification>(_ name: String, _ specification: S, line: Int = #line) {
+        init<S: ValueSpecification>(_ name: String, _ specification: S, line: Int = #line) {
           self.init(name, specification, file: "CheckedSpecification/" + \(declaring[0].name.debugDescription), line: line)
         }
       }
 
       """
-  }
-
-  /// Operators for files in which `bounded + 1` is a `Bounded`, as it was in the first release. They shadow the
-  /// library's operators, which prefer `Int`. They are only tried on a file that does not compile without them, so no
-  /// other file changes its meaning.
-  static let earlierOperators = """
-    import DistCheck
-    extension Bounded {
-      @inline(__always) static func + (left: Self, right: Int) -> Self { Self(left.value + right) }
-      @inline(__always) static func - (left: Self, right: Int) -> Self { Self(left.value - right) }
-      @inline(__always) @_disfavoredOverload static func + (left: Self, right: Int) -> Int { left.value + right }
-      @inline(__always) @_disfavoredOverload static func - (left: Self, right: Int) -> Int { left.value - right }
-    }
-
-    """
-
-  static func earlierOperatorsNotice(for file: SpecificationFile) -> String {
-    """
-    \(file.path): compiled with the earlier operators, with which a Bounded plus or minus an Int is a Bounded; to \
-    update the file, write Bounded(i - 1) instead of i - 1 where a Bounded is needed
-    """
   }
 }

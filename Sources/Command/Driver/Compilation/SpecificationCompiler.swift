@@ -16,13 +16,17 @@ struct SpecificationCompiler: Sendable {
   /// Whether the type checker should give up early in a file with programs, where diagnosing a mistake can take very
   /// long.
   private var limitsTypeChecker = true
+  private var dialect: Dialect = []
 
   struct Outcome: Sendable {
     var program: Result<URL, CommandError>
     /// The compiler's errors and warnings; empty for a program from the cache.
     var diagnostics = ""
-    var usesEarlierOperators = false
+    var dialect: Dialect = []
   }
+
+  /// Ends an attempt that has to be repeated with `Dialect.swiftValues`.
+  private struct NeedsSwiftValues: Error {}
 
   init(_ file: SpecificationFile) throws(CommandError) {
     self.file = file
@@ -35,16 +39,34 @@ struct SpecificationCompiler: Sendable {
 
   /// Returns the build from the cache, or nil if it has to be compiled.
   func cached(_ build: Build) -> Outcome? {
-    for earlier in [false, true] {
-      let inputs = inputs(build, main: main(build, earlierOperators: earlier))
-      guard let program = cache.program(for: inputs) else { continue }
+    guard let entry = entry(for: build) else { return nil }
 
-      // The program must only load a shared library that has just been verified as intact.
-      if sharesLibrary(build) && cache.program(for: sharedLibraryInputs) == nil { return nil }
-      if build.kind != .ir { log(build, inputs) }
-      return Outcome(program: .success(program), usesEarlierOperators: earlier)
+    // The program must only load a shared library that has just been verified as intact.
+    if sharesLibrary(build) && cache.program(for: sharedLibraryInputs) == nil { return nil }
+    if build.kind != .ir { log(build, entry.inputs) }
+    return Outcome(program: .success(entry.program), dialect: entry.dialect)
+  }
+
+  private func entry(for build: Build) -> (program: URL, inputs: String, dialect: Dialect)? {
+    let inputs = inputs(build, main: GeneratedSource.main(for: file, sizes: build.sizes))
+    for dialect in Dialect.all {
+      guard let program = cache.program(for: key(inputs, dialect)) else { continue }
+
+      file.dialect.value = dialect
+      return (program, inputs, dialect)
     }
     return nil
+  }
+
+  /// The dialect of an earlier build of the file, by this command or by another one.
+  private var knownDialect: Dialect {
+    file.dialect.value ?? (entry(for: Build(.unoptimized)) ?? entry(for: Build(.optimized)))?.dialect ?? []
+  }
+
+  private func adding(_ dialect: Dialect) -> SpecificationCompiler {
+    var compiler = self
+    compiler.dialect.formUnion(dialect)
+    return compiler
   }
 
   /// Returns the build from the cache, or compiles it.
@@ -57,35 +79,41 @@ struct SpecificationCompiler: Sendable {
     } catch { return Outcome(program: .failure(Interrupts.count > 0 ? interruption : CommandError(error))) }
     if let outcome = cached(build) { return outcome }
 
-    let first = await make(build, earlierOperators: false)
+    let first = await adding(knownDialect).attempt(build)
     guard case .failure(let error) = first.program, error.status == .notASpecification,
-      file.sources.contains(where: { $0.source[...].has("Bounded") })
+      !first.dialect.contains(.earlierOperators), file.sources.contains(where: { $0.source[...].has("Bounded") })
     else { return first }
-    let second = await make(build, earlierOperators: true)
+
+    let second = await adding([first.dialect, .earlierOperators]).attempt(build)
     if case .failure(let error) = second.program, error.status == .notASpecification { return first }
     return second
   }
 
-  private func make(_ build: Build, earlierOperators: Bool) async -> Outcome {
+  private func attempt(_ build: Build) async -> Outcome {
     var diagnostics = ""
     do {
-      let main = main(build, earlierOperators: earlierOperators)
+      let main = GeneratedSource.main(for: file, sizes: build.sizes)
       let inputs = inputs(build, main: main)
       let work = try cache.workFolder()
       if let knownIR {
         try Data(knownIR.utf8).write(to: work.program)
       } else {
         log(build, inputs)
-        try await compile(build, main: main, in: work, &diagnostics)
+        try await compile(
+          build, main: main + dialect.declarations(for: file.sources.map(\.source)), in: work, &diagnostics)
       }
 
       // Cache entries must be executable, even though this one is never run.
       if build.kind == .ir { chmod(work.program.path, 0o700) }
-      let program = try cache.add(work, inputs: inputs)
+      let program = try cache.add(work, inputs: key(inputs, dialect))
       // A program from the cache comes without its warnings, so CI does not keep such a program for its next run.
       if !diagnostics.isEmpty { log("warned \(program.path)") }
-      return Outcome(program: .success(program), diagnostics: diagnostics, usesEarlierOperators: earlierOperators)
-    } catch { return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics) }
+      return Outcome(program: .success(program), diagnostics: diagnostics, dialect: dialect)
+    } catch is NeedsSwiftValues {
+      return await adding(.swiftValues).attempt(build)
+    } catch {
+      return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics, dialect: dialect)
+    }
   }
 
   /// Logs a build, because CI limits their number. Builds from the cache count too, since an empty cache lacks them.
@@ -102,12 +130,12 @@ struct SpecificationCompiler: Sendable {
   /// Runs the compiler on a version of the file and its companions, in place and without producing a program.
   ///
   /// - Parameter onlyFirst: Whether companions are only checked as far as the specification needs them.
-  func examine(_ version: SpecificationFile, _ arguments: [String], onlyFirst: Bool, earlierOperators: Bool)
+  func examine(_ version: SpecificationFile, _ arguments: [String], onlyFirst: Bool)
     async throws -> ChildProcess.Result
   {
     let work = try cache.workFolder()
-    let generated =
-      earlierOperators ? [try work.write(GeneratedSource.earlierOperators, to: GeneratedSource.mainName)] : []
+    let declarations = knownDialect.declarations(for: version.sources.map(\.source))
+    let generated = declarations.isEmpty ? [] : [try work.write(declarations, to: GeneratedSource.mainName)]
     let arguments =
       await frontendArguments(arguments) + (onlyFirst ? ["-primary-file"] : []) + version.sources.map(\.url.path)
       + generated
@@ -116,11 +144,7 @@ struct SpecificationCompiler: Sendable {
 
   // MARK: The key of the cache
 
-  private func main(_ build: Build, earlierOperators: Bool) -> String {
-    GeneratedSource.main(for: file, sizes: build.sizes) + (earlierOperators ? GeneratedSource.earlierOperators : "")
-  }
-
-  /// Everything that a build depends on. The folder of a source is only included if the source uses its own path. The
+  /// Everything that a build depends on, except its dialect. The folder of a source is only included if the source uses its own path. The
   /// processor is included, because a cached program might not run on another machine.
   private func inputs(_ build: Build, main: String) -> String {
     // A program names the shared library by its path.
@@ -131,6 +155,8 @@ struct SpecificationCompiler: Sendable {
       + file.sources.flatMap { [$0.knowsItsPath ? $0.original.standardizedFileURL.path : $0.name, $0.source] })
       .joined(separator: "\n--\n")
   }
+
+  private func key(_ inputs: String, _ dialect: Dialect) -> String { "dialect \(dialect.rawValue)\n\(inputs)" }
 
   private var sharedLibraryInputs: String { "\(identity)\n--\nshared library" }
 
@@ -197,6 +223,8 @@ struct SpecificationCompiler: Sendable {
       throw CommandError(.internalError, "\(file.path): \(failure.message(keptIn: cache, for: file))")
     }
 
+    if !result.isSuccess, !dialect.contains(.swiftValues), Dialect.needsSwiftValues(output) { throw NeedsSwiftValues() }
+
     let texts = Dictionary(zip(sources.map(\.compiled), file.sources.map(\.source))) { $1 }
     let checked = ForgottenEffects.promote(in: output, sources: texts)
     diagnostics = Diagnostics.filter(checked, sources: sources, generated: generated)
@@ -220,6 +248,9 @@ struct SpecificationCompiler: Sendable {
         ? "" : "; a specification must be a struct at the top level of its file, and must not be private"
       throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
     }
+
+    // Another build may use this one's IR before it is finished, and has to know the dialect by then.
+    file.dialect.value = dialect
 
     if let optimizer, try await !optimize(in: work, with: optimizer) {
       // A compiler trial must see the failure, so it gets no fallback.

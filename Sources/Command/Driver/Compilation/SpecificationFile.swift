@@ -10,6 +10,7 @@ package struct SpecificationFile: Sendable {
   /// The companions in which the file itself is continued.
   private var continuations: [SourceFile] = []
   package var specifications: [Declaration]
+  let dialect: KnownDialect = KnownDialect()
 
   /// `struct Raft<let servers: Int>: Specification`.
   package struct Declaration: Equatable, Sendable {
@@ -21,7 +22,7 @@ package struct SpecificationFile: Sendable {
   /// The models of these are not checked, but the file can list instances of them.
   var specificationsOfCompanions: [Declaration] {
     companions.filter { $0.source[...].has("Specification") }
-      .flatMap { (try? Self.declarations(of: "Specification", in: $0)) ?? [] }
+      .flatMap { (try? Self.declarations(of: Self.protocols, in: $0)) ?? [] }
   }
 
   /// The mapping of a log, if one is compiled with it.
@@ -41,14 +42,14 @@ package struct SpecificationFile: Sendable {
 
   /// The parts as the text of a single file.
   package var joinedSource: String {
-    let texts = [source] + continuations.map { $0.source.replacing(/(?m)^import DistCheck\n+/, with: "") }
+    let texts = [source] + continuations.map { $0.source.replacing(/(?m)^import DistCheck(?:Swift)?\n+/, with: "") }
     return texts.joined(separator: "\n").replacing(/(?m)^\/\/ distcheck: continued in .*\n/, with: "")
   }
 
   /// - Parameter others: Files that the command line adds to those that the file names itself.
   package init(path: String, with others: [String] = []) throws(CommandError) {
     file = try SourceFile(path: path)
-    specifications = try Self.declarations(of: "Specification", in: file)
+    specifications = try Self.declarations(of: Self.protocols, in: file)
     if specifications.isEmpty { throw CommandError(.notASpecification, "\(path): \(Self.noSpecification)") }
     continuations = try addFiles(namedIn: file)
     for other in others { try add(other) }
@@ -58,7 +59,7 @@ package struct SpecificationFile: Sendable {
   package init(objectAt path: String) throws(CommandError) {
     file = try SourceFile(path: path)
     specifications = []
-    let found = try Self.declarations(of: "RecordedObject", in: file)
+    let found = try Self.declarations(of: ["RecordedObject"], in: file)
     guard found.count == 1, found[0].sizeNames.isEmpty else {
       throw CommandError(
         .notASpecification,
@@ -116,7 +117,7 @@ package struct SpecificationFile: Sendable {
 
   /// Adds the file that relates a log to the specification.
   package mutating func addMapping(_ path: String) throws(CommandError) {
-    let found = try Self.declarations(of: "LogMapping", in: add(path)[0])
+    let found = try Self.declarations(of: ["LogMapping"], in: add(path)[0])
     guard let first = found.first else {
       throw CommandError(.notASpecification, "\(path): is not a mapping: no struct in it conforms to LogMapping")
     }
@@ -186,11 +187,14 @@ package struct SpecificationFile: Sendable {
     return try files(at: path, with: others)[0]
   }
 
+  private static let protocols: [StaticString] = ["Specification", "ValueSpecification"]
+
   private static let noSpecification =
     "is not a specification: it does not declare a \"struct Name: Specification\""
 
   /// The structs of a source that conform to a protocol of the library.
-  private static func declarations(of kind: StaticString, in file: SourceFile) throws(CommandError) -> [Declaration] {
+  private static func declarations(of kinds: [StaticString], in file: SourceFile) throws(CommandError) -> [Declaration]
+  {
     var scanner = SourceScanner(file.source)
     var found: [Declaration] = []
     var token = scanner.next()
@@ -199,7 +203,7 @@ package struct SpecificationFile: Sendable {
       guard scanner.isWord(current, "struct"), case .word(let name)? = token else { continue }
       token = scanner.next()
       let parameters = token == .sign(UInt8(ascii: "<")) ? Self.parameters(&scanner, &token) : []
-      guard token == .sign(UInt8(ascii: ":")), conforms(to: kind, &scanner, &token) else { continue }
+      guard token == .sign(UInt8(ascii: ":")), conforms(to: kinds, &scanner, &token) else { continue }
       var sizeNames: [String] = []
       for parameter in parameters {
         let parts = parameter.split(separator: " ")
@@ -235,7 +239,7 @@ package struct SpecificationFile: Sendable {
 
   /// Reads what a struct conforms to, as far as its first brace.
   private static func conforms(
-    to conformance: StaticString, _ scanner: inout SourceScanner, _ token: inout SourceScanner.Token?
+    to protocols: [StaticString], _ scanner: inout SourceScanner, _ token: inout SourceScanner.Token?
   ) -> Bool {
     var conforms = false
     var isQualified = false
@@ -243,10 +247,11 @@ package struct SpecificationFile: Sendable {
     while let current = token, !scanner.isWord(current, "struct") {
       token = scanner.next()
       if current == .sign(UInt8(ascii: "{")) { return conforms }
-      if scanner.isWord(current, conformance) && !isQualified { conforms = true }
+      if protocols.contains(where: { scanner.isWord(current, $0) }) && !isQualified { conforms = true }
       // Qualified by this module it is the same.
       if current == .sign(UInt8(ascii: ".")) { continue }
-      isQualified = token == .sign(UInt8(ascii: ".")) && !scanner.isWord(current, "DistCheck")
+      let isLibrary = scanner.isWord(current, "DistCheck") || scanner.isWord(current, "DistCheckSwift")
+      isQualified = token == .sign(UInt8(ascii: ".")) && !isLibrary
     }
     return false
   }

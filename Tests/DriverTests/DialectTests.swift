@@ -1,0 +1,32 @@
+import TestSupport
+import Testing
+
+@testable import DistCheckDriver
+
+@Suite(.timed) struct DialectTests {
+  @Test func thePlainDialectDeclaresNothing() { #expect(Dialect().declarations(for: ["struct A {}"]).isEmpty) }
+
+  @Test(arguments: ["private struct Packet<T> {}", "typealias Packet = Int", "import struct Wire.Packet"])
+  func aNameOfTheUserGetsNoAlias(source: String) {
+    let text = Dialect.swiftValues.declarations(for: ["", source])
+
+    #expect(!text.contains("Packet"))
+    #expect(text.contains("public typealias Variables = ValueVariables\n"))
+  }
+
+  @Test(arguments: ["struct A { enum Packet {} }", "// struct Packet {}", "extension Packet {}"])
+  func otherUsesOfANameKeepItsAlias(source: String) {
+    #expect(Dialect.swiftValues.declarations(for: [source]).contains("public typealias Packet = ValuePacket\n"))
+  }
+
+  @Test func aQuotedSourceLineCausesNoSecondAttempt() {
+    #expect(Dialect.needsSwiftValues("a.swift:1:1: error: type 'A' does not conform to protocol 'BitwiseCopyable'"))
+    #expect(!Dialect.needsSwiftValues("3 | struct State: BitwiseCopyable {"))
+  }
+
+  @Test func importsAreFound() {
+    let source = "@testable import A\n// import B\n@_spi(X) public import C.D; import func E.f\nlet g = \"import H\""
+
+    #expect(SourceOutline(source).modules == ["A", "C", "E"])
+  }
+}
