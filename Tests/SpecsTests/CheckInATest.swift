@@ -3,5 +3,6 @@ import DistCheck
 import Testing
 
 @Test func twoPhaseCommitIsConsistent() throws {
-  #expect(try check(TwoPhaseCommit<3>()).holds)
+  let result = try check(TwoPhaseCommit<3>())
+  #expect(result.holds)
 }

@@ -25,7 +25,7 @@ package enum Installation {
     return areLinked ? objects : nil
   }
 
-  private static func modificationTime(of path: String) -> Duration? {
+  static func modificationTime(of path: String) -> Duration? {
     var status = stat()
     guard stat(path, &status) == 0 else { return nil }
     return Duration(status.modificationTime)

@@ -13,12 +13,15 @@ package struct CompanionPaths {
     paths.first { $0.split(separator: "/").last.map(String.init) == name }
   }
 
+  /// An evaluation error in the code of a package already has a path, which the command found in the debug information.
+  private func path(ofFailing file: String?) -> String? { file?.contains("/") == true ? file : path(of: file) }
+
   package func resolved(_ original: Report) -> Report {
     var report = original
     resolve(\.file, in: &report.properties)
     resolve(\.file, in: &report.actions)
     resolve(\.file, in: &report.specificationRemarks)
-    report.fault?.file = path(of: original.fault?.file)
+    report.fault?.file = path(ofFailing: original.fault?.file)
     return report
   }
 
@@ -26,7 +29,7 @@ package struct CompanionPaths {
     var report = original
     resolve(\.file, in: &report.properties)
     resolve(\.file, in: &report.actions)
-    report.fault?.file = path(of: original.fault?.file)
+    report.fault?.file = path(ofFailing: original.fault?.file)
     return report
   }
 

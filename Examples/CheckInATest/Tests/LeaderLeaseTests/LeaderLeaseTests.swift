@@ -4,7 +4,8 @@ import Testing
 @testable import LeaderLease
 
 @Test func leaseWithMarginHasOneLeader() throws {
-  #expect(try check(LeaderLease<2>()).holds)
+  let result = try check(LeaderLease<2>())
+  #expect(result.holds)
 }
 
 @Test func leaseWithoutMarginHasTwo() throws {

@@ -179,11 +179,7 @@ struct ModelRunner: Sendable {
     var located = fault
     located.line = nil
     located = await symbolizer.locate(located, in: program, of: file)
-    guard located.line != nil else { return fault }
-
-    // The symbolizer finds only lines of the specification's own file.
-    located.file = nil
-    return located
+    return located.line == nil ? fault : located
   }
 
   var companions: CompanionPaths { CompanionPaths(file.sources.dropFirst().map(\.path)) }

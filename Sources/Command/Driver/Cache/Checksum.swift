@@ -20,11 +20,16 @@ enum ContentDigest {
   static func of(_ files: [String], rememberedIn folder: URL) -> String {
     let memo = CacheMemo(about: files, in: folder)
     if let digest = memo.read() { return digest }
+
+    let digest = of(files)
+    memo.write(digest)
+    return digest
+  }
+
+  static func of(_ files: [String]) -> String {
     let sums = files.map { file in
       (try? Data(contentsOf: URL(fileURLWithPath: file), options: .alwaysMapped)).map(Checksum.ofFile) ?? 0
     }
-    let digest = String(Checksum.ofFile(sums.withUnsafeBytes { Data($0) }))
-    memo.write(digest)
-    return digest
+    return String(Checksum.ofFile(sums.withUnsafeBytes { Data($0) }))
   }
 }

@@ -60,9 +60,12 @@ package struct Build: Hashable, Sendable {
   /// passes wrongly assume that loads and stores of a whole `InlineArray` are independent of a write to one of its
   /// elements.
   func flags(mayOptimize: Bool) -> [String] {
-    let level = mayOptimize && kind != .unoptimized ? ["-O", "-Xllvm", "-sil-fso-disable-arg-explosion"] : ["-Onone"]
+    let level = mayOptimize && kind != .unoptimized ? Self.optimizerFlags : ["-Onone"]
     return level + ["-wmo", "-gline-tables-only", "-swift-version", "6", "-parse-as-library"]
-      + ["redundant-load-elimination", "dead-store-elimination"].flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
-      + Platform.nativeProcessorFlags
+      + Self.disabledPasses + Platform.nativeProcessorFlags
   }
+
+  static let optimizerFlags: [String] = ["-O", "-Xllvm", "-sil-fso-disable-arg-explosion"]
+  static let disabledPasses: [String] =
+    ["redundant-load-elimination", "dead-store-elimination"].flatMap { ["-Xllvm", "-sil-disable-pass=\($0)"] }
 }

@@ -36,9 +36,12 @@ package final class Builds: Sendable {
 
   /// Whether Swift has done its part of the optimised build.
   package var hasIR: Bool { state.withLock { $0.lastIR != nil } }
-  package var symbolizer: Symbolizer { Symbolizer(toolchain: compiler.toolchain) }
+  package var symbolizer: Symbolizer { Symbolizer(toolchain: compiler.toolchain, modules: compiler.modules) }
 
-  package func cachedProgram(_ build: Build) -> URL? { try? compiler.cached(build)?.program.get() }
+  /// The program, if it can be found without building anything, not even a package.
+  package func cachedProgram(_ build: Build) -> URL? {
+    compiler.package == nil ? try? compiler.cached(build)?.program.get() : nil
+  }
 
   package subscript(earlyBlocksOf model: Int) -> Blocks? {
     get { state.withLock { $0.earlyBlocks[model] } }

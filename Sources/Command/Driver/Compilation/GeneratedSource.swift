@@ -5,10 +5,12 @@ enum GeneratedSource {
   static let mainName = "distcheck-main.swift"
 
   /// The entry points. For a program, they name the specifications and their sizes.
-  static func main(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
-    let text = file.object.map { library(for: $0.name) } ?? program(for: file, sizes: sizes)
+  static func main(for file: SpecificationFile, sizes: Build.Sizes?, importsPackage: Bool) -> String {
+    let text =
+      file.object.map { library(for: $0.name) } ?? program(for: file, sizes: sizes, importsPackage: importsPackage)
     func has(_ word: String) -> Bool { file.sources.contains { strstr($0.source, word) != nil } }
     return text + assertions.filter { has($0.name) && !has("func \($0.name)(") }.map(shadow).joined()
+      + (importsPackage ? TrapMessages.source : "")
   }
 
   /// Whether the word `set` occurs before a brace or a parenthesis, as it does in every setter.
@@ -63,7 +65,7 @@ enum GeneratedSource {
     """
   }
 
-  private static func program(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
+  private static func program(for file: SpecificationFile, sizes: Build.Sizes?, importsPackage: Bool) -> String {
     func type(_ name: String, _ values: [Int]) -> String {
       values.isEmpty ? name : "\(name)<\(values.map(String.init).joined(separator: ", "))>"
     }
@@ -92,7 +94,8 @@ enum GeneratedSource {
     }
     let traits = "leavesLines: \(has(".exit()", ".break()", ".continue()")), disconnects: \(has("disconnect("))"
     let hasSetters =
-      has("_modify", "didSet", "willSet", "@propertyWrapper") || file.sources.contains { hasSetter($0.source) }
+      importsPackage || has("_modify", "didSet", "willSet", "@propertyWrapper")
+      || file.sources.contains { hasSetter($0.source) }
     let checks = "hasSetters: \(hasSetters), asksForLines: \(has("isAt", "(at:"))"
 
     let isResized = file.specifications.contains { $0.name == sizes?.type }

@@ -13,6 +13,8 @@ package struct SavedFiles: Equatable {
       note(path)
       for file in (try? SpecificationFile.files(at: path, with: companions)) ?? [] {
         for source in file.sources { note(source.url.path) }
+        guard let package = SwiftPackage(around: file) else { continue }
+        for source in SwiftPackage.sources(below: package.root) { note(source) }
       }
     }
   }

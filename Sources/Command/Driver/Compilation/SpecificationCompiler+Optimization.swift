@@ -40,7 +40,7 @@ extension SpecificationCompiler {
   }
 
   private func link(_ objects: [String], in work: WorkFolder) async throws -> Bool {
-    let arguments = objects + linkArguments() + ["-o", work.program.path]
+    let arguments = objects + modules.linkArguments + linkArguments() + ["-o", work.program.path]
     return try await run(toolchain.compiler, arguments, in: work).isSuccess
   }
 

@@ -5,6 +5,7 @@ import Foundation
 /// Turns one specification file into programs, or finds them in the cache. It prints no diagnostics.
 struct SpecificationCompiler: Sendable {
   let file: SpecificationFile
+  let package: SwiftPackage?
   var toolchain: Toolchain
   let cache: SpecificationCache
   var role = ChildProcess.Role.disposable
@@ -30,12 +31,16 @@ struct SpecificationCompiler: Sendable {
 
   init(_ file: SpecificationFile) throws(CommandError) {
     self.file = file
+    package = SwiftPackage(around: file)
     toolchain = try Toolchain.shared.get()
     cache = try SpecificationCache.shared.get()
     identity = cache.identity(of: toolchain)
   }
 
   var omittedStages: Set<CompilerStage> { CompilerTrial(toolchain).omittedStages ?? [] }
+
+  /// The modules that the file imports from its package. The first use builds them, and `make` reports if that fails.
+  var modules: ImportedModules { (try? file.packageBuild.modules(of: package)) ?? ImportedModules() }
 
   /// Returns the build from the cache, or nil if it has to be compiled.
   func cached(_ build: Build) -> Outcome? {
@@ -48,7 +53,7 @@ struct SpecificationCompiler: Sendable {
   }
 
   private func entry(for build: Build) -> (program: URL, inputs: String, dialect: Dialect)? {
-    let inputs = inputs(build, main: GeneratedSource.main(for: file, sizes: build.sizes))
+    let inputs = inputs(build, main: main(build))
     for dialect in Dialect.all {
       guard let program = cache.program(for: key(inputs, dialect)) else { continue }
 
@@ -72,6 +77,9 @@ struct SpecificationCompiler: Sendable {
   /// Returns the build from the cache, or compiles it.
   func make(_ build: Build) async -> Outcome {
     do {
+      if package != nil { await onOwnThread { _ = modules } }
+      _ = try file.packageBuild.modules(of: package)
+
       if build.kind != .unoptimized { try await CompilerTrial(toolchain).settle() }
       if build.kind == .ir && omittedStages.contains(.translation) {
         throw CommandError(.inconclusive, "\(file.path): this compiler's output cannot be translated into formulas")
@@ -92,7 +100,7 @@ struct SpecificationCompiler: Sendable {
   private func attempt(_ build: Build) async -> Outcome {
     var diagnostics = ""
     do {
-      let main = GeneratedSource.main(for: file, sizes: build.sizes)
+      let main = main(build)
       let inputs = inputs(build, main: main)
       let work = try cache.workFolder()
       if let knownIR {
@@ -101,6 +109,10 @@ struct SpecificationCompiler: Sendable {
         log(build, inputs)
         try await compile(
           build, main: main + dialect.declarations(for: file.sources.map(\.source)), in: work, &diagnostics)
+      }
+
+      if modules.areOutdated {
+        throw CommandError(.inconclusive, "\(file.path): its package has changed during the run; run distcheck again")
       }
 
       // Cache entries must be executable, even though this one is never run.
@@ -144,6 +156,10 @@ struct SpecificationCompiler: Sendable {
 
   // MARK: The key of the cache
 
+  private func main(_ build: Build) -> String {
+    GeneratedSource.main(for: file, sizes: build.sizes, importsPackage: !modules.isEmpty)
+  }
+
   /// Everything that a build depends on, except its dialect. The folder of a source is only included if the source uses its own path. The
   /// processor is included, because a cached program might not run on another machine.
   private func inputs(_ build: Build, main: String) -> String {
@@ -151,7 +167,7 @@ struct SpecificationCompiler: Sendable {
     let kind = sharesLibrary(build) ? "\(build.kind) in \(cache.folder.path)" : "\(build.kind)"
     let omitted = build.kind == .unoptimized ? "" : CompilerTrial.text(omittedStages)
     return
-      ([identity, Machine.processorIdentity, kind + omitted, main]
+      ([identity, Machine.processorIdentity, kind + omitted, main, modules.digest, modules.fingerprint]
       + file.sources.flatMap { [$0.knowsItsPath ? $0.original.standardizedFileURL.path : $0.name, $0.source] })
       .joined(separator: "\n--\n")
   }
@@ -168,7 +184,8 @@ struct SpecificationCompiler: Sendable {
 
   /// The name of the specification's module, and the paths of the modules that it imports.
   private var moduleArguments: [String] {
-    ["-module-name", "CheckedSpecification"] + toolchain.library.compilerFlags + moduleCacheArguments
+    ["-module-name", "CheckedSpecification"] + modules.compilerFlags + toolchain.library.compilerFlags
+      + moduleCacheArguments
   }
 
   private var moduleCacheArguments: [String] { cache.moduleCache.map { ["-module-cache-path", $0.path] } ?? [] }
@@ -191,7 +208,8 @@ struct SpecificationCompiler: Sendable {
       product = ["-emit-irgen"]
     } else {
       let library = sharesLibrary(build) ? try await sharedLibrary() : nil
-      product = (build.kind == .object ? ["-emit-library"] : []) + linkArguments(sharing: library)
+      product =
+        (build.kind == .object ? ["-emit-library"] : []) + modules.linkArguments + linkArguments(sharing: library)
     }
     let hasPrograms = file.sources.contains { $0.source[...].has("Role(") }
     // The programs in Examples need less than a tenth of this.
@@ -243,10 +261,7 @@ struct SpecificationCompiler: Sendable {
       guard checked.contains(/:\d+:\d+: error:/) else {
         throw CommandError(.internalError, "\(file.path): \(toolchain.compiler.path) failed (\(result.status))")
       }
-      let reason =
-        diagnostics.contains("error:")
-        ? "" : "; a specification must be a struct at the top level of its file, and must not be private"
-      throw CommandError(.notASpecification, "\(file.path): does not compile\(reason)")
+      throw CommandError(.notASpecification, "\(file.path): does not compile\(explanation(of: diagnostics))")
     }
 
     // Another build may use this one's IR before it is finished, and has to know the dialect by then.
@@ -258,6 +273,19 @@ struct SpecificationCompiler: Sendable {
       plain.toolchain.optimizer = nil
       try await plain.compile(build, main: main, in: work, &diagnostics)
     }
+  }
+
+  /// The end of the message for a file that does not compile.
+  private func explanation(of diagnostics: String) -> String {
+    if let name = diagnostics.firstMatch(of: /error: no such module '(\w+)'/)?.1 {
+      guard let package else {
+        return "; to import \(name), put the file inside the Swift package that has this module"
+      }
+      return "; no target in \(package.root)/Package.swift is named \(name) or depends on it"
+    }
+
+    if diagnostics.contains("error:") { return "" }
+    return "; a specification must be a struct at the top level of its file, and must not be private"
   }
 
   /// The errors that the type checker finds in the `IsolatedStatements` version, prepared for the user.

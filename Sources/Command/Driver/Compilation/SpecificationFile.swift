@@ -11,6 +11,7 @@ package struct SpecificationFile: Sendable {
   private var continuations: [SourceFile] = []
   package var specifications: [Declaration]
   let dialect: KnownDialect = KnownDialect()
+  let packageBuild: PackageBuild = PackageBuild()
 
   /// `struct Raft<let servers: Int>: Specification`.
   package struct Declaration: Equatable, Sendable {
@@ -256,6 +257,9 @@ package struct SpecificationFile: Sendable {
     return false
   }
 
-  /// A hash of all that is compiled.
-  package var fingerprint: String { Checksum.name(of: sources.map(\.source).joined(separator: "\n--\n")) }
+  /// A hash of all that is compiled. If the file imports modules of a package, this waits until they are built.
+  package var fingerprint: String {
+    let modules = (try? packageBuild.modules(of: SwiftPackage(around: self))) ?? ImportedModules()
+    return Checksum.name(of: sources.map(\.source).joined(separator: "\n--\n") + modules.fingerprint)
+  }
 }

@@ -1,19 +1,29 @@
 import DistCheckReporting
 import Foundation
 
-/// Finds the line of the specification at which it failed, from code addresses and debug information.
+/// Finds the line at which a specification or its package's code failed, from code addresses and debug information.
 ///
 /// Done by the `llvm-symbolizer` that comes with the Swift toolchain; where it is missing the line stays unknown.
 package struct Symbolizer {
   var toolchain: Toolchain
+  var modules: ImportedModules
 
   /// Gives an evaluation error its line, and a trap its reason.
   package func locate(_ fault: Report.Fault, in program: URL, of file: SpecificationFile) async -> Report.Fault {
     var fault = fault
-    if let found = location(await symbols(of: fault.frames, in: program).flatMap { $0 }, in: file) {
-      fault.line = found.line
-      fault.message = found.reason ?? fault.message
+    let frames = await symbols(of: fault.frames, in: program).flatMap { $0 }
+    let inSpecification = frames.firstIndex { isInSpecification($0, file) }
+
+    // A trap in a dependency, such as a collection, is usually the mistake of the package's code that calls it.
+    let called = frames[..<(inSpecification ?? frames.count)]
+    let inPackage = [modules.ownSources, modules.fetchedSources].compactMap { sources in
+      called.firstIndex { Self.path(of: $0).map(sources.contains) ?? false }
     }
+    guard let index = inPackage.first ?? inSpecification else { return fault }
+
+    fault.file = inPackage.isEmpty ? nil : Self.path(of: frames[index]).map(Self.shortened)
+    fault.line = frames[index]["Line"].integer
+    fault.message = Self.reason(in: frames[...index]) ?? fault.message
     return fault
   }
 
@@ -24,7 +34,8 @@ package struct Symbolizer {
     var symbols = await symbols(of: allocations.flatMap(\.frames), in: program)[...]
     return allocations.map { allocation in
       var allocation = allocation
-      allocation.line = location(symbols.prefix(allocation.frames.count).flatMap { $0 }, in: file)?.line
+      let frames = symbols.prefix(allocation.frames.count).joined()
+      allocation.line = frames.first { isInSpecification($0, file) }?["Line"].integer
       symbols = symbols.dropFirst(allocation.frames.count)
       return allocation
     }
@@ -39,17 +50,28 @@ package struct Symbolizer {
     return (result?.output).flatMap { JSON(parsing: $0) }?.array.map { $0["Symbol"].array } ?? []
   }
 
-  /// The innermost line of the specification, and the check of the compiler's that is within it.
-  private func location(_ frames: [JSON], in file: SpecificationFile) -> (line: Int?, reason: String?)? {
-    let name = file.url.lastPathComponent
-    let inSpecification = frames.firstIndex {
-      URL(fileURLWithPath: $0["FileName"].string ?? "").lastPathComponent == name && ($0["Line"].integer ?? 0) > 0
-    }
-    guard let inSpecification else { return nil }
-    // The compiler marks its own checks as inlined functions with telling names.
+  /// The source file of a frame, or nil if the frame has no line.
+  private static func path(of frame: JSON) -> String? {
+    (frame["Line"].integer ?? 0) > 0 ? frame["FileName"].string : nil
+  }
+
+  /// The path from the current folder, if the file is below it. `CompanionPaths` tells a path from a name by its slash.
+  private static func shortened(_ path: String) -> String {
+    let relative = path.trimmingPrefix(FileManager.default.currentDirectoryPath + "/")
+    return relative.contains("/") ? String(relative) : "./\(relative)"
+  }
+
+  /// A copy of the specification is compiled, so only the name is the same. A file of the package may have that name too.
+  private func isInSpecification(_ frame: JSON, _ file: SpecificationFile) -> Bool {
+    guard let path = Self.path(of: frame), !modules.ownSources.contains(path), !modules.fetchedSources.contains(path)
+    else { return false }
+    return URL(fileURLWithPath: path).lastPathComponent == file.url.lastPathComponent
+  }
+
+  /// The compiler marks its own checks as inlined functions with telling names.
+  private static func reason(in frames: ArraySlice<JSON>) -> String? {
     let marker = "Swift runtime failure: "
-    let reason = frames[...inSpecification].lazy.compactMap { $0["FunctionName"].string }
-      .first { $0.hasPrefix(marker) }
-    return (frames[inSpecification]["Line"].integer, reason.map { String($0.dropFirst(marker.count)) })
+    let name = frames.compactMap { $0["FunctionName"].string }.first { $0.hasPrefix(marker) }
+    return name.map { String($0.dropFirst(marker.count)) }
   }
 }

@@ -47,6 +47,18 @@ package struct ChildProcess: Sendable {
     try await launch(input, showsErrors: false) { _ in }
   }
 
+  /// Runs a `disposable` process on the calling thread. A signal kills it, but cancelling a task does not.
+  static func runBlocking(_ program: String, _ arguments: [String]) throws -> Result {
+    let child = try PipedProcess(
+      program, arguments, environment: [:], input: [], showsErrors: false, isolation: .ownGroup)
+    cc_add_group(child.process.id)
+    child.finish()
+    cc_remove_group(child.process.id)
+
+    let status = try child.process.reap()
+    return Result(status: status, bytes: child.outputBytes, errors: String(decoding: child.errorBytes, as: UTF8.self))
+  }
+
   /// Starts the process, and ignores its output and its exit code.
   package func start() {
     let process = try? SystemProcess(program, arguments, input: .null, output: .null, errors: .null, isolation: .clean)
