@@ -5,10 +5,12 @@ enum GeneratedSource {
   static let mainName = "distcheck-main.swift"
 
   /// The entry points. For a program, they name the specifications and their sizes.
-  static func main(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
-    let text = file.object.map { library(for: $0.name) } ?? program(for: file, sizes: sizes)
+  static func main(for file: SpecificationFile, sizes: Build.Sizes?, importsPackage: Bool) -> String {
+    let text =
+      file.object.map { library(for: $0.name) } ?? program(for: file, sizes: sizes, importsPackage: importsPackage)
     func has(_ word: String) -> Bool { file.sources.contains { strstr($0.source, word) != nil } }
     return text + assertions.filter { has($0.name) && !has("func \($0.name)(") }.map(shadow).joined()
+      + (importsPackage ? TrapMessages.source : "")
   }
 
   /// Whether the word `set` occurs before a brace or a parenthesis, as it does in every setter.
@@ -63,7 +65,7 @@ enum GeneratedSource {
     """
   }
 
-  private static func program(for file: SpecificationFile, sizes: Build.Sizes?) -> String {
+  private static func program(for file: SpecificationFile, sizes: Build.Sizes?, importsPackage: Bool) -> String {
     func type(_ name: String, _ values: [Int]) -> String {
       values.isEmpty ? name : "\(name)<\(values.map(String.init).joined(separator: ", "))>"
     }
@@ -92,7 +94,8 @@ enum GeneratedSource {
     }
     let traits = "leavesLines: \(has(".exit()", ".break()", ".continue()")), disconnects: \(has("disconnect("))"
     let hasSetters =
-      has("_modify", "didSet", "willSet", "@propertyWrapper") || file.sources.contains { hasSetter($0.source) }
+      importsPackage || has("_modify", "didSet", "willSet", "@propertyWrapper")
+      || file.sources.contains { hasSetter($0.source) }
     let checks = "hasSetters: \(hasSetters), asksForLines: \(has("isAt", "(at:"))"
 
     let isResized = file.specifications.contains { $0.name == sizes?.type }
@@ -118,7 +121,7 @@ enum GeneratedSource {
   /// initialiser, which would compile the specification again for the sizes of each model.
   private static let noModels = """
     extension Model {
-      init<S: Specification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
+      init<S: ValueSpecification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
         fatalError("the verification of a log has no models")
       }
     }
@@ -134,32 +137,11 @@ enum GeneratedSource {
     return """
       extension Model {
         @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-        init<S: Specification>(_ name: String, _ specification: S, line: Int = #line) {
+        init<S: ValueSpecification>(_ name: String, _ specification: S, line: Int = #line) {
           self.init(name, specification, file: "CheckedSpecification/" + \(declaring[0].name.debugDescription), line: line)
         }
       }
 
       """
-  }
-
-  /// Operators for files in which `bounded + 1` is a `Bounded`, as it was in the first release. They shadow the
-  /// library's operators, which prefer `Int`. They are only tried on a file that does not compile without them, so no
-  /// other file changes its meaning.
-  static let earlierOperators = """
-    import DistCheck
-    extension Bounded {
-      @inline(__always) static func + (left: Self, right: Int) -> Self { Self(left.value + right) }
-      @inline(__always) static func - (left: Self, right: Int) -> Self { Self(left.value - right) }
-      @inline(__always) @_disfavoredOverload static func + (left: Self, right: Int) -> Int { left.value + right }
-      @inline(__always) @_disfavoredOverload static func - (left: Self, right: Int) -> Int { left.value - right }
-    }
-
-    """
-
-  static func earlierOperatorsNotice(for file: SpecificationFile) -> String {
-    """
-    \(file.path): compiled with the earlier operators, with which a Bounded plus or minus an Int is a Bounded; to \
-    update the file, write Bounded(i - 1) instead of i - 1 where a Bounded is needed
-    """
   }
 }
