@@ -61,7 +61,7 @@ import Testing
   @Test func trapsAreLocatedAndEditsAreNoticed() async throws {
     let first = try await workspace.run(Self.specification)
     #expect(first.code == 75, "\(first.errors)")
-    #expect(first.output.contains("trap 0: holds"))
+    #expect(first.output.contains("models: 1 passed, 3 failed"))
     #expect(first.output.contains("\(Self.production):3: action Up: precondition failure: too high: 2"))
     #expect(first.output.contains("\(Self.production):4: action Up: fatal error: broken"))
     #expect(first.output.contains("\(Self.production):5: action Up: fatal error: Index out of range"))
@@ -98,10 +98,11 @@ import Testing
   }
 
   @Test func aSignalStopsTheBuild() async throws {
-    try edit("Package.swift", "let package", "import Foundation\nsleep(600)\nlet package")
+    let wait = "import Foundation\nmkdir(Context.packageDirectory + \"/started\", 0o700)\nsleep(600)\n"
+    try edit("Package.swift", "let package", wait + "let package")
 
     let outcome = try await workspace.shell(
-      "\"$distcheck\" \(Self.specification) & until [ -d .build/distcheck ] || ! kill -0 $!; do sleep 0.1; done; kill $!; wait $!"
+      "\"$distcheck\" \(Self.specification) & until [ -d started ] || ! kill -0 $!; do sleep 0.1; done; kill $!; wait $!"
     )
     #expect(outcome.code == 20)
     #expect(outcome.errors.contains("interrupted during compilation"))
