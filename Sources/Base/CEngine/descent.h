@@ -42,10 +42,10 @@ typedef struct {
   uint32_t quarters[4][STATE_GROUP];
 } state_group;
 
-INLINE void begin_group(state_group *group, const ce_numbers *states, size_t count, bool isFast) {
+INLINE void begin_group(state_group *group, const ce_numbers *states, size_t count) {
   group->states = states;
   group->count = count;
-  group->isTransposed = !isFast && count >= LEAST_STATE_GROUP;
+  group->isTransposed = count >= LEAST_STATE_GROUP;
   if (!group->isTransposed) return;
 
   if (count < STATE_GROUP) __builtin_memset(group->quarters, 0, sizeof group->quarters);
@@ -58,9 +58,9 @@ INLINE void begin_group(state_group *group, const ce_numbers *states, size_t cou
 }
 
 /// Writes the number that each state of a group has in some bits. `numbers` has room for `STATE_GROUP` of them.
-INLINE void numbers_in(const state_group *group, ce_numbers bits, uint32_t *restrict numbers, bool isFast) {
-  if (isFast || !group->isTransposed) {
-    for (size_t s = 0; s < group->count; s++) numbers[s] = (uint32_t)number_in(group->states[s], bits, isFast);
+INLINE void numbers_in(const state_group *group, ce_numbers bits, uint32_t *restrict numbers) {
+  if (!group->isTransposed) {
+    for (size_t s = 0; s < group->count; s++) numbers[s] = (uint32_t)number_in(group->states[s], bits, false);
     return;
   }
 
@@ -68,14 +68,12 @@ INLINE void numbers_in(const state_group *group, ce_numbers bits, uint32_t *rest
   unsigned position = 0;
   for (size_t quarter = 0; quarter < 4; quarter++) {
     uint64_t mask = (uint32_t)((quarter < 2 ? bits.low : bits.high) >> quarter % 2 * 32);
+    unsigned gap = 0, end = 0;
     while (mask != 0) {
-      const unsigned start = (unsigned)__builtin_ctzll(mask);
-      const unsigned length = (unsigned)__builtin_ctzll(~(mask >> start));
-      const uint64_t ones = (1ull << length) - 1;
-      for (size_t s = 0; s < STATE_GROUP; s++) numbers[s] |= (group->quarters[quarter][s] >> start & (uint32_t)ones) << position;
-      position += length;
-      mask &= ~(ones << start);
+      const uint32_t run = (uint32_t)take_run(&mask, &gap, &end);
+      for (size_t s = 0; s < STATE_GROUP; s++) numbers[s] |= (group->quarters[quarter][s] & run) >> gap << position;
     }
+    position += end - gap;
   }
 }
 
@@ -130,8 +128,8 @@ INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, s
   uint32_t extracted[CE_MOST_DIMENSIONS][STATE_GROUP];
   if (!isFast) {
     state_group group;
-    begin_group(&group, states, count, isFast);
-    for (typeof(end) part = varied; part < end; part++) numbers_in(&group, part->bits, extracted[part - varied], isFast);
+    begin_group(&group, states, count);
+    for (typeof(end) part = varied; part < end; part++) numbers_in(&group, part->bits, extracted[part - varied]);
   }
   // The keys of a part with thousands of values are seldom in the processor's cache.
   for (typeof(end) part = varied; part < end; part++)

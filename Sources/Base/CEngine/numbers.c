@@ -18,7 +18,7 @@ static void extract_half(const state_group *group, ce_numbers bits, uint64_t *ha
   }
 
   uint32_t numbers[STATE_GROUP];
-  numbers_in(group, bits, numbers, false);
+  numbers_in(group, bits, numbers);
   for (size_t s = 0; s < group->count; s++) halves[2 * s] = numbers[s];
 }
 
@@ -33,7 +33,7 @@ void ce_extract_halves(const ce_numbers *states, size_t count, ce_numbers first,
 
   for (size_t done = 0; done < count; done += STATE_GROUP) {
     state_group group;
-    begin_group(&group, states + done, count - done < STATE_GROUP ? count - done : STATE_GROUP, false);
+    begin_group(&group, states + done, count - done < STATE_GROUP ? count - done : STATE_GROUP);
     extract_half(&group, first, halves + 2 * done);
     extract_half(&group, second, halves + 2 * done + 1);
   }
@@ -50,13 +50,13 @@ INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t cou
   for (size_t size = 0; count > 0; states += size, count -= size) {
     size = count < GROUP ? count : GROUP;
     state_group group;
-    begin_group(&group, states, size, isFast);
+    if (!isFast) begin_group(&group, states, size);
     for (size_t p = 0; p < partCount; p++) {
       const ce_numbers bits = tables->parts[p].bits;
       const uint64_t *ranks = tables->parts[p].ranks;
       const bool isRanked = p < tables->rankedPartCount;
       uint32_t extracted[GROUP];
-      if (!isFast) numbers_in(&group, bits, extracted, false);
+      if (!isFast) numbers_in(&group, bits, extracted);
       for (size_t s = 0; s < size; s++) {
         firsts[p][s] = (isFast ? number_in(states[s], bits, true) : extracted[s]) * imageCount;
         if (isRanked) __builtin_prefetch(ranks + firsts[p][s]), __builtin_prefetch(ranks + firsts[p][s] + imageCount - 1);

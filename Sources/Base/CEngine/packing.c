@@ -29,11 +29,6 @@
     for (int n = 0; n < GROUP && filled < width; n++) target[n][filled] = word[n];                             \
   }
 
-#define PACK_BODY(EXTRACT)  \
-  size_t done = 0;          \
-  PACK_GROUPS(EXTRACT, 4)   \
-  PACK_GROUPS(EXTRACT, 1)
-
 // Packing moves bits and changes none, so the difference of two packed states is the packed difference. Which words differ is
 // found out for 64 at a time before any of them is looked at: branches for single words would be foretold wrongly.
 #define PACK_SUCCESSORS_BODY(DIFFERENCES, EXTRACT)                                             \
@@ -142,7 +137,10 @@ __attribute__((target("bmi2"))) static void pack_bmi2(const ce_field *fields, co
 #undef CASE
     }
   }
-  PACK_BODY(_pext_u64)
+
+  size_t done = 0;
+  PACK_GROUPS(_pext_u64, 4)
+  PACK_GROUPS(_pext_u64, 1)
 }
 
 __attribute__((target("avx2"))) static inline uint64_t differences_avx2(const uint64_t *one, const uint64_t *other,

@@ -8,7 +8,7 @@ package enum Installation {
   /// The folder of the executable. An installed one is in `PREFIX/lib/distcheck`.
   static let folder = Bundle.main.executableURL?.resolvingSymlinksInPath().deletingLastPathComponent()
 
-  static let executable: String = Bundle.main.executablePath ?? ""
+  static let executable: String = Bundle.main.executablePath ?? CommandLine.arguments[0]
 
   /// The object files of this module that the executable was linked from. Nil outside a build folder, and if the module
   /// has been compiled again since then.

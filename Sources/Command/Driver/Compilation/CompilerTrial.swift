@@ -48,7 +48,6 @@ package struct CompilerTrial: Sendable {
   private static let hasWarned: Atomic<Bool> = Atomic(false)
 
   private let toolchain: Toolchain
-  private let command: String = Bundle.main.executablePath ?? CommandLine.arguments[0]
 
   package init(_ toolchain: Toolchain) { self.toolchain = toolchain }
 
@@ -61,7 +60,7 @@ package struct CompilerTrial: Sendable {
   }
 
   private var memo: CacheMemo? {
-    let tools = [command, toolchain.compilerIdentity, toolchain.companion("clang")?.path ?? ""]
+    let tools = [Installation.executable, toolchain.compilerIdentity, toolchain.companion("clang")?.path ?? ""]
     return (try? SpecificationCache.shared.get()).map { CacheMemo(about: tools, in: $0.folder) }
   }
 
@@ -117,7 +116,7 @@ package struct CompilerTrial: Sendable {
     var lastErrors = ""
     func report(_ options: String...) async throws -> JSON {
       let arguments = ["check", file.path, "--json", "--optimize", "always", "--no-self-check", "--timeout", "1m"]
-      var process = ChildProcess(command, arguments + options, role: .disposable)
+      var process = ChildProcess(Installation.executable, arguments + options, role: .disposable)
       process.environment = [
         Self.variable: Self.text(failing), "DISTCHECK_CACHE": try SpecificationCache.shared.get().folder.path,
       ]
@@ -147,11 +146,12 @@ package struct CompilerTrial: Sendable {
 
   /// Explains why the model fails even without any of the stages. The cause may be a full disk, and not the compiler.
   private func failure(printing errors: String) async -> CommandError {
-    if let mismatch = await toolchain.mismatch { return CommandError(.internalError, mismatch) }
+    let version = await toolchain.version
+    if let mismatch = toolchain.mismatch(withVersion: version) { return CommandError(.internalError, mismatch) }
 
     let lastLine = errors.split(separator: "\n").last?.trimmingPrefix("distcheck: ")
     let cause = lastLine.map { ": \($0)" } ?? ""
-    let isTestedVersion = await toolchain.version.map(Self.testedVersions.contains) ?? false
+    let isTestedVersion = version.map(Self.testedVersions.contains) ?? false
     let advice = isTestedVersion ? "" : "; try \(Self.testedVersions[0]), with which distcheck is tested"
     return CommandError(
       .internalError, "a small model cannot be checked with \(toolchain.compiler.path)\(cause)\(advice)")

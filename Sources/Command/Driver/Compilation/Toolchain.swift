@@ -52,12 +52,13 @@ package struct Toolchain: Sendable {
   }
 
   /// An error message if another compiler has built the library; nil if it was this one, or if that is not known.
-  package var mismatch: String? {
-    get async {
-      guard let built = library.compilerVersion, let found = await version, built != found else { return nil }
-      return "distcheck was built with \(built), but \(compiler.path) is \(found); "
-        + "put that toolchain first on PATH, or build distcheck again with ./install"
-    }
+  package var mismatch: String? { get async { mismatch(withVersion: await version) } }
+
+  /// The same as `mismatch`, for a caller that has already asked the compiler for its version.
+  func mismatch(withVersion found: String?) -> String? {
+    guard let built = library.compilerVersion, let found, built != found else { return nil }
+    return "distcheck was built with \(built), but \(compiler.path) is \(found); "
+      + "put that toolchain first on PATH, or build distcheck again with ./install"
   }
 
   /// The flags that swiftc would add, for running its frontend directly.
