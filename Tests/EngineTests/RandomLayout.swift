@@ -1,4 +1,5 @@
 import DistCheckEngine
+import Foundation
 import TestSupport
 
 extension Layout {
@@ -61,12 +62,18 @@ extension Layout {
   func randomize(
     _ bytes: inout [UInt8], _ occupied: inout [Bool], at offset: Int, using generator: inout SplitMix64
   ) {
-    func write(_ word: UInt64) {
-      for k in 0..<size {
-        bytes[offset + k] = UInt8(truncatingIfNeeded: word >> UInt64(8 * k))
-        occupied[offset + k] = true
-      }
+    // Without the optimiser, a loop over the bytes would take longer than the searches that use them.
+    func occupy(_ count: Int, at place: Int) {
+      precondition(place + count <= occupied.count)
+      occupied.withUnsafeMutableBytes { _ = memset($0.baseAddress! + place, 1, count) }
     }
+
+    func write(_ word: UInt64) {
+      occupy(size, at: offset)
+      var word = word
+      bytes.withUnsafeMutableBytes { _ = memcpy($0.baseAddress! + offset, &word, size) }
+    }
+
     switch kind {
     case .integer: write(generator.next())
     case .ordinal(let values): write(UInt64.random(in: 0..<UInt64(values.count), using: &generator))
@@ -78,11 +85,9 @@ extension Layout {
     case .list(let list):
       let count = Int.random(in: 0...list.capacity, using: &generator)
       bytes[offset] = UInt8(count)
-      for k in 0..<2 { occupied[offset + k] = true }
-      for k in 0..<list.capacity {
-        let place = offset + 2 + k * list.element.stride
-        if k < count { list.element.randomize(&bytes, &occupied, at: place, using: &generator) }
-        for byte in place..<(place + list.element.stride) { occupied[byte] = true }
+      occupy(size, at: offset)
+      for k in 0..<count {
+        list.element.randomize(&bytes, &occupied, at: offset + 2 + k * list.element.stride, using: &generator)
       }
     default: preconditionFailure("no random value of this kind")
     }
@@ -120,9 +125,9 @@ struct RandomEncoding {
   }
 
   private static func words(_ bytes: [UInt8]) -> [UInt64] {
-    stride(from: 0, to: bytes.count, by: 8).map { first in
-      (0..<8).reduce(0) { $0 | UInt64(bytes[first + $1]) << UInt64(8 * $1) }
-    }
+    var words = [UInt64](repeating: 0, count: bytes.count / 8)
+    words.withUnsafeMutableBytes { $0.baseAddress?.copyMemory(from: bytes, byteCount: bytes.count) }
+    return words
   }
 
   /// The state with all other bits set at random: the engine must not see them.
