@@ -47,6 +47,15 @@ import Testing
     for line in lines.dropLast(2) { #expect(line.count + line.count { $0 >= "、" } <= columns, "\(line)") }
   }
 
+  @Test func aFileThatPassesTakesOneLine() throws {
+    let lines = try replay("folder", columns: 120).output.split(separator: "\n")
+    let expected = "✓ ./good.swift  3 properties hold*, 1 action never enabled, 4 models, 1 broken on purpose"
+
+    #expect(lines.filter { $0.contains("good.swift") } == [expected[...]])
+    #expect(lines[0].hasPrefix("./bad.swift: 4 models, 1 not"))
+    #expect(lines[lines.count - 2].hasPrefix("    replay: "))
+  }
+
   @Test func markdownAndPageHaveTheTable() throws {
     let run = try replay("good").run
     let markdown = run.markdown()

@@ -40,15 +40,11 @@ import Testing
   private static let workspace = Result {
     let workspace = try Workspace()
     try workspace.write("good.swift", counters)
-    try workspace.write(
-      "bad.swift",
-      counters.replacing(#".expects(.violates("bounded"))"#, with: "").replacing("cut", with: "切断された、とても長い名前のモデル"))
     return workspace
   }
 
-  private func run(_ arguments: String, columns: Int? = nil) async throws -> Outcome {
-    try await Self.workspace.get().shell(
-      "\"$distcheck\" \(arguments)", environment: ["COLUMNS": columns.map { "\($0)" }])
+  private func run(_ arguments: String) async throws -> Outcome {
+    try await Self.workspace.get().shell("\"$distcheck\" \(arguments)", environment: ["COLUMNS": nil])
   }
 
   @Test func propertiesComeFirst() async throws {
@@ -149,15 +145,6 @@ import Testing
     let merged = try await workspace.shell(
       #"for n in 1 2; do "$distcheck" two.swift --shard $n/2 --json > $n.json; done; "$distcheck" merge 1.json 2.json"#)
     #expect(merged.stableOutput == output)
-  }
-
-  @Test func aFileThatPassesTakesOneLine() async throws {
-    let lines = try await run(".", columns: 120).output.split(separator: "\n")
-    #expect(
-      lines.filter { $0.contains("good.swift") } == [
-        "✓ ./good.swift  3 properties hold*, 1 action never enabled, 4 models, 1 broken on purpose"
-      ])
-    #expect(lines[0].hasPrefix("./bad.swift: 4 models, 1 not") && lines[lines.count - 2].hasPrefix("    replay: "))
   }
 
   @Test(arguments: ["--model large", "--verbose"]) func oneModelListsItsProperties(option: String) async throws {
