@@ -15,6 +15,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from generics import BITWISE, Constraint, Protocols, constraints, for_packets
+
 Symbol = dict[str, Any]
 
 CONFORMS = "conforms to "
@@ -30,10 +32,13 @@ class Module:
     aliases: dict[str, str] = field(default_factory=dict)
     # The aliases of the shells in Sources/Released. They also explain the signatures of modules that do not import a shell.
     renamed: dict[str, str] = field(default_factory=dict)
+    # The conditions under which each type is `BitwiseCopyable`.
+    conditions: dict[str, set[Constraint]] = field(default_factory=dict)
 
     def add(self, other: "Module") -> None:
         self.declarations |= other.declarations
         self.aliases |= other.aliases
+        self.conditions |= other.conditions
 
 
 def split(text: str) -> tuple[str, list[str], str]:
@@ -115,6 +120,9 @@ def read(names: set[str], build: Path) -> dict[str, Module]:
                 if relation["kind"] == "conformsTo" and relation["source"] in paths:
                     protocol = paths.get(relation["target"]) or relation["targetFallback"]
                     module.declarations.add((paths[relation["source"]], CONFORMS + protocol.split(".")[-1]))
+                    if protocol.endswith(BITWISE):
+                        conditions = {(each["lhs"], each["rhs"]) for each in relation.get("swiftConstraints", [])}
+                        module.conditions[paths[relation["source"]]] = conditions
     return modules
 
 
@@ -222,13 +230,45 @@ def missing(released: list[str], today: Module) -> list[str]:
     for owner, text in today.declarations:
         members[owner].append(text)
 
+    hierarchy = Protocols.of(members[""])
+    earlier = Protocols.of([text for _, text in wanted])
+    required = {path: earlier.implied(constraints(text)[1]) for (_, text), path in types.items()}
+
+    def is_relaxed(new: str, old: str, owner: str) -> bool:
+        """Whether a declaration differs from a released one only in constraints on which no caller depends."""
+        if CONFORMS + "AddressedMessage" in members["Packet"]:
+            new = for_packets(new)
+        head, current = constraints(new)
+        old_head, previous = constraints(old)
+        if not accepts(plain(head, owner), plain(old_head, owner)):
+            return False
+
+        # Generic code relies on what a protocol guarantees, so a protocol must not lose any constraint.
+        if head.startswith("protocol "):
+            name = head.removeprefix("protocol ")
+            associated = [text for other, text in wanted if other == name and text.startswith("associatedtype ")]
+            previous = previous.union(*(constraints(text)[1] for text in associated))
+            parts = {each for each in current if each[0] == "Self" and each[1] in hierarchy.requirements}
+            split_off = {each for each in parts if each[1] not in earlier.requirements}
+            return current - split_off <= previous <= hierarchy.implied(current)
+        if head.startswith("associatedtype "):
+            current |= previous & hierarchy.requirements.get(owner, set())
+            return bool(current) and hierarchy.relaxes(current, previous)
+        return hierarchy.relaxes(current, previous)
+
     def is_there(owner: str, text: str) -> bool:
         if types.get((owner, text)) in moved:
             return True
+        conditions = today.conditions.get(owner, set()) if text == CONFORMS + BITWISE else set()
+        if not conditions <= hierarchy.implied(required.get(owner, conditions)):
+            return False
         prefix = max((path for path in moved if f"{owner}.".startswith(f"{path}.")), key=len, default="")
         own = members[moved.get(prefix, "") + owner.removeprefix(prefix)]
         protocols = [each.removeprefix(CONFORMS) for each in own if each.startswith(CONFORMS)]
         candidates = own + [each for protocol in protocols for each in members[protocol]]
-        return text in own or any(accepts(plain(each, owner), plain(text, owner)) for each in candidates)
+        if text in own or any(accepts(plain(each, owner), plain(text, owner)) for each in candidates):
+            return True
+        name = re.split(r"[<(:]| where ", text)[0]
+        return any(is_relaxed(each, text, owner) for each in candidates if each.startswith(name))
 
     return [f"{owner}: {text}" if owner else text for owner, text in wanted if not is_there(owner, text)]

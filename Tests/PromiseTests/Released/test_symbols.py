@@ -46,5 +46,47 @@ class Comparison(unittest.TestCase):
         self.assertEqual(lost(released, today, {"A.B": "New"}), ["A.B: case d"])
 
 
+class Generics(unittest.TestCase):
+    def test_constraints_can_only_be_relaxed(self):
+        protocols = ["protocol Loose", "protocol Strict: Loose, BitwiseCopyable"]
+        for strict, loose in [
+            ("func f<T>(_: T) where T: BitwiseCopyable", "func f<T>(_: T)"),
+            ("func f<T>(_: T) where T: Strict", "func f<T>(_: T) where T: Loose"),
+            ("A: var x: T if T is BitwiseCopyable, T is Equatable { set }", "A: var x: T if T is Equatable { set }"),
+            ("P: associatedtype T: Strict", "P: associatedtype T: Loose"),
+        ]:
+            with self.subTest(loose):
+                self.assertEqual(lost([strict], [loose, *protocols]), [])
+                self.assertEqual(lost([loose], [strict, *protocols]), [loose])
+
+    def test_guarantees_stay(self):
+        for released, today in [
+            ("protocol P: BitwiseCopyable", "protocol P"),
+            ("protocol P", "protocol P: Equatable"),
+            ("P: associatedtype T: BitwiseCopyable", "P: associatedtype T"),
+            ("struct A<T> where T: Finite", "struct A<T>"),
+        ]:
+            with self.subTest(today):
+                self.assertEqual(lost([released], [today]), [released])
+
+    def test_members_move_to_an_inherited_protocol(self):
+        released = ["protocol P", "P: associatedtype T: BitwiseCopyable", "P: init()"]
+        today = ["protocol Q", "Q: associatedtype T", "Q: init()", "P: conforms to Q"]
+        self.assertEqual(lost(released, [*today, "protocol P: Q where Self.T: BitwiseCopyable"]), [])
+        self.assertEqual(lost(released, [*today, "protocol P: Q"]), released[:2])
+
+    def test_a_conformance_becomes_conditional(self):
+        released = ["struct A<T, U> where T: BitwiseCopyable", "A: conforms to BitwiseCopyable"]
+        for subject, expected in [("T", []), ("U", released[1:])]:
+            today = Module(set(parse(["struct A<T, U>", released[1]])), conditions={"A": {(subject, "BitwiseCopyable")}})
+            self.assertEqual(missing(released, today), expected)
+
+    def test_on_takes_any_addressed_message(self):
+        released = "func On<Node, Body>(_: Packet<Node, Body>, _: Body) where Node: Finite, Body: BitwiseCopyable"
+        today = "func On<Message>(_: Message, _: Message.Body) where Message: AddressedMessage"
+        self.assertEqual(lost([released], [today, "Packet: conforms to AddressedMessage"]), [])
+        self.assertEqual(lost([released], [today]), [released])
+
+
 if __name__ == "__main__":
     unittest.main()
