@@ -46,7 +46,9 @@ public protocol Driver {
 ///
 /// Use it in tests: `#expect(try drive(Lock<3>(), LockDriver()).agrees)`.
 @inlinable @inline(__always)
-public func drive<S: ValueSpecification>(_ specification: S, _ driver: some Driver, _ options: DriveOptions = DriveOptions())
+public func drive<S: ValueSpecification>(
+  _ specification: S, _ driver: some Driver, _ options: DriveOptions = DriveOptions()
+)
   throws -> DriveReport
 {
   try drive(Model("\(S.self)", specification), driver, options, beside: S.models)
@@ -130,18 +132,28 @@ private final class LocalDriver: DriverConnection {
     if let number = value as? any BinaryInteger {
       return Int(exactly: number).map(JSON.integer) ?? .string("\(number)")
     }
-    if let simple = (value as? Bool).map(JSON.boolean) ?? (value as? Double).map(JSON.number) { return simple }
+    if let truth = value as? Bool { return .boolean(truth) }
+    if let number = value as? any BinaryFloatingPoint { return JSON(Value.double(number)) }
+    if value is Duration { return .string("\(value)") }
+    // The mirror of `Data` does not list its bytes.
+    if let bytes = value as? any RandomAccessCollection<UInt8> { return .array(bytes.map { JSON.integer(Int($0)) }) }
 
     switch mirror.displayStyle {
     case .collection, .set: return .array(children.map(json))
     case .dictionary:
       let pairs = children.map { Mirror(reflecting: $0).children.map { json($0.value) } }
+      // The keys of an object cannot be structs or collections.
+      if pairs.contains(where: { !$0[0].members.isEmpty || $0[0] == .array($0[0].array) }) {
+        return .array(pairs.map(JSON.array).sorted { $0.description < $1.description })
+      }
       return .object(
         pairs.map { JSON.Member(key: $0[0].string ?? $0[0].description, value: $0[1]) }.sorted { $0.key < $1.key })
     case .enum where !children.isEmpty:
       let name = JSON(mirror.children.first?.label)
       let payload = json(children[0])
-      return (payload.members.isEmpty ? .object(["value": payload]) : payload).with("case", name)
+      let style = Mirror(reflecting: children[0]).displayStyle
+      let isOneValue = style == .enum || style == .dictionary && type(of: children[0]) != Driver.Reply.self
+      return (isOneValue || payload.members.isEmpty ? .object(["value": payload]) : payload).with("case", name)
     case .struct, .class, .tuple:
       return .object(
         mirror.children.map { JSON.Member(key: String(($0.label ?? "").drop { $0 == "." }), value: json($0.value)) })

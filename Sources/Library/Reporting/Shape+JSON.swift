@@ -4,7 +4,7 @@ extension JSON {
   /// Encodes the type information that the JSON of a state lacks. The command needs it for typed export formats.
   ///
   /// The result is `"integer"`, `"text"`, `"plain"`, or an object with the member `optional`, `cases`, `record`, `map`,
-  /// `set` or `list`.
+  /// `set` or `list`. A dictionary is a `map` without `keys`.
   init(_ shape: Shape) {
     switch shape {
     case .integer, .counter: self = "integer"

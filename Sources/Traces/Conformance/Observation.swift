@@ -109,6 +109,8 @@ public struct ParameterField {
   public var name: String
   /// The type of the parameters to which the field applies.
   public var type: Any.Type
+  /// If it is set, the field applies only to the parameter with this index.
+  package var position: Int?
   /// Whether a parameter agrees with the log. The parameter is given as the bytes that `InstanceIdentity` writes.
   public var agrees: (_ bytes: UnsafeRawPointer) -> Bool
   public var logged: () -> String
@@ -124,6 +126,8 @@ public struct ParameterField {
     self.logged = logged
     self.specified = specified
   }
+
+  func applies(to parameter: Int, of type: Any.Type) -> Bool { type == self.type && position ?? parameter == parameter }
 }
 
 /// Steps that leave no line in the log.

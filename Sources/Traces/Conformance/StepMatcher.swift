@@ -308,7 +308,7 @@ final class StepMatcher {
     if fields.isEmpty { return nil }
     let types = system.actions[number].parameterTypes
     for (index, field) in fields.enumerated() {
-      for (parameter, type) in types.enumerated() where type == field.type {
+      for (parameter, type) in types.enumerated() where field.applies(to: parameter, of: type) {
         guard writeParameter(parameter, action: number, ordinal, state), field.agrees(scratch) else { return index }
       }
     }
@@ -318,7 +318,8 @@ final class StepMatcher {
   /// The value of a field in an instance, as text.
   func specified(_ field: ParameterField, action number: Int, _ ordinal: Int, _ state: UnsafePointer<UInt64>) -> String
   {
-    guard let parameter = system.actions[number].parameterTypes.firstIndex(where: { $0 == field.type }),
+    let types = system.actions[number].parameterTypes
+    guard let parameter = types.indices.first(where: { field.applies(to: $0, of: types[$0]) }),
       writeParameter(parameter, action: number, ordinal, state)
     else { return "none" }
     return field.specified(scratch)

@@ -37,7 +37,9 @@ extension DriveReport {
       leavesCompared = union.seen
       partsNotCompared = union.unseen.map { String($0.drop { $0 == "." }) }
       fieldsCompared = (fieldsCompared + union.seenFields).withoutRepetitions
-      let fields = system.plainInitial(0).members.filter { $0.value != .object([JSON.Member]()) }
+      let fields = system.plainInitial(0).members.filter {
+        system.hasPooledValues ? union.fields.contains($0.key) : $0.value != .object([JSON.Member]())
+      }
       fieldsNotCompared = fields.map(\.key).filter { !fieldsCompared.contains($0) }
     }
 

@@ -46,9 +46,14 @@ extension PlainDecoder {
     }
 
     switch (form, json) {
-    case (.hidden, _): return complete(0, json, initial)
+    case (.hidden, _), (.wrapper, _): return complete(0, json, initial)
     case (.list, .null), (.subset, .null): return .array([])
     case (.list, .array(let all)): return .array(all.map { complete(0, $0) })
+    case (.dictionary, .object), (.dictionary, .null):
+      return .object(json.members.map { JSON.Member(key: $0.key, value: complete(1, $0.value)) })
+    case (.dictionary, .array(let pairs)):
+      return .array(
+        pairs.map { $0.array.count == 2 ? .array([complete(0, $0.array[0]), complete(1, $0.array[1])]) : $0 })
     case (.map, .array(let all)) where all.count == names.count:
       return .array(all.indices.map { complete($0, all[$0], initial[names[$0]]) })
     case (.record, .object), (.map, .object), (.map, .null):
@@ -67,9 +72,9 @@ extension PlainDecoder {
       return complete(parts.firstIndex { $0 != nil }!, json, initial)
     case (.enumeration, .object):
       guard let tag = json["case"].string.flatMap(names.firstIndex) else { return json }
-      let own = parts[tag]?.form == .record ? parts[tag]!.names : ["value"]
+      let own = parts[tag]?.unwrapped.form == .record ? parts[tag]!.unwrapped.names : ["value"]
       let json = JSON.object(json.members.filter { !$0.value.isNull || own.contains($0.key) })
-      return parts[tag]?.form == .record
+      return parts[tag]?.unwrapped.form == .record
         ? complete(tag, json) : json.replacing("value", by: complete(tag, json["value"]))
     default: return json
     }
@@ -78,6 +83,7 @@ extension PlainDecoder {
   private func implied(initial: JSON) -> JSON {
     if canBeEmpty || form == .map { return .null }
     if !initial.isNull { return initial }
+    if form == .string { return "" }
     return names == ["false", "true"] ? false : 0
   }
 }

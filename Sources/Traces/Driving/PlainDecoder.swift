@@ -13,17 +13,25 @@ final class PlainDecoder {
     var isTooLarge: Bool = false
   }
 
-  enum Form { case integer, ordinal, enumeration, record, subset, map, list, hidden }
+  enum Form {
+    case integer, ordinal, enumeration, record, subset, map, list, hidden
+    case real, string, dictionary, wrapper, opaque, ignored
+  }
 
-  private let layout: Layout
+  let layout: Layout
+  let pooled: PooledType?
   let form: Form
   let size: Int
   /// The names of the fields, keys, cases or ordinals.
   let names: [String]
   /// The hash of each name.
   let hashes: [UInt64]
-  /// A decoder for each field of a record, key of a map or case of an enum. Other containers have one decoder.
-  let parts: [PlainDecoder?]
+  /// A decoder for each field of a record, key of a map or case of an enum. A dictionary has one for its keys and one
+  /// for its values. Other containers have one decoder.
+  var parts: [PlainDecoder?] { pooled == nil ? inlineParts : pooledParts }
+  private let inlineParts: [PlainDecoder?]
+  /// These decoders are made on demand, because a pooled type can contain itself.
+  private lazy var pooledParts: [PlainDecoder?] = makePooledParts()
   let offsets: [Int]
   /// The values of an integer, or of ordinals that stand for numbers.
   private let range: ClosedRange<Int>?
@@ -36,13 +44,21 @@ final class PlainDecoder {
   init(_ layout: Layout, hasDefaults: Bool = false) {
     func part(_ layout: Layout) -> PlainDecoder { PlainDecoder(layout, hasDefaults: hasDefaults) }
     self.hasDefaults = hasDefaults
-    isOptional = if case .enumeration(let enumeration) = layout.kind { enumeration.isOptional } else { false }
+    pooled = layout.pooled
+    var isOptional = false
     var names: [String] = []
     var parts: [PlainDecoder?] = []
     var offsets: [Int] = []
     var range: ClosedRange<Int>?
 
     switch layout.kind {
+    case _ where layout.isReal: form = .real
+    case .hidden where layout.pooled != nil:
+      let type = layout.pooled!
+      form = Self.form(of: type)
+      names = type.cases.map(\.name)
+      isOptional = type.form == .cases(names, isOptional: true)
+      if type.form == .dictionary { offsets = type.element()?.storedFields.map(\.offset) ?? [] }
     case .integer(let isSigned):
       let most = Int.max >> max(0, 64 - 8 * layout.size - (isSigned ? 0 : 1))
       form = .integer
@@ -58,6 +74,7 @@ final class PlainDecoder {
       }
     case .enumeration(let enumeration):
       form = .enumeration
+      isOptional = enumeration.isOptional
       names = enumeration.cases.map(\.name)
       parts = enumeration.cases.map { $0.payload.map(part) }
     case .record, .packet:
@@ -90,7 +107,8 @@ final class PlainDecoder {
     size = layout.size
     self.names = names
     hashes = names.map { fnv1a($0.utf8) }
-    self.parts = parts
+    inlineParts = parts
+    self.isOptional = isOptional
     self.offsets = offsets
     self.range = range
     isBoolean = form == .ordinal && names == ["false", "true"]
@@ -98,17 +116,24 @@ final class PlainDecoder {
 
   /// Whether the type has a value that is nil or empty.
   var canBeEmpty: Bool {
-    form == .map || form == .hidden ? parts.first??.canBeEmpty ?? true : isOptional || form == .list || form == .subset
+    form == .map || form == .hidden ? parts.first??.canBeEmpty ?? true : isOptional || isCollection
   }
+
+  var isCollection: Bool { form == .list || form == .subset || form == .dictionary }
+
+  /// The decoder that determines the form of the JSON. A wrapper is written like its content.
+  var unwrapped: PlainDecoder { form == .wrapper ? parts[0]!.unwrapped : self }
 
   /// Whether a missing map entry of this type implies a value. A missing struct does not, because drivers leave out the
   /// structs of idle processes.
   var isImplied: Bool { canBeEmpty || hasDefaults && !isStruct }
 
-  var isStruct: Bool { form == .map || form == .hidden ? parts.first??.isStruct ?? false : form == .record }
+  var isStruct: Bool { form == .map || form == .hidden ? parts.first??.isStruct ?? false : unwrapped.form == .record }
 
   private func empty(_ target: UnsafeMutableRawPointer) {
     switch layout.kind {
+    case .hidden where isOptional: storePooled(part: parts.firstIndex { $0 == nil }!, at: target) { _ in }
+    case .hidden where pooled != nil: pooled!.content(elements: []).store(at: target, size: size)
     case .map, .hidden: for (part, offset) in zip(parts, offsets) { part!.empty(target + offset) }
     case .list(let list):
       for slot in 0..<list.count(at: target) {
@@ -125,7 +150,7 @@ final class PlainDecoder {
 
   /// - Parameter isNew: Whether there is no earlier value, in which case the JSON must be complete.
   func decode(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool = false) throws(Failure) {
-    if reply.kind(value) == .null, form == .list || form == .subset { return empty(target) }
+    if reply.kind(value) == .null, isCollection { return empty(target) }
     switch form {
     case .integer, .ordinal:
       var number = try number(value, of: reply)
@@ -133,7 +158,15 @@ final class PlainDecoder {
     case .record, .map: try decodeParts(value, of: reply, to: target, isNew: isNew)
     case .hidden: try parts[0]!.decode(value, of: reply, to: target + offsets[0], isNew: isNew)
     case .enumeration: try decodeCase(value, of: reply, to: target)
-    case .list: try decodeList(value, of: reply, to: target)
+    case .list where pooled == nil: try decodeList(value, of: reply, to: target)
+    case .list, .dictionary: try decodeCollection(value, of: reply, to: target)
+    case .real, .string: try decodeText(value, of: reply, to: target)
+    case .wrapper:
+      try storePooled(part: 0, at: target) { content throws(Failure) in
+        try parts[0]!.decode(value, of: reply, to: content, isNew: true)
+      }
+    case .opaque: try confirm(value, of: reply, at: target, isNew: isNew)
+    case .ignored: break
     case .subset:
       guard reply.kind(value) == .array, let part = parts[0], part.size <= 8, let domain = layout.domain else {
         throw typeMismatch(value, reply)
@@ -150,7 +183,7 @@ final class PlainDecoder {
     }
   }
 
-  private func typeMismatch(_ value: Int, _ reply: Reply) -> Failure {
+  func typeMismatch(_ value: Int, _ reply: Reply) -> Failure {
     Failure(reason: "\(reply.json(value).description.prefix(80)) is not a valid \(layout.typeName)")
   }
 
@@ -189,6 +222,12 @@ final class PlainDecoder {
   private func decodeParts(
     _ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool, isPayload: Bool = false
   ) throws(Failure) {
+    if form == .wrapper {
+      return try storePooled(part: 0, at: target) { content throws(Failure) in
+        try parts[0]!.decodeParts(value, of: reply, to: content, isNew: true, isPayload: isPayload)
+      }
+    }
+
     let isArray = form == .map && reply.kind(value) == .array
     guard isArray || reply.kind(value) == .object || form == .map && reply.kind(value) == .null else {
       throw typeMismatch(value, reply)
@@ -217,30 +256,29 @@ final class PlainDecoder {
         error.path = (form == .map ? "[\(names[index])]" : ".\(names[index])") + error.path
         throw error
       }
-      count += 1
+      if isArray || parts[index]!.form != .ignored { count += 1 }
     }
 
-    if isNew || isArray, count < parts.count {
+    if isNew || isArray, count < parts.count, count < parts.count(where: { $0!.form != .ignored }) {
       throw Failure(reason: "the value is incomplete; it needs all of \(names.joined(separator: ", "))")
     }
   }
 
   private func decodeCase(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer) throws(Failure) {
-    guard case .enumeration(let enumeration) = layout.kind else { return }
     let tag =
-      enumeration.isOptional
+      isOptional
       ? parts.firstIndex { ($0 == nil) == (reply.kind(value) == .null) }
       : index(of: reply.member("case", of: value) ?? value, reply)
     guard let tag, parts[tag] != nil || isOptional || bareCase(value, of: reply) != nil else {
       throw typeMismatch(value, reply)
     }
 
-    target.initializeMemory(as: UInt8.self, repeating: 0, count: size)
-    if let payload = parts[tag] {
-      if payload.form == .record, !enumeration.isOptional {
+    func decodePayload(to target: UnsafeMutableRawPointer) throws(Failure) {
+      guard let payload = parts[tag] else { return }
+      if payload.unwrapped.form == .record, !isOptional {
         try payload.decodeParts(value, of: reply, to: target, isNew: true, isPayload: true)
       } else {
-        guard let own = enumeration.isOptional ? value : reply.member("value", of: value),
+        guard let own = isOptional ? value : reply.member("value", of: value),
           isOptional
             || reply.children(value).allSatisfy({
               $0 + 1 == own || reply.isText($0, "case") || reply.kind($0 + 1) == .null
@@ -249,6 +287,12 @@ final class PlainDecoder {
         try payload.decode(own, of: reply, to: target, isNew: true)
       }
     }
+
+    guard case .enumeration(let enumeration) = layout.kind else {
+      return try storePooled(part: tag, at: target, decodePayload)
+    }
+    target.initializeMemory(as: UInt8.self, repeating: 0, count: size)
+    try decodePayload(to: target)
     enumeration.inject(target, tag)
   }
 

@@ -20,8 +20,9 @@ final class ResultCheck {
     self.coverage = coverage
     for result in system.results {
       let decoders = result.parameters.compactMap(system.describeParameter).map { PlainDecoder($0.layout) }
-      guard decoders.count == result.parameters.count else {
-        throw Self.mistake(result, "every parameter must have a finite type")
+      let elements = decoders.flatMap(\.layout.pooledTypes).filter(\.type.isCollection).map { $0.type.element() }
+      guard decoders.count == result.parameters.count, elements.allSatisfy({ $0 != nil }) else {
+        throw Self.mistake(result, "every parameter must have a type that a state can contain")
       }
       guard system.isThin || system.actions.contains(where: { $0.name == result.action }) else {
         throw Self.mistake(

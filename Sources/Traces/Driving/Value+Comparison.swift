@@ -5,7 +5,7 @@ import DistCheckReporting
 
 extension Value {
   /// The value's text as the key of a JSON object.
-  var plainKey: String { if case .identity(_, let index) = self { "\(index)" } else { description } }
+  var plainKey: String { if case .identity(_, let index) = self { "\(index)" } else { asString ?? description } }
 
   /// The parts in which plain JSON disagrees with the value.
   ///
@@ -25,6 +25,13 @@ extension Value {
       }
     }
 
+    if let entries = asDictionary, let found = Self.differences(of: entries, from: json, at: path, isWhole: isWhole) {
+      return found
+    }
+    if let elements = asArray, case .array(let all) = json, all.count == elements.count {
+      return all.indices.flatMap { elements[$0].differences(from: all[$0], at: "\(path)[\($0)]", isWhole: isWhole) }
+    }
+
     switch (self, json) {
     case (.record(let fields), .object):
       return members(
@@ -35,13 +42,40 @@ extension Value {
       return zip(entries, all).flatMap { $0.value.differences(from: $1, at: "\(path)[\($0.key)]", isWhole: isWhole) }
     case (.packet(let from, let to, let body), .object):
       return members([("from", from), ("to", to), ("body", body)].map { ($0, "\(path).\($0)", $1) }, of: json)
-    case (.variant(let name, let payload), .object) where json["case"] == .string(name):
+    case (.variant(let name, let payload), .object) where json["case"] == .string(name) && standardLiteral == nil:
       if case .record = payload { return payload.differences(from: json.without("case"), at: path, isWhole: isWhole) }
       return members([("value", path, payload)], of: json.without("case"))
     default:
       return agreesAsLeaf(with: json, isWhole: isWhole)
         ? [] : [.init(path: path, specification: JSON(self).brief, code: json.brief)]
     }
+  }
+
+  /// Compares a dictionary with an object or an array of pairs, and returns nil for other JSON. Unlike with a map, a
+  /// missing key is always a difference.
+  private static func differences(of entries: [Entry], from json: JSON, at path: String, isWhole: Bool)
+    -> [DriveReport.Difference]?
+  {
+    var rest: [(key: JSON, value: JSON)]
+    switch json {
+    case .null where isWhole, .object: rest = json.members.map { (.string($0.key), $0.value) }
+    case .array(let pairs) where pairs.allSatisfy({ $0.array.count == 2 }):
+      rest = pairs.map { ($0.array[0], $0.array[1]) }
+    default: return nil
+    }
+
+    var found: [DriveReport.Difference] = []
+    for entry in entries {
+      let own = "\(path)[\(entry.key)]"
+      let key = JSON.string(entry.key.plainKey)
+      if let index = rest.firstIndex(where: { $0.key == key || entry.key.agrees(with: $0.key, isWhole: true) }) {
+        found += entry.value.differences(from: rest.remove(at: index).value, at: own, isWhole: isWhole)
+      } else {
+        found.append(.init(path: own, specification: JSON(entry.value).brief, code: "no such key"))
+      }
+    }
+    return found
+      + rest.map { .init(path: "\(path)[\($0.key.brief)]", specification: "no such key", code: $0.value.brief) }
   }
 
   func agrees(with json: JSON, isWhole: Bool = false) -> Bool { differences(from: json, isWhole: isWhole).isEmpty }
@@ -79,6 +113,10 @@ extension Value {
           })
       }
       return ways.contains(links.map(\.count))
+    // The field is ignored, or is a constant whose content is hidden.
+    case (.name("…"), _): return true
+    case (.variant, .number(let number)): return asDouble == number
+    case (.variant, .integer(let integer)): return asDouble == Double(integer)
     case (.name(let name), .object):
       return self != .absent && json["case"] == .string(name) && json.without("case").members.allSatisfy(\.value.isNull)
     case (_, .number(let number)): return Int(exactly: number).map(JSON.integer) == JSON(self)

@@ -41,6 +41,12 @@ extension LogValue {
     return record.root.part(bytes, bytes.isEmpty ? [] : [("prefix", .text(bytes))]).root["prefix"]
   }
 
+  /// The name of one of this object's fields, as a string value.
+  package func key(_ name: String) -> LogValue {
+    let bytes = Array(name.utf8)
+    return part(bytes, [(name, .text(bytes))]).root[name]
+  }
+
   private func part(_ text: [UInt8], _ fields: [TextField]) -> LogRecord {
     let part = LogRecord()
     text.withUnsafeBytes { part.read($0, fields: fields, file: record.file, line: record.line) }

@@ -10,6 +10,8 @@ package final class LogContext {
   let names = LogNameTables()
   @exclusivity(unchecked) private var actions: [Parameters] = []
   private var numbers: [String: Int] = [:]
+  /// Whether the states that the tracker stores are images, which differ from their Swift values.
+  @usableFromInline @exclusivity(unchecked) var hasPooledStates: Bool = false
   /// The first mistake of the mapping that the current line has revealed.
   @exclusivity(unchecked) var flaw: String?
   @exclusivity(unchecked) private var layouts: [(type: ObjectIdentifier, layout: KnownLayout)] = []
@@ -40,11 +42,33 @@ package final class LogContext {
   package init() {}
 
   func use(_ system: TransitionSystem) {
+    hasPooledStates = system.hasPooledValues
     actions = system.actions.map(Parameters.init)
     for (index, action) in system.actions.enumerated() { numbers[action.name] = index }
   }
 
   func note(_ flaw: String) { if self.flaw == nil { self.flaw = flaw } }
+
+  /// Adapts a function that reads states as Swift values, so that it takes their images.
+  @usableFromInline
+  static func bridged(_ answer: @escaping (StateField.Question) -> StateField.Answer, _ state: Any.Type)
+    -> (StateField.Question) -> StateField.Answer
+  {
+    let codec = ImageCodec.of(state)
+    return { question in
+      switch question {
+      case .logged: answer(question)
+      case .agreement(let before, let after):
+        codec.withValue(of: before) { before in
+          codec.withValue(of: after) { answer(.agreement(before: before, after: $0)) }
+        }
+      case .specified(let before, let after):
+        codec.withValue(of: before) { before in
+          codec.withValue(of: after) { answer(.specified(before: before, after: $0)) }
+        }
+      }
+    }
+  }
 
   // MARK: Steps
 
@@ -100,6 +124,7 @@ package final class LogContext {
     let type = action.types[position]
     if type == given {
       if let ordinal = kind.ordinal { return .ordinal(ordinal(value)) }
+      if let codec = (try? layout(of: type))?.codec { return .bytes(codec.canonicalImage(of: value)) }
       return .bytes(Array(UnsafeRawBufferPointer(start: value, count: kind.size)))
     }
     if let (wrapped, isNil) = kind.optional {
@@ -145,7 +170,7 @@ package final class LogContext {
     if let finite = type as? any Finite.Type {
       return finite.value(Int(truncatingIfNeeded: bytes.load(as: UInt64.self)), as: P.self)
     }
-    return bytes.loadUnaligned(as: P.self)
+    return loadImage(bytes)
   }
 
   // MARK: Values
@@ -162,12 +187,19 @@ package final class LogContext {
   /// Boxes a layout, because copying the struct would retain each of its many parts.
   final class KnownLayout {
     let layout: Layout
-    init(_ layout: Layout) { self.layout = layout }
+    let codec: ImageCodec
+    let hasPooledValues: Bool
+
+    init(_ type: Any.Type) throws(LayoutError) {
+      layout = try Layout.of(type)
+      codec = try ImageCodec.validated(type)
+      hasPooledValues = layout.hasPooledValues
+    }
   }
 
   func layout(of type: Any.Type) throws(LayoutError) -> KnownLayout {
     for index in layouts.indices where layouts[index].type == ObjectIdentifier(type) { return layouts[index].layout }
-    let layout = KnownLayout(try Layout.of(type))
+    let layout = try KnownLayout(type)
     layouts.append((ObjectIdentifier(type), layout))
     return layout
   }

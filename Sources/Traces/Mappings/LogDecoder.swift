@@ -13,6 +13,8 @@ struct LogDecoder {
       return target.storeBytes(of: UInt8(try value.number(in: table(identity))), as: UInt8.self)
     }
     switch layout.kind {
+    case .integer where layout.isReal, .record where layout.isReal:
+      try store(value.kind == .string ? value.string : "\(value.number)", from: value, as: layout, to: target)
     case .integer(let isSigned):
       store(try integer(value, bits: layout.size * 8, isSigned: isSigned), size: layout.size, to: target)
     case .ordinal(let values):
@@ -20,7 +22,12 @@ struct LogDecoder {
         throw value.error("\(value.shown) is not one of \(Self.list(values))")
       }
       store(ordinal, size: layout.size, to: target)
-    case .enumeration(let enumeration): try decode(value, enumeration, of: layout, to: target)
+    case .enumeration(let enumeration):
+      let cases = enumeration.cases.lazy.map { (name: $0.name, payload: $0.payload) }
+      let tag = try decodeCase(value, cases, isOptional: enumeration.isOptional, of: layout) {
+        (payload, layout) throws(LogError) in try decode(payload, as: layout, to: target)
+      }
+      enumeration.inject(target, tag)
     case .record, .packet: try decodeFields(value, of: layout, to: target)
     case .subset:
       guard let domain = layout.domain else {
@@ -42,7 +49,11 @@ struct LogDecoder {
       for (index, element) in elements.enumerated() {
         try decode(element, as: list.element, to: target + list.offset(of: index))
       }
-    case .hidden: throw value.error("a value of type \(layout.typeName) cannot be read from a log")
+    case .hidden:
+      guard let pooled = layout.pooled else {
+        throw value.error("a value of type \(layout.typeName) cannot be read from a log")
+      }
+      try decode(value, pooled, of: layout, to: target)
     }
   }
 
@@ -94,23 +105,25 @@ struct LogDecoder {
     values.count > 12 ? "\(values.first!) to \(values.last!)" : values.map(\.description).joined(separator: ", ")
   }
 
-  private func decode(
-    _ value: LogValue, _ enumeration: Layout.Enumeration, of layout: Layout, to target: Target
-  ) throws(LogError) {
-    if enumeration.isOptional {
-      guard let some = enumeration.cases.firstIndex(where: { $0.payload != nil }),
-        let none = enumeration.cases.firstIndex(where: { $0.payload == nil }),
-        let wrapped = enumeration.cases[some].payload
+  /// Decodes the payload of an enum's case, and returns the index of the case.
+  func decodeCase<Cases: Collection<(name: String, payload: Layout?)>>(
+    _ value: LogValue, _ cases: Cases, isOptional: Bool, of layout: Layout,
+    decodePayload: (LogValue, Layout) throws(LogError) -> Void
+  ) throws(LogError) -> Cases.Index {
+    if isOptional {
+      guard let some = cases.firstIndex(where: { $0.payload != nil }),
+        let none = cases.firstIndex(where: { $0.payload == nil }),
+        let wrapped = cases[some].payload
       else { throw value.error("a value of type \(layout.typeName) cannot be read from a log") }
-      guard value.kind != .null else { return enumeration.inject(target, none) }
-      do throws(LogError) { try decode(value, as: wrapped, to: target) } catch {
+      guard value.kind != .null else { return none }
+      do throws(LogError) { try decodePayload(value, wrapped) } catch {
         // Also accept the two ways in which ITF traces write an optional: ours and Quint's.
         let tag = value.kind == .object ? try? value["tag"].string : nil
-        if value.isString("nil") || tag == "None" { return enumeration.inject(target, none) }
+        if value.isString("nil") || tag == "None" { return none }
         guard tag == "Some" else { throw error }
-        try decode(value["value"], as: wrapped, to: target)
+        try decodePayload(value["value"], wrapped)
       }
-      return enumeration.inject(target, some)
+      return some
     }
 
     let fields = value.kind == .object ? try value.fields : nil
@@ -121,25 +134,29 @@ struct LogDecoder {
     if let fields { name = fields[0].name } else { name = try value.string }
     let payload = fields?[0].value
 
-    guard let tag = enumeration.cases.firstIndex(where: { $0.name == name }) else {
-      throw value.error("\"\(name)\" is not one of \(enumeration.cases.map(\.name).joined(separator: ", "))")
+    guard let tag = cases.firstIndex(where: { $0.name == name }) else {
+      throw value.error("\"\(name)\" is not one of \(cases.map(\.name).joined(separator: ", "))")
     }
-    if let layout = enumeration.cases[tag].payload {
+    if let layout = cases[tag].payload {
       guard let payload else { throw value.error("\"\(name)\" has a payload: write {\"\(name)\": …}") }
-      try decode(payload, as: layout, to: target)
+      try decodePayload(payload, layout)
     } else if payload != nil {
       throw value.error("\"\(name)\" has no payload")
     }
-    enumeration.inject(target, tag)
+    return tag
   }
 
   private func decodeFields(_ value: LogValue, of layout: Layout, to target: Target) throws(LogError) {
     let fields = layout.storedFields
+    func key(_ index: Int) -> String { Value.path("", fields[index].name, index) }
+
     let given = try value.fields
-    for (name, value) in given where !fields.contains(where: { $0.name == name }) {
+    for (name, value) in given where !fields.indices.contains(where: { key($0) == name }) {
       throw value.error("\(layout.typeName) has no field with this name")
     }
-    for field in fields { try decode(value[field.name], as: field.layout, to: target + field.offset) }
+    for (index, field) in fields.enumerated() {
+      try decode(value[key(index)], as: field.layout, to: target + field.offset)
+    }
   }
 
   private func decodeMap(

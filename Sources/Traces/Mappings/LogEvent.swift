@@ -92,21 +92,29 @@ public struct LogEvent<Spec: ValueSpecification> {
     _ name: String, is value: V, _ read: @escaping (borrowing State) -> V
   ) { shows(name, value, isBefore: true, read) }
 
+  /// - Parameter answer: Reads the states of a question as Swift values.
+  @inlinable @inline(__always)
+  mutating func addField(_ name: String, isBefore: Bool, _ answer: @escaping (StateField.Question) -> StateField.Answer)
+  {
+    raw.observation.fields.append(
+      StateField(
+        name: name, isBefore: isBefore, context.hasPooledStates ? LogContext.bridged(answer, State.self) : answer))
+  }
+
   @inlinable
   mutating func shows<V: Equatable>(
     _ name: String, _ value: V, isBefore: Bool, _ read: @escaping (borrowing State) -> V
   ) {
     let context = context
-    raw.observation.fields.append(
-      StateField(name: name, isBefore: isBefore) { question in
-        switch question {
-        case .agreement(let before, let after):
-          .agrees(read((isBefore ? before : after).assumingMemoryBound(to: State.self).pointee) == value)
-        case .logged: .text(context.text(of: value))
-        case .specified(let before, let after):
-          .text(context.text(of: read((isBefore ? before : after).assumingMemoryBound(to: State.self).pointee)))
-        }
-      })
+    addField(name, isBefore: isBefore) { question in
+      switch question {
+      case .agreement(let before, let after):
+        .agrees(read((isBefore ? before : after).assumingMemoryBound(to: State.self).pointee) == value)
+      case .logged: .text(context.text(of: value))
+      case .specified(let before, let after):
+        .text(context.text(of: read((isBefore ? before : after).assumingMemoryBound(to: State.self).pointee)))
+      }
+    }
   }
 
   /// The line shows that the step added an element to a set, and did not change the set otherwise. The element may have
@@ -128,26 +136,39 @@ public struct LogEvent<Spec: ValueSpecification> {
     becomes(name, { "loses \(context.text(of: element))" }, { $0.remove(element) }, read)
   }
 
+  /// The line shows that the step added an element to a `Set`, and did not change the set otherwise.
+  @inlinable @_disfavoredOverload
+  public mutating func adds<E>(_ element: E, to name: String, _ read: @escaping (borrowing State) -> Set<E>) {
+    let context = context
+    becomes(name, { "gains \(context.text(of: element))" }, { $0.insert(element) }, read)
+  }
+
+  /// The line shows that the step removed an element from a `Set`, and did not change the set otherwise.
+  @inlinable @_disfavoredOverload
+  public mutating func removes<E>(_ element: E, from name: String, _ read: @escaping (borrowing State) -> Set<E>) {
+    let context = context
+    becomes(name, { "loses \(context.text(of: element))" }, { $0.remove(element) }, read)
+  }
+
   /// Requires the set after the step to equal the set before it with `change` applied.
   @inlinable
-  mutating func becomes<E: Finite>(
-    _ name: String, _ logged: @escaping () -> String, _ change: @escaping (inout Subset<E>) -> Void,
-    _ read: @escaping (borrowing State) -> Subset<E>
+  mutating func becomes<Members: Equatable>(
+    _ name: String, _ logged: @escaping () -> String, _ change: @escaping (inout Members) -> Void,
+    _ read: @escaping (borrowing State) -> Members
   ) {
     let context = context
-    raw.observation.fields.append(
-      StateField(name: name, isBefore: false) { question in
-        switch question {
-        case .agreement(let before, let after):
-          var expected = read(before.assumingMemoryBound(to: State.self).pointee)
-          change(&expected)
-          return .agrees(read(after.assumingMemoryBound(to: State.self).pointee) == expected)
-        case .logged: return .text(logged())
-        case .specified(let before, let after):
-          let old = context.text(of: read(before.assumingMemoryBound(to: State.self).pointee))
-          return .text("\(old) became \(context.text(of: read(after.assumingMemoryBound(to: State.self).pointee)))")
-        }
-      })
+    addField(name, isBefore: false) { question in
+      switch question {
+      case .agreement(let before, let after):
+        var expected = read(before.assumingMemoryBound(to: State.self).pointee)
+        change(&expected)
+        return .agrees(read(after.assumingMemoryBound(to: State.self).pointee) == expected)
+      case .logged: return .text(logged())
+      case .specified(let before, let after):
+        let old = context.text(of: read(before.assumingMemoryBound(to: State.self).pointee))
+        return .text("\(old) became \(context.text(of: read(after.assumingMemoryBound(to: State.self).pointee)))")
+      }
+    }
   }
 
   /// The line shows something about both states, before and after the step.
@@ -155,17 +176,16 @@ public struct LogEvent<Spec: ValueSpecification> {
   public mutating func change(
     _ name: String, _ holds: @escaping (_ before: borrowing State, _ after: borrowing State) -> Bool
   ) {
-    raw.observation.fields.append(
-      StateField(name: name, isBefore: false) { question in
-        switch question {
-        case .agreement(let before, let after):
-          .agrees(
-            holds(
-              before.assumingMemoryBound(to: State.self).pointee, after.assumingMemoryBound(to: State.self).pointee))
-        case .logged: .text("true")
-        case .specified: .text("false")
-        }
-      })
+    addField(name, isBefore: false) { question in
+      switch question {
+      case .agreement(let before, let after):
+        .agrees(
+          holds(
+            before.assumingMemoryBound(to: State.self).pointee, after.assumingMemoryBound(to: State.self).pointee))
+      case .logged: .text("true")
+      case .specified: .text("false")
+      }
+    }
   }
 
   /// The line reports a value of the step's parameter of type `P`, such as the message that is received.

@@ -3,11 +3,12 @@ import DistCheckLanguage
 import DistCheckLogs
 
 extension LogValue {
-  /// Decodes the value as a finite type.
+  /// Decodes the value as a type that a state can contain.
   ///
   /// The log names identities with strings or integers. The first name that appears is the first identity, unless the
   /// mapping declares the names with
   /// ``LogPreview/names(_:are:)``. An enum case is a string, or an object with one field if it has a payload. Structs and maps are objects, sets and logs are arrays, and `null` is `nil`.
+  /// A dictionary is an object, or an array of `[key, value]` pairs.
   ///
   /// - Throws: `LogError` if the value is missing or is not a value of the type.
   public func `as`<T>(_ type: T.Type) throws(LogError) -> T {
@@ -21,7 +22,7 @@ extension LogValue {
     defer { target.deallocate() }
     target.initializeMemory(as: UInt8.self, repeating: 0, count: size)
     try LogDecoder(names: context.names).decode(self, as: known.layout, to: target)
-    return target.load(as: T.self)
+    return known.hasPooledValues ? known.codec.load(from: target) : target.load(as: T.self)
   }
 
   /// The identity that a name stands for.

@@ -13,6 +13,7 @@ package final class NativeLog: LogInterpreter {
   private var numbers: [String: Int] = [:]
   /// For each finite parameter type, the ordinals of its values, keyed by their JSON text.
   private var ordinals: [ObjectIdentifier: [String: Int]] = [:]
+  private var layouts: [ObjectIdentifier: Layout] = [:]
   /// Paths of the parts of a state.
   private let paths: Set<String>
   /// The path prefixes of the parts that are nil in the initial state.
@@ -82,14 +83,24 @@ package final class NativeLog: LogInterpreter {
         }
         pattern.arguments.append(.ordinal(ordinal))
       } else {
-        let layout = try Layout.of(type)
+        let layout = try numberedLayout(of: type)
         pattern.arguments.append(.unknown)
-        event.observation.parameters.append(
-          ParameterField(
-            name: "argument \(index + 1)", type: type, agrees: { JSON(layout.value(at: $0)) == json },
-            logged: { json.description }, specified: { JSON(layout.value(at: $0)).description }))
+        var field = ParameterField(
+          name: "argument \(index + 1)", type: type, agrees: { layout.value(at: $0).isWritten(as: json) },
+          logged: { json.description }, specified: { JSON(layout.value(at: $0)).description })
+        field.position = index
+        event.observation.parameters.append(field)
       }
     }
+  }
+
+  /// The layout of a parameter as `distcheck log` uses it, with numbers for identities.
+  private func numberedLayout(of type: Any.Type) throws -> Layout {
+    if let layout = layouts[ObjectIdentifier(type)] { return layout }
+    var layout = try Layout.of(type)
+    if layout.hasPooledValues { layout = LogNaming(names: LogNameTables()).named(layout) }
+    layouts[ObjectIdentifier(type)] = layout
+    return layout
   }
 
   private func table(_ type: any Finite.Type) throws -> [String: Int] {
@@ -126,6 +137,39 @@ package final class NativeLog: LogInterpreter {
 extension Finite {
   fileprivate static func ordinalsByJSON() throws -> [String: Int] {
     Dictionary(try values().enumerated().map { (JSON($0.element).description, $0.offset) }) { _, last in last }
+  }
+}
+
+extension Value {
+  /// Whether JSON stands for exactly this value. Sets and dictionaries can be in any order, and 2 stands for 2.0.
+  fileprivate func isWritten(as json: JSON) -> Bool {
+    let own = JSON(self)
+    if own == json { return true }
+
+    func hasMembers(_ values: [Value]) -> Bool {
+      own.members.count == json.members.count
+        && zip(own.members, values).allSatisfy { member, value in
+          json.members.contains { $0.key == member.key && value.isWritten(as: $0.value) }
+        }
+    }
+
+    switch (asArray.map(Value.sequence) ?? asDictionary.map(Value.map) ?? self, json) {
+    case (_, .integer(let integer)): return asDouble == Double(integer)
+    case (.sequence(let elements), .array(let all)): return elements.elementsEqual(all) { $0.isWritten(as: $1) }
+    case (.set(let elements), .array(var rest)):
+      for element in elements {
+        guard let index = rest.firstIndex(where: element.isWritten) else { return false }
+        rest.remove(at: index)
+      }
+      return rest.isEmpty
+    case (.map(let entries), .object): return hasMembers(entries.map(\.value))
+    case (.record(let fields), .object): return hasMembers(fields.map(\.value))
+    case (.packet(let from, let to, let body), .object): return hasMembers([from, to, body])
+    case (.variant(let name, .record(let fields)), .object): return hasMembers([.name(name)] + fields.map(\.value))
+    case (.variant(let name, let payload), .object) where standardLiteral == nil:
+      return hasMembers([.name(name), payload])
+    default: return false
+    }
   }
 }
 

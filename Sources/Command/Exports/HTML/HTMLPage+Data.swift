@@ -76,8 +76,7 @@ private struct StateParts {
       new[number] = line.text
       previous = number
       if texts[number] == line.text { continue }
-      let remark =
-        step.changes.first { $0.path == line.path }.map(Self.remark) ?? (texts[number] == nil ? "was nil" : "")
+      let remark = Self.remark(on: line, step.changes) ?? (texts[number] == nil ? "was nil" : "")
       changes.append(
         .array([.integer(number), .string(line.text.visible()), .string(texts.isEmpty ? "" : remark.visible())]))
     }
@@ -92,6 +91,16 @@ private struct StateParts {
     numbers[path] = number
     order.insert(number, at: previous.flatMap { order.lastIndex(of: $0) }.map { $0 + 1 } ?? 0)
     return number
+  }
+
+  /// The notes on all changes of a line. An array or a dictionary is one line, but its elements change separately.
+  private static func remark(on line: Report.Line, _ changes: [Report.Change]) -> String? {
+    let remarks = changes.compactMap { change -> String? in
+      if change.path == line.path { return remark(on: change) }
+      return change.path.hasPrefix(line.path + "[")
+        ? "\(change.path.dropFirst(line.path.count)) \(remark(on: change))" : nil
+    }
+    return remarks.isEmpty ? nil : remarks.joined(separator: "; ")
   }
 
   /// A note on the old value, shown beside the new one.

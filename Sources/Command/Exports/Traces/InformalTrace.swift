@@ -59,13 +59,29 @@ struct InformalTrace {
     case .array(let elements) where shape["set"].isNull: return .array(elements.map { typed($0, shape["list"]) })
     case .array(let elements): return .object(["#set": .array(elements.map { typed($0, shape["set"]) })])
     case .object where shape["map"].isNull: return record(value, shape["record"])
+    case .object(let entries) where shape["keys"].isNull:
+      let pairs = entries.map { JSON.array([key($0.key, shape["key"]), typed($0.value, shape["map"])]) }
+      return .object(["#map": .array(pairs)])
     case .object(let entries):
       let pairs = zip(shape["keys"].array, entries).map {
         JSON.array([typed($0, shape["key"]), typed($1.value, shape["map"])])
       }
       return .object(["#map": .array(pairs)])
-    case .boolean, .number, .string: return value
+    // The format has no floating-point numbers.
+    case .number(let number): return .string("\(number)")
+    case .boolean, .string: return value
     }
+  }
+
+  /// The key of a dictionary, which the JSON of a state has as text. A key that consists of several values stays text.
+  private func key(_ text: String, _ shape: JSON) -> JSON {
+    if shape == "integer" { return Self.bigint(text) }
+    if shape == "plain" {
+      return typed(Int(text).map(JSON.integer) ?? Bool(text).map(JSON.boolean) ?? .string(text), shape)
+    }
+
+    let isPlainEnum = !shape["cases"].isNull && shape["cases"].members.allSatisfy(\.value.isNull)
+    return isPlainEnum ? typed(.string(text), shape) : .string(text)
   }
 
   private static func bigint(_ digits: String) -> JSON { .object(["#bigint": .string(digits)]) }

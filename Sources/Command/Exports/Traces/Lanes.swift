@@ -9,9 +9,20 @@ extension Report.Trace {
 
   /// Shortens a title or message by removing uninformative fields. A message keeps at least one field.
   func brief(_ text: String) -> String {
+    var literals = StringLiterals()
+    var runs: [(text: String, isLiteral: Bool)] = []
+    for character in text {
+      let isLiteral = literals.includes(next: character)
+      if runs.last?.isLiteral != isLiteral { runs.append(("", isLiteral)) }
+      runs[runs.count - 1].text.append(character)
+    }
+    return runs.map { $0.isLiteral ? $0.text : withoutDefaults($0.text) }.joined().visible()
+  }
+
+  private func withoutDefaults(_ text: String) -> String {
     presentation.defaults.reduce(text) { text, field in
       text.replacing(", \(field),", with: ",").replacing(", \(field))", with: ")").replacing("(\(field), ", with: "(")
-    }.visible()
+    }
   }
 }
 
@@ -77,14 +88,17 @@ private struct Lanes {
   /// The parts of the initial state whose values no later change reveals. If all entries of a map start equal, a change
   /// to one entry reveals them all.
   private var constantParts: [String] {
-    let changes = Dictionary(grouping: trace.steps.lazy.flatMap(\.changes)) { Value.field(of: $0.path) }
+    // A change to one element of an array or a dictionary does not reveal the others.
+    let collections = trace.openingLines.filter { $0.text.hasPrefix("[") }.map { $0.path + "[" }
+    let whole = trace.steps.lazy.flatMap(\.changes).filter { !collections.contains(where: $0.path.hasPrefix) }
+    let changes = Dictionary(grouping: whole) { Value.field(of: $0.path) }
     let entries = Dictionary(grouping: trace.openingLines) { Value.field(of: $0.path) }
     let uniform = changes.filter { Set(entries[$0.key]?.map(\.text) ?? []).count <= 1 }
     let hidden = trace.presentation.bookkeeping + uniform.filter { $1.contains { $0.before != nil } }.keys
     // A change to a set or a network shows only what was added and removed.
     let hiddenIfEmpty = trace.presentation.networks + uniform.keys
     let lines = trace.openingLines.filter {
-      !hidden.covers($0.path) && !(["{}", "[]"].contains($0.text) && hiddenIfEmpty.covers($0.path))
+      !hidden.covers($0.path) && !(["{}", "[]", "[:]"].contains($0.text) && hiddenIfEmpty.covers($0.path))
     }
     return Report.Line.summary(of: lines).map { "\($0.path): \($0.text)" }
   }

@@ -52,11 +52,13 @@ package indirect enum Shape {
       self = enumeration.isOptional ? .optional(cases.compactMap(\.payload).first ?? .text) : .cases(cases)
     case .record(let fields): self = .record(fields.map { ($0.name, shape(of: $0)) })
     case .subset(let elements): self = .collection(domain(elements), .set)
-    case .map(let keys, let value): self = .map(keys: keys, key: domain(keys), value: Shape(value, example: example, inside: enclosing))
+    case .map(let keys, let value):
+      self = .map(keys: keys, key: domain(keys), value: Shape(value, example: example, inside: enclosing))
     case .list(let list):
       let isSet = example.map(list.isSet) ?? (list.links == nil && withUnsafePointer(to: 0) { list.isSet($0) })
       let unordered: Kind = isSet ? .set : .bag
-      self = .collection(Shape(list.element, inside: enclosing), list.isOrdered ? .sequence(first: list.firstIndex) : unordered)
+      self = .collection(
+        Shape(list.element, inside: enclosing), list.isOrdered ? .sequence(first: list.firstIndex) : unordered)
     case .packet(let from, let to, let body):
       self = .packet(from: shape(of: from), to: shape(of: to), body: shape(of: body))
     case .hidden(_, let shown):
@@ -87,6 +89,10 @@ package indirect enum Shape {
       self = .map(keys: keys, key: Shape(oneOf: keys), value: entries.first.map { Shape(of: $0.value) } ?? .unknown)
     case .set, .links: self = .collection(.unknown, .bag)
     case .sequence: self = .collection(.unknown, .sequence(first: nil))
+    case _ where value.asString != nil: self = .string
+    case _ where value.asDouble != nil: self = .double
+    case _ where value.asArray != nil: self = .collection(.unknown, .sequence(first: 0))
+    case _ where value.asDictionary != nil: self = .dictionary(key: .unknown, value: .unknown)
     default: self = .unknown
     }
   }

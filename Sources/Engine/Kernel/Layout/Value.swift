@@ -157,7 +157,10 @@ extension Value {
   /// A path without its indices. For example, `node[n1].role` becomes `node.role`.
   package static func field(of path: String) -> String {
     var depth = 0
+    var literals = StringLiterals()
     return path.filter { character in
+      // The key of a dictionary can be a string that contains brackets.
+      if depth > 0, literals.includes(next: character) { return false }
       if character == "[" { depth += 1 }
       defer { if character == "]" { depth -= 1 } }
       return depth == 0

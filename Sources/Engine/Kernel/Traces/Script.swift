@@ -32,10 +32,23 @@ extension CheckResult.Property {
 struct TitlePattern {
   private let pieces: [Substring]
   private let text: String
+  /// The text between the wildcards, if spaces and asterisks inside quotes are taken literally.
+  private let literalPieces: [Substring]
 
   init(_ text: String) {
     self.text = text.filter { !$0.isWhitespace }
     pieces = self.text.split(separator: "*", omittingEmptySubsequences: false)
+
+    var literals = StringLiterals()
+    literalPieces = Self.compacted(text).split(omittingEmptySubsequences: false) {
+      !literals.includes(next: $0) && $0 == "*"
+    }
+  }
+
+  /// Removes the spaces outside string literals.
+  private static func compacted(_ text: String) -> String {
+    var literals = StringLiterals()
+    return text.filter { literals.includes(next: $0) || !$0.isWhitespace }
   }
 
   /// Whether the pattern can match a step of the action with this name.
@@ -45,8 +58,12 @@ struct TitlePattern {
   }
 
   func matches(_ action: String, title: String) -> Bool {
-    var rest = title.filter { !$0.isWhitespace }[...]
-    if text == rest || text == action.filter({ !$0.isWhitespace }) { return true }
+    // Quotes in the name of an action do not enclose a string.
+    let hasStrings = text.contains("\"") && !action.contains("\"")
+    let pieces = hasStrings ? literalPieces : pieces
+    var rest = (hasStrings ? Self.compacted(title) : title.filter { !$0.isWhitespace })[...]
+
+    if pieces == [rest] || text == action.filter({ !$0.isWhitespace }) { return true }
     guard pieces.count > 1, rest.hasPrefix(pieces[0]) else { return false }
     rest.removeFirst(pieces[0].count)
     for piece in pieces.dropFirst().dropLast() {

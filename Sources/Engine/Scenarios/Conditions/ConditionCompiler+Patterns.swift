@@ -6,6 +6,15 @@ extension ConditionCompiler {
 
   /// Compiles the syntax into a test for values of the given shape.
   func pattern(_ syntax: ConditionSyntax, _ shape: Shape) throws(Mistake) -> Pattern {
+    if case .quoted(let text) = syntax {
+      switch shape.unwrapped {
+      case .string: return { $1.asString == text }
+      case .packet(_, _, .string): return { $1.children.last?.asString == text }
+      case .unknown: return { $1.asString ?? $1.description == text }
+      default: return try pattern(.name(text), shape)
+      }
+    }
+
     let written = try literal(syntax, shape)
     let other = Result { () throws(Mistake) in try expression(syntax) }
     if case .success(let other) = other, other.shape.isComparable(to: shape) {
@@ -45,7 +54,14 @@ extension ConditionCompiler {
     case (_, .optional(let wrapped)):
       guard let matches = try literal(syntax, wrapped) else { return nil }
       return { $1 != .absent && matches($0, $1) }
-    case (.name, .text), (.integer, .text), (_, .unknown): return { $1.description == text }
+    case (.name, .text), (.integer, .text), (.decimal, .text): return { $1.description == text }
+    case (_, .unknown): return try printed(syntax)
+    case (.member(nil, "infinity"), .double): return { $1.asDouble == .infinity }
+    case (.entries(let entries), .dictionary):
+      let patterns = try entries.map { entry throws(Mistake) in
+        try fields([(nil, entry.key), (nil, entry.value)], shape.element!)
+      }
+      return { $1.children.count == patterns.count && Self.canPair(patterns[...], $1.children, $0) }
     case (_, .oneOf(let values)):
       let found = values.first { value in
         if case .identity(_, let number) = value, text == "\(number)" { true } else { value.description == text }
@@ -79,6 +95,19 @@ extension ConditionCompiler {
       }
     default: return nil
     }
+  }
+
+  /// Matches a value of an unknown type, such as the inner part of a recursive enum, by its text in a trace.
+  private func printed(_ syntax: ConditionSyntax) throws(Mistake) -> Pattern {
+    var hasWildcard = false
+    _ = syntax.changingLeaves { leaf in
+      if case .name("_") = leaf { hasWildcard = true }
+      return leaf
+    }
+    if hasWildcard { throw Mistake(reason: "_ cannot be used inside \(syntax); write that value as a trace shows it") }
+
+    let texts = ["\(syntax)", syntax.withQuotes]
+    return { texts.contains($1.description) }
   }
 
   /// Matches the payload of an enum case. Traces omit the parentheses of a struct that is the whole payload.
@@ -120,6 +149,9 @@ extension ConditionCompiler {
   }
 
   private static func areEqual(_ first: Value, _ second: Value) -> Bool {
+    if first.asDouble != nil || second.asDouble != nil { return first.real == second.real }
+    if case .sequence(let elements) = first, let others = second.asArray { return elements == others }
+    if case .sequence = second, first.asArray != nil { return areEqual(second, first) }
     guard case (.set(let left), .set(let right)) = (first, second) else { return first == second }
     return left.count == right.count && Value.difference(left, right).isEmpty
   }
@@ -136,7 +168,9 @@ extension ConditionCompiler {
   private func occurrences(of syntax: ConditionSyntax, in shape: Shape) -> Pattern? {
     var ways = [try? pattern(syntax, shape)].compactMap { $0 }
     switch shape.unwrapped {
-    case .text, .unknown: return { $1.description.contains("\(syntax)") }
+    case .text, .unknown:
+      let texts = ["\(syntax)", syntax.withQuotes]
+      return { _, value in texts.contains { value.description.contains($0) } }
     case .cases(let cases):
       for case (let name, let payload?) in cases {
         guard let occurs = occurrences(of: syntax, in: payload) else { continue }
@@ -161,6 +195,9 @@ extension Shape {
     switch (unwrapped, other.unwrapped) {
     case (.integer, .integer), (.counter, .counter), (.boolean, .boolean), (.text, .text), (.unknown, _), (_, .unknown):
       true
+    case (.string, .string), (.double, .double), (.integer, .double), (.double, .integer): true
+    case (.dictionary(let key, let value), .dictionary(let otherKey, let otherValue)):
+      key.isComparable(to: otherKey) && value.isComparable(to: otherValue)
     case (.oneOf(let first), .oneOf(let second)): first.contains { second.contains($0) }
     case (.cases(let first), .cases(let second)): first.map(\.name) == second.map(\.name)
     case (.record, .record), (.packet, .packet):
@@ -186,7 +223,7 @@ extension Shape {
     case .record, .packet: "a value with the fields \(list(fields.map(\.name)))"
     case .collection: "a collection such as [a, b]"
     case .map: "a map with the same keys"
-    case .dictionary: "a dictionary"
+    case .dictionary: "a dictionary such as [a: 1]"
     case .double: "a number"
     case .text, .string, .unknown, .optional: "a quoted string"
     }

@@ -28,6 +28,8 @@ struct ConditionCompiler {
   func expression(_ syntax: ConditionSyntax) throws(Mistake) -> Expression {
     switch syntax {
     case .integer(let value): return Expression(shape: .integer) { _ in .integer(value) }
+    case .decimal(let value): return Expression(shape: .double) { _ in .double(value) }
+    case .quoted(let name): return try expression(.name(name))
     case .name("true"), .name("false"): return boolean { [isTrue = "\(syntax)" == "true"] _ in isTrue }
     case .name(let digits) where Int128(digits) != nil: return Expression(shape: .integer) { _ in .name(digits) }
     case .name(let name): return try variable(name)
@@ -64,6 +66,8 @@ struct ConditionCompiler {
   }
 
   private func member(_ name: String, of base: Expression, _ syntax: ConditionSyntax?) throws(Mistake) -> Expression {
+    if case .string = base.shape.unwrapped { return try member(name, nil, ofString: base) }
+
     let fields = base.shape.fields
     if let index = fields.firstIndex(where: { $0.name == name }) {
       let shape = fields[index].shape
@@ -85,6 +89,10 @@ struct ConditionCompiler {
       return chained(base, .optional(element)) { $1.first ?? .absent }
     case ("last", .collection(_, .sequence)), ("back", .collection(_, .sequence)):
       return chained(base, .optional(element)) { $1.last ?? .absent }
+    case ("keys", .dictionary(let key, _)):
+      return chained(base, .collection(key, .set)) { .set($1.map { $0.children[0] }) }
+    case ("values", .dictionary(_, let value)):
+      return chained(base, .collection(value, .bag)) { .set($1.map { $0.children[1] }) }
     default: throw unknown(name, of: syntax)
     }
   }
@@ -114,9 +122,17 @@ struct ConditionCompiler {
         throw Mistake(reason: "\(syntax) has no key \(key)")
       }
       return chained(base, shape) { scopes, values in values[safely: keys.firstIndex { matches(scopes, $0) } ?? -1] }
+    case .dictionary(let keyShape, let shape):
+      let matches = try pattern(key, keyShape)
+      return Expression(shape: .optional(shape)) { scopes in
+        guard let entry = base.value(scopes).asDictionary?.first(where: { matches(scopes, $0.key) }) else {
+          return .absent
+        }
+        return entry.value == .absent ? .variant("some", .absent) : entry.value
+      }
     case .collection(let shape, .sequence(let first?)):
       if case .integer(let index) = key, index < first { throw Mistake(reason: "\(syntax) is indexed from \(first)") }
-      let position = try number(key)
+      let position = try number(expression(key), key)
       return chained(base, shape) { scopes, values in
         values[safely: position(scopes).flatMap { Int(exactly: max(-1, $0) - Int128(first)) } ?? -1]
       }
@@ -127,6 +143,7 @@ struct ConditionCompiler {
   private func method(_ name: String, _ argument: ConditionSyntax, of base: Expression, _ syntax: ConditionSyntax)
     throws(Mistake) -> Expression
   {
+    if case .string = base.shape.unwrapped { return try member(name, argument, ofString: base) }
     guard let element = base.shape.element else {
       let fields = base.shape.fields.map(\.name).joined(separator: ", ")
       let alternative = fields.isEmpty ? "the value itself" : "its fields: \(fields)"
@@ -160,6 +177,7 @@ struct ConditionCompiler {
       let second = try test(right)
       return sign == "&&" ? boolean { first($0) && second($0) } : boolean { first($0) || second($0) }
     case "==", "!=":
+      if left.isQuoted, !right.isQuoted, isString(right) { return try binary(right, sign, left) }
       // The side that refers to the state determines the type of the other side.
       let isSwapped =
         (try? expression(left)) == nil && (try? expression(right)) != nil && !right.isConstant || left.isConstant
@@ -168,26 +186,39 @@ struct ConditionCompiler {
       return boolean { matches($0, subject.value($0)) == (sign == "==") }
     case "??":
       let first = try expression(left)
-      let second = try expression(right)
+      let second = if case .string = first.shape.unwrapped { try string(right) } else { try expression(right) }
       _ = try pattern(right, first.shape)
-      return Expression(shape: second.shape) { first.value($0) == .absent ? second.value($0) : first.value($0) }
+      return Expression(shape: first.shape.isDouble && !second.shape.isOptional ? .double : second.shape) {
+        first.value($0) == .absent ? second.value($0) : first.value($0)
+      }
     case "contains":
       let subject = try expression(left)
+      if case .string = subject.shape.unwrapped { return try member(sign, right, ofString: subject) }
       let occurs = try occurrence(of: right, in: subject.shape)
       return boolean { occurs($0, subject.value($0)) }
     case "<", "<=", ">", ">=":
-      let areCounters = [left, right].allSatisfy { (try? expression($0))?.shape.isCounter ?? false }
-      let first = try number(left, isCounter: areCounters)
-      let second = try number(right, isCounter: areCounters)
-      let isLess = sign.hasPrefix("<")
-      let isEqual = sign.hasSuffix("=")
-      return boolean { scopes in
-        guard let x = first(scopes), let y = second(scopes) else { return false }
-        return x == y ? isEqual : (x < y) == isLess
+      if isString(left.isQuoted ? right : left) {
+        let first = try string(left)
+        let second = try string(right)
+        return ordering({ first.value($0).asString }, sign, { second.value($0).asString })
       }
+
+      let first = try expression(left)
+      let second = try expression(right)
+      if first.shape.isDouble || second.shape.isDouble {
+        return try ordering(real(first, left), sign, real(second, right))
+      }
+      let areCounters = first.shape.isCounter && second.shape.isCounter
+      return try ordering(
+        number(first, left, isCounter: areCounters), sign, number(second, right, isCounter: areCounters))
     default:
-      let first = try number(left)
-      let second = try number(right)
+      let operands = try [expression(left), expression(right)]
+      if operands.contains(where: \.shape.isDouble) {
+        return try arithmetic(real(operands[0], left), sign, real(operands[1], right))
+      }
+
+      let first = try number(operands[0], left)
+      let second = try number(operands[1], right)
       return Expression(shape: .integer) { scopes in
         guard let x = first(scopes), let y = second(scopes) else { return .absent }
         let (result, overflows) =
@@ -204,8 +235,9 @@ struct ConditionCompiler {
   }
 
   /// A `UInt64` can be too large for `Value.integer`, and is then a name.
-  private func number(_ syntax: ConditionSyntax, isCounter: Bool = false) throws(Mistake) -> (Scopes) -> Int128? {
-    let number = try expression(syntax)
+  private func number(_ number: Expression, _ syntax: ConditionSyntax, isCounter: Bool = false) throws(Mistake) -> (
+    Scopes
+  ) -> Int128? {
     switch number.shape.unwrapped {
     case .counter where !isCounter: throw Self.counterMistake
     case .integer, .counter, .unknown:
@@ -213,6 +245,7 @@ struct ConditionCompiler {
         let value = number.value(scopes)
         return if case .integer(let integer) = value { Int128(integer) } else { Int128(value.description) }
       }
+    case .double: throw Mistake(reason: "\(syntax) is not an integer")
     default: throw Mistake(reason: "\(syntax) is not a number")
     }
   }
@@ -222,9 +255,11 @@ struct ConditionCompiler {
 }
 
 extension ConditionSyntax {
+  fileprivate var isQuoted: Bool { if case .quoted = self { true } else { false } }
+
   fileprivate var isConstant: Bool {
     switch self {
-    case .integer, .name("true"), .name("false"): true
+    case .integer, .decimal, .name("true"), .name("false"): true
     default: false
     }
   }
@@ -233,7 +268,12 @@ extension ConditionSyntax {
 extension Value {
   /// The direct components of the value.
   var children: [Value] {
-    switch self {
+    if let elements = asArray { return elements }
+    if let entries = asDictionary {
+      return entries.map { .record([Field(name: "key", value: $0.key), Field(name: "value", value: $0.value)]) }
+    }
+
+    return switch self {
     case .record(let fields): fields.map(\.value)
     case .map(let entries): entries.map(\.value)
     case .packet(let from, let to, let body): [from, to, body]
@@ -264,6 +304,7 @@ extension Shape {
   var element: Shape? {
     switch unwrapped {
     case .collection(let element, _), .map(_, _, let element): element
+    case .dictionary(let key, let value): .record([("key", key), ("value", value)])
     default: nil
     }
   }

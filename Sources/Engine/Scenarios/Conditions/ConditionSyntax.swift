@@ -3,8 +3,13 @@ indirect enum ConditionSyntax: CustomStringConvertible {
   typealias Argument = (label: String?, value: ConditionSyntax)
 
   case integer(Int)
-  /// A name can consist of several words, or can have been quoted.
+  case decimal(Double)
+  /// A name can consist of several words.
   case name(String)
+  /// A string where one is expected, and otherwise a name.
+  case quoted(String)
+  /// `[a: 1, b: 2]` or `[:]`.
+  case entries([(key: ConditionSyntax, value: ConditionSyntax)])
   /// `a.b`, or `.b` without a base.
   case member(ConditionSyntax?, String)
   case index(ConditionSyntax, ConditionSyntax)
@@ -25,7 +30,10 @@ indirect enum ConditionSyntax: CustomStringConvertible {
     }
     return switch self {
     case .integer(let value): "\(value)"
-    case .name(let name): name
+    case .decimal(let value): "\(value)"
+    case .name(let name), .quoted(let name): name
+    case .entries(let entries):
+      entries.isEmpty ? "[:]" : "[" + entries.map { "\($0.key): \($0.value)" }.joined(separator: ", ") + "]"
     case .member(let base, let name): base.map { "\($0).\(name)" } ?? name
     case .index(let base, let key): "\(base)[\(key)]"
     case .call(let function, let arguments): "\(function)(\(list(arguments)))"
@@ -38,6 +46,23 @@ indirect enum ConditionSyntax: CustomStringConvertible {
     case .binary(let left, let sign, let right): "\(left) \(sign) \(right)"
     }
   }
+
+  /// The description of a literal in which all quoted texts are strings.
+  var withQuotes: String {
+    changingLeaves { if case .quoted(let text) = $0 { .name(text.debugDescription) } else { $0 } }.description
+  }
+
+  /// A literal, with a change applied to each of its names, numbers and strings.
+  func changingLeaves(_ change: (ConditionSyntax) -> ConditionSyntax) -> ConditionSyntax {
+    switch self {
+    case .call(let name, let arguments): .call(name, arguments.map { ($0.label, $0.value.changingLeaves(change)) })
+    case .tuple(let arguments): .tuple(arguments.map { ($0.label, $0.value.changingLeaves(change)) })
+    case .elements(let all, let isBraced): .elements(all.map { $0.changingLeaves(change) }, isBraced: isBraced)
+    case .entries(let all): .entries(all.map { ($0.key.changingLeaves(change), $0.value.changingLeaves(change)) })
+    case .packet(let from, let to, let body): .packet(from, to, body.changingLeaves(change))
+    default: change(self)
+    }
+  }
 }
 
 /// Reads a condition by recursive descent, with the precedences of Swift.
@@ -46,7 +71,9 @@ struct ConditionParser {
 
   private enum Token: Equatable {
     case integer(Int)
+    case decimal(Double)
     case word(String)
+    case backticked(String)
     case quoted(String)
     case sign(String)
   }
@@ -66,21 +93,24 @@ struct ConditionParser {
   static func parse(_ text: String) throws(Mistake) -> ConditionSyntax {
     var parser = ConditionParser()
     var rest = text[...]
-    while let token = try token(&rest) { parser.tokens.append(token) }
+    while let token = try token(&rest, after: parser.tokens.last) { parser.tokens.append(token) }
     guard parser.tokens.count <= maxTokens else { throw Mistake(reason: "the condition is too long") }
     let syntax = try parser.expression()
     guard parser.tokens.isEmpty else { throw parser.unexpected("&&, || or the end") }
     return syntax
   }
 
-  private static func token(_ rest: inout Substring) throws(Mistake) -> Token? {
+  private static func token(_ rest: inout Substring, after previous: Token?) throws(Mistake) -> Token? {
     rest = rest.drop(while: \.isWhitespace)
     guard let first = rest.first else { return nil }
 
-    if first == "\"" || first == "`" {
+    if first == "\"" { return .quoted(try string(&rest)) }
+    // In `pair.0.1`, the numbers are names of fields.
+    if first.isNumber, previous != .sign("."), let number = decimal(&rest) { return .decimal(number) }
+    if first == "`" {
       guard let end = rest.dropFirst().firstIndex(of: first) else { throw Mistake(reason: "missing closing \(first)") }
       defer { rest = rest[end...].dropFirst() }
-      return .quoted(String(rest[..<end].dropFirst()))
+      return .backticked(String(rest[..<end].dropFirst()))
     }
 
     if let sign = signs.first(where: rest.hasPrefix) {
@@ -95,11 +125,54 @@ struct ConditionParser {
       ? Int(word.filter { $0 != "_" }).map { .integer($0) } ?? .word(String(word)) : .word(String(word))
   }
 
+  /// Reads a number that has a fraction or an exponent.
+  private static func decimal(_ rest: inout Substring) -> Double? {
+    var previous: Character = " "
+    let text = rest.prefix { character in
+      defer { previous = character }
+      return character.isNumber || ".e".contains(character) || previous == "e" && "+-".contains(character)
+    }
+    guard !text.allSatisfy(\.isNumber), text.last?.isNumber == true, let number = Double(text) else { return nil }
+
+    rest = rest[text.endIndex...]
+    return number
+  }
+
+  /// Reads a string literal with Swift's escape sequences. Any other backslash stands for itself.
+  private static func string(_ rest: inout Substring) throws(Mistake) -> String {
+    let escapes: [Unicode.Scalar: Unicode.Scalar] = [
+      "n": "\n", "r": "\r", "t": "\t", "0": "\0", "\"": "\"", "'": "'", "\\": "\\",
+    ]
+    var scalars = rest.unicodeScalars.dropFirst()
+    var text = ""
+
+    while var scalar = scalars.popFirst() {
+      if scalar == "\"" {
+        rest = Substring(scalars)
+        return text
+      }
+
+      if scalar == "\\", let escaped = scalars.first.flatMap({ escapes[$0] }) {
+        scalar = escaped
+        scalars = scalars.dropFirst()
+      } else if scalar == "\\", scalars.starts(with: "u{".unicodeScalars), let end = scalars.firstIndex(of: "}"),
+        let code = UInt32(Substring(scalars[..<end].dropFirst(2)), radix: 16), let escaped = Unicode.Scalar(code)
+      {
+        scalar = escaped
+        scalars = scalars[end...].dropFirst()
+      }
+      text.unicodeScalars.append(scalar)
+    }
+    throw Mistake(reason: "missing closing \"")
+  }
+
   private func unexpected(_ wanted: String) -> Mistake {
     switch tokens.first {
     case nil: Mistake(reason: "expected \(wanted) at the end")
     case .integer(let value): Mistake(reason: "expected \(wanted) before \(value)")
-    case .word(let text), .quoted(let text), .sign(let text): Mistake(reason: "expected \(wanted) before \"\(text)\"")
+    case .decimal(let value): Mistake(reason: "expected \(wanted) before \(value)")
+    case .word(let text), .backticked(let text), .quoted(let text), .sign(let text):
+      Mistake(reason: "expected \(wanted) before \"\(text)\"")
     }
   }
 
@@ -130,6 +203,7 @@ struct ConditionParser {
     if take("-") {
       let operand = try prefixed()
       if case .integer(let value) = operand { return .integer(-value) }
+      if case .decimal(let value) = operand { return .decimal(-value) }
       return .binary(.integer(0), "-", operand)
     }
 
@@ -161,7 +235,7 @@ struct ConditionParser {
       let arguments = try arguments(until: ")")
       return arguments.count == 1 && arguments[0].label == nil ? arguments[0].value : .tuple(arguments)
     }
-    if take("[") { return .elements(try arguments(until: "]").map(\.value), isBraced: false) }
+    if take("[") { return try brackets() }
     if take("{") { return try braces() }
     guard case .word(var name)? = tokens.first else { return try word() }
     tokens.removeFirst()
@@ -180,6 +254,25 @@ struct ConditionParser {
     return .name(name)
   }
 
+  /// Parses the literal of an array or a dictionary.
+  private mutating func brackets() throws(Mistake) -> ConditionSyntax {
+    if take(":") {
+      try expect("]")
+      return .entries([])
+    }
+
+    var elements: [ConditionSyntax] = []
+    var values: [ConditionSyntax] = []
+    while !take("]") {
+      if !elements.isEmpty, !take(",") { throw unexpected("\",\" or \"]\"") }
+      elements.append(try expression())
+      guard elements.count == 1 ? tokens.first == .sign(":") : !values.isEmpty else { continue }
+      try expect(":")
+      values.append(try expression())
+    }
+    return values.isEmpty ? .elements(elements, isBraced: false) : .entries(zip(elements, values).map { ($0, $1) })
+  }
+
   /// Parses a closure, or a set written as in traces.
   private mutating func braces() throws(Mistake) -> ConditionSyntax {
     var parameter = "$0"
@@ -195,15 +288,21 @@ struct ConditionParser {
   }
 
   private mutating func word() throws(Mistake) -> ConditionSyntax {
-    guard case .integer(let value)? = tokens.first else { return .name(try name()) }
+    let syntax: ConditionSyntax
+    switch tokens.first {
+    case .integer(let value): syntax = .integer(value)
+    case .decimal(let value): syntax = .decimal(value)
+    case .quoted(let text): syntax = .quoted(text)
+    default: return .name(try name())
+    }
     tokens.removeFirst()
-    return .integer(value)
+    return syntax
   }
 
   private mutating func name() throws(Mistake) -> String {
     let name: String
     switch tokens.first {
-    case .word(let text), .quoted(let text): name = text
+    case .word(let text), .backticked(let text), .quoted(let text): name = text
     case .integer(let value): name = "\(value)"
     default: throw unexpected("a field or a value")
     }

@@ -55,10 +55,21 @@ extension Value {
     func list(_ fields: [Field]) -> String {
       fields.map { ($0.isLabeled ? "\($0.name): " : "") + $0.value.swiftSource }.joined(separator: ", ")
     }
+
+    if let elements = asArray { return Value.sequence(elements).swiftSource }
+    if let entries = asDictionary, !entries.isEmpty {
+      return "[\(entries.map { "\($0.key.swiftSource): \($0.value.swiftSource)" }.joined(separator: ", "))]"
+    }
+    if let number = asDouble, !number.isFinite {
+      return number.isNaN ? ".nan" : number < 0 ? "-.infinity" : ".infinity"
+    }
+    if let standardLiteral { return standardLiteral }
+
     return switch self {
     case .integer(let number), .identity(_, let number): "\(number)"
     case .boolean, .name("nil"): description
     case .name(let fraction) where fraction.contains("/"): fraction
+    case .name(let duration) where duration.hasSuffix(" seconds"): ".seconds(\(duration.prefix { $0 != " " }))"
     case .name(let name): ".\(name)"
     case .variant(let name, .record(let fields)): ".\(name)(\(list(fields)))"
     case .variant(let name, let payload): ".\(name)(\(payload.swiftSource))"
