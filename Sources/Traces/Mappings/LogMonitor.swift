@@ -12,7 +12,7 @@ import DistCheckLogs
 /// ```
 /// If an event says exactly which step was taken, it takes one or a few evaluations of guard and effect. Otherwise the
 /// time grows with the number of states that fit, which is never more than `maxStates`. Memory does not grow with the
-/// number of events. Use a monitor from one thread at a time.
+/// number of events, except that each distinct string or Swift collection is kept. Use a monitor from one thread at a time.
 ///
 /// Events count in the order in which they are observed, whatever ``LogMapping/order`` says. ``LogMapping/begin(_:)``
 /// is not called, because there is no log to look at beforehand.
