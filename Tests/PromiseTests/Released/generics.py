@@ -22,7 +22,9 @@ def constraints(text: str) -> tuple[str, set[Constraint]]:
     inheritance = re.fullmatch(r"((?:protocol|associatedtype) (\w+)): ([\w, ]+)", head)
     if inheritance:
         head = inheritance[1]
-        found |= {("Self" if head.startswith("protocol") else inheritance[2], each) for each in inheritance[3].split(", ")}
+        found |= {
+            ("Self" if head.startswith("protocol") else inheritance[2], each) for each in inheritance[3].split(", ")
+        }
     return head + text[len(bare) :], found
 
 

@@ -20,6 +20,8 @@ from generics import BITWISE, Constraint, Protocols, constraints, for_packets
 Symbol = dict[str, Any]
 
 CONFORMS = "conforms to "
+# Every generic parameter has these constraints, although no declaration shows them.
+IMPLICIT: set[str] = {"Copyable", "Escapable"}
 NOMINAL = re.compile(r"(?:struct|enum|class|actor|protocol) (\w+)")
 CALLABLE = re.compile(r"(?:\w+ )*?(?:func |init\b|subscript\b)")
 
@@ -32,8 +34,10 @@ class Module:
     aliases: dict[str, str] = field(default_factory=dict)
     # The aliases of the shells in Sources/Released. They also explain the signatures of modules that do not import a shell.
     renamed: dict[str, str] = field(default_factory=dict)
-    # The conditions under which each type is `BitwiseCopyable`.
-    conditions: dict[str, set[Constraint]] = field(default_factory=dict)
+    # The conditions under which each type is `BitwiseCopyable`. Any one of the sets is enough.
+    conditions: dict[str, list[set[Constraint]]] = field(default_factory=dict)
+    # The protocols of all modules, since a constraint can name one that this module does not re-export.
+    protocols: list[str] = field(default_factory=list)
 
     def add(self, other: "Module") -> None:
         self.declarations |= other.declarations
@@ -122,7 +126,8 @@ def read(names: set[str], build: Path) -> dict[str, Module]:
                     module.declarations.add((paths[relation["source"]], CONFORMS + protocol.split(".")[-1]))
                     if protocol.endswith(BITWISE):
                         conditions = {(each["lhs"], each["rhs"]) for each in relation.get("swiftConstraints", [])}
-                        module.conditions[paths[relation["source"]]] = conditions
+                        explicit = {each for each in conditions if each[1] not in IMPLICIT}
+                        module.conditions.setdefault(paths[relation["source"]], []).append(explicit)
     return modules
 
 
@@ -168,6 +173,7 @@ def visible(names: set[str], root: Path, build: Path) -> dict[str, Module]:
         targets = tuple(target + "." for target in seen[name].aliases.values())
         for module in modules.values():
             seen[name].declarations |= {each for each in module.declarations if (each[0] + ".").startswith(targets)}
+            seen[name].protocols += [text for _, text in module.declarations if text.startswith("protocol ")]
     return seen
 
 
@@ -230,7 +236,7 @@ def missing(released: list[str], today: Module) -> list[str]:
     for owner, text in today.declarations:
         members[owner].append(text)
 
-    hierarchy = Protocols.of(members[""])
+    hierarchy = Protocols.of(today.protocols + members[""])
     earlier = Protocols.of([text for _, text in wanted])
     required = {path: earlier.implied(constraints(text)[1]) for (_, text), path in types.items()}
 
@@ -259,8 +265,8 @@ def missing(released: list[str], today: Module) -> list[str]:
     def is_there(owner: str, text: str) -> bool:
         if types.get((owner, text)) in moved:
             return True
-        conditions = today.conditions.get(owner, set()) if text == CONFORMS + BITWISE else set()
-        if not conditions <= hierarchy.implied(required.get(owner, conditions)):
+        conditions = today.conditions.get(owner) if text == CONFORMS + BITWISE else None
+        if conditions and not any(each <= hierarchy.implied(required.get(owner, each)) for each in conditions):
             return False
         prefix = max((path for path in moved if f"{owner}.".startswith(f"{path}.")), key=len, default="")
         own = members[moved.get(prefix, "") + owner.removeprefix(prefix)]

@@ -78,7 +78,9 @@ class Generics(unittest.TestCase):
     def test_a_conformance_becomes_conditional(self):
         released = ["struct A<T, U> where T: BitwiseCopyable", "A: conforms to BitwiseCopyable"]
         for subject, expected in [("T", []), ("U", released[1:])]:
-            today = Module(set(parse(["struct A<T, U>", released[1]])), conditions={"A": {(subject, "BitwiseCopyable")}})
+            today = Module(
+                set(parse(["struct A<T, U>", released[1]])), conditions={"A": [{(subject, "BitwiseCopyable")}]}
+            )
             self.assertEqual(missing(released, today), expected)
 
     def test_on_takes_any_addressed_message(self):

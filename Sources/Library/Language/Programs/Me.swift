@@ -337,3 +337,5 @@ extension Me {
     }
   }
 }
+
+extension Me: BitwiseCopyable where Locals: BitwiseCopyable {}

@@ -196,3 +196,5 @@ extension Processes: LayoutDescribing {
     return Layout(Self.self, .map(keys: keys, value: entry), domain: try Identity.domain(), feature: .processes)
   }
 }
+
+extension ProcessState: BitwiseCopyable where Locals: BitwiseCopyable {}
