@@ -128,7 +128,8 @@ let package = Package(
     // Named apart from the library, so that a file system that ignores case keeps their build folders apart. It does not import
     // the library, but compiles specifications against it.
     .executableTarget(
-      name: "distcheck-cli", dependencies: ["DistCheckCommandLine", "DistCheck", "DistCheckSwift"], path: "Sources/Command/distcheck-cli"),
+      name: "distcheck-cli", dependencies: ["DistCheckCommandLine", "DistCheck", "DistCheckSwift"],
+      path: "Sources/Command/distcheck-cli"),
 
     // The specifications that tests import.
     .target(name: "Specs", dependencies: ["DistCheck"], path: "Tests/ImportedSpecs"),
@@ -169,6 +170,7 @@ let package = Package(
       name: "SymbolicTests", dependencies: ["DistCheckAnySize", "DistCheckKernel", "DistCheckProofs", "TestSupport"]),
     .testTarget(name: "SystemTests", dependencies: ["DistCheckSystem", "TestSupport"]),
     .testTarget(name: "TemporalTests", dependencies: ["DistCheckTemporal", "TestSupport"]),
+    .testTarget(name: "ValuesTests", dependencies: ["DistCheck", "DistCheckSwift", "TestSupport"]),
   ],
   swiftLanguageModes: [.v6]
 )

@@ -4,7 +4,7 @@
 /// The modules in which the tests spend most of their time. The optimiser takes five times as long as a debug build.
 let engine: Set<String> = [
   "Driver", "Formulas", "Graphs", "JSON", "Kernel", "Language", "Prover", "Reductions", "Runtime", "Search",
-  "Simulation", "StateSpace", "System", "Temporal", "Values",
+  "Simulation", "StateSpace", "System", "Temporal",
 ]
 let isForDebugger: Bool = Context.environment["DISTCHECK_DEBUG_INFO"] != nil
 

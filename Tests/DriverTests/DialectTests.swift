@@ -20,8 +20,18 @@ import Testing
   }
 
   @Test func aQuotedSourceLineCausesNoSecondAttempt() {
-    #expect(Dialect.needsSwiftValues("a.swift:1:1: error: type 'A' does not conform to protocol 'BitwiseCopyable'"))
-    #expect(!Dialect.needsSwiftValues("3 | struct State: BitwiseCopyable {"))
+    #expect(Dialect().remedy(for: "3 | struct State: BitwiseCopyable {") == nil)
+  }
+
+  @Test func eachRemedyIsTriedOnce() {
+    let bitwise = "a.swift:1:1: error: type 'A' does not conform to protocol 'BitwiseCopyable'"
+    #expect(Dialect().remedy(for: bitwise) == .swiftValues)
+    #expect(Dialect.swiftValues.remedy(for: bitwise) == .noBitwiseCopyable)
+    #expect(Dialect([.swiftValues, .noBitwiseCopyable]).remedy(for: bitwise) == nil)
+
+    let loop = "a.swift:1:1: error: for-in loop requires 'Map<Node, 2, Int>' to conform to 'Sequence'"
+    #expect(Dialect().remedy(for: loop) == .mapsAsSequences)
+    #expect(Dialect.mapsAsSequences.remedy(for: loop) == nil)
   }
 
   @Test func importsAreFound() {

@@ -26,11 +26,14 @@ struct ce_pool {
   uint64_t count;
   char *chunk;
   size_t chunkRoom;
-  ptrdiff_t bytes;
 };
 
 enum { CHUNK_BYTES = 1 << 16, FIRST_SLOTS = 4 };
 
+// A record's share of the current table and of the outgrown ones, on average.
+enum { TABLE_BYTES_PER_RECORD = 36 };
+
+static _Thread_local ptrdiff_t addedBytes;
 static const ce_content empty = {0};
 static ce_pool shared = {.numberMask = UINT64_MAX, .lock = PTHREAD_MUTEX_INITIALIZER};
 
@@ -85,14 +88,9 @@ static void place(table *into, const record *added) {
   __atomic_store_n(&into->slots[slot & into->mask], added, __ATOMIC_RELEASE);
 }
 
-static void *allocate(ce_pool *pool, size_t size) {
-  __atomic_fetch_add(&pool->bytes, (ptrdiff_t)size, __ATOMIC_RELAXED);
-  return calloc(1, size);
-}
-
 static bool grow(ce_pool *pool) {
   uint64_t slots = pool->table == NULL ? FIRST_SLOTS : 2 * (pool->table->mask + 1);
-  table *larger = allocate(pool, sizeof *larger + slots * sizeof(const record *));
+  table *larger = calloc(1, sizeof *larger + slots * sizeof(const record *));
   if (larger == NULL) return false;
 
   larger->outgrown = pool->table;
@@ -104,10 +102,10 @@ static bool grow(ce_pool *pool) {
 
 static record *make_record(ce_pool *pool, ptrdiff_t contentSize) {
   size_t size = sizeof(record) + ((size_t)contentSize + 7) / 8 * 8;
-  if (size > CHUNK_BYTES / 8) return allocate(pool, size);
+  if (size > CHUNK_BYTES / 8) return calloc(1, size);
 
   if (size > pool->chunkRoom) {
-    char *chunk = allocate(pool, CHUNK_BYTES);
+    char *chunk = calloc(1, CHUNK_BYTES);
     if (chunk == NULL) return NULL;
     pool->chunk = chunk;
     pool->chunkRoom = CHUNK_BYTES;
@@ -129,6 +127,7 @@ static const ce_content *add(ce_pool *pool, ce_content header, const void *bytes
 
   place(pool->table, added);
   pool->count++;
+  addedBytes += (ptrdiff_t)sizeof *added + header.size + TABLE_BYTES_PER_RECORD;
   __atomic_store_n(&pool->newest, added, __ATOMIC_RELEASE);
   return &added->content;
 }
@@ -158,4 +157,8 @@ const ce_content *ce_earlier_content(const ce_pool *pool, const ce_content *cont
   return earlier == NULL ? NULL : &earlier->content;
 }
 
-ptrdiff_t ce_pool_bytes(const ce_pool *pool) { return __atomic_load_n(&pool->bytes, __ATOMIC_RELAXED); }
+ptrdiff_t ce_take_added_bytes(void) {
+  ptrdiff_t bytes = addedBytes;
+  addedBytes = 0;
+  return bytes;
+}

@@ -58,7 +58,8 @@ struct GrowingField {
       let name = Value.path("", field.name, index)
       names.append(name)
       let owner = layout.feature == .processes ? "\(expression).process" : expression
-      let condition = descend(into: field.layout, at: address + field.offset, expression: "\(owner).\(name)", level: level)
+      let condition = descend(
+        into: field.layout, at: address + field.offset, expression: "\(owner).\(name)", level: level)
       return layout.feature == .service ? nil : condition
     case .hidden(_, var shown):
       if layout.feature == .processes { shown.layout.feature = .processes }

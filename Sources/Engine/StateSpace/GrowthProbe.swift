@@ -68,7 +68,9 @@ package final class GrowthProbe {
           return Growth(remark: remark(on: state, depth: depth), action: action, explosiveDepth: isHuge ? depth : nil)
         }
       }
-      for step in scan.steps(from: state) { add(system.canonical(step.target), depth: depth + 1, action: step.choice.action) }
+      for step in scan.steps(from: state) {
+        add(system.canonical(step.target), depth: depth + 1, action: step.choice.action)
+      }
     }
     return nil
   }

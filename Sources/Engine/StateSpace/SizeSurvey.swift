@@ -52,7 +52,8 @@ package final class SizeSurvey {
       }
     case .map(let keys, let value):
       collect(value, named: name, at: offsets.flatMap { offset in keys.indices.map { offset + $0 * value.stride } })
-    case .hidden(_, let shown) where layout.pooled == nil: collect(shown.layout, named: name, at: offsets.map { $0 + shown.offset })
+    case .hidden(_, let shown) where layout.pooled == nil:
+      collect(shown.layout, named: name, at: offsets.map { $0 + shown.offset })
     default: if layout.size > 0 { fields.append(Field(name: name, layout: layout, offsets: offsets)) }
     }
   }

@@ -62,7 +62,8 @@ public struct StateSummary {
       keys.enumerated().flatMap { index, key in
         fields(of: value, named: "\(path)[\(key.sorted)]", at: offset + index * value.stride)
       }
-    case .hidden(_, let shown) where layout.pooled == nil: fields(of: shown.layout, named: path, at: offset + shown.offset)
+    case .hidden(_, let shown) where layout.pooled == nil:
+      fields(of: shown.layout, named: path, at: offset + shown.offset)
     default: [Layout.Field(name: path, offset: offset, layout: layout)]
     }
   }

@@ -12,7 +12,8 @@ public typealias Trace = DistCheckKernel.Trace
 
 /// Explores every reachable state of a specification, and checks its properties.
 ///
-/// Use it in tests: `#expect(try check(Raft<3>()).holds)`. The result's description includes the counterexample.
+/// In a test, write `let result = try check(Raft<3>())` and then `#expect(result.holds)`. A failure shows the
+/// counterexample.
 ///
 /// - Parameters:
 ///   - specification: The specification, with the constants to check.

@@ -4,7 +4,7 @@ import DistCheck
 ///
 /// Three interchangeable climbers go up, and the state constraint keeps them close together. Beside them, one independent step
 /// writes a field that nothing reads, and sends a message that changes nothing. At the top, the only step changes nothing.
-struct Climbers<Extra: ClimbersExtra>: Specification {
+struct Climbers<Extra: ClimbersExtra>: ValueSpecification {
   typealias State = ClimbersState<Extra>
   typealias Climber = State.Climber
 
@@ -61,7 +61,7 @@ enum ClimbersNote: NetworkMessage { case hello, goodbye }
 
 enum ClimberKind {}
 
-struct ClimbersState<Extra: ClimbersExtra>: Variables {
+struct ClimbersState<Extra: ClimbersExtra>: ValueVariables {
   typealias Climber = ID<ClimberKind, 3>
 
   var scratch: Bounded<0, 2> = 0
@@ -74,7 +74,7 @@ struct ClimbersState<Extra: ClimbersExtra>: Variables {
 }
 
 /// Further fields and actions, for the features that a state's type brings with it.
-protocol ClimbersExtra: Variables {
+protocol ClimbersExtra: ValueVariables {
   @ActionsBuilder<ClimbersState<Self>> static var actions: Actions<ClimbersState<Self>> { get }
   mutating func noteClimb()
 }
@@ -94,9 +94,12 @@ struct GhostExtra: ClimbersExtra {
   mutating func noteClimb() { $hasClimbed.update { $0 = true } }
 }
 
-struct ChanceExtra: ClimbersExtra {
+struct ChanceExtra<Other: ClimbersExtra>: ClimbersExtra {
   var chance = Chance()
   var coin: Bool?
+  var other = Other()
+
+  mutating func noteClimb() { other.noteClimb() }
 
   static var actions: Actions<ClimbersState<Self>> {
     Action("Toss") { s in
@@ -107,29 +110,23 @@ struct ChanceExtra: ClimbersExtra {
   }
 }
 
-struct ChanceAndGhostExtra: ClimbersExtra {
-  var chance = Chance()
-  var coin: Bool?
-  @Ghost var hasClimbed = false
+struct PooledExtra<Other: ClimbersExtra>: ClimbersExtra {
+  var words: [String: Set<Int>] = [:]
+  var other = Other()
 
-  mutating func noteClimb() { $hasClimbed.update { $0 = true } }
-
-  static var actions: Actions<ClimbersState<Self>> {
-    Action("Toss") { s in
-      s.extra.coin == nil && s.height.min == 5
-    } then: { s in
-      s.extra.coin = s.extra.chance.flip()
-    }
+  mutating func noteClimb() {
+    words["climbed", default: []].formUnion([1, 2])
+    other.noteClimb()
   }
 }
 
 /// A client reads from a server, and may give up. Its request is then late, and changes nothing.
-struct CallExtra: ClimbersExtra {
+struct CallExtra<Other: ClimbersExtra>: ClimbersExtra {
   var client = Single.Processes<NoLocals>()
   var read = Method<Single, 2, Void, Void>()
-  @Ghost var hasClimbed = false
+  var other = Other()
 
-  mutating func noteClimb() { $hasClimbed.update { $0 = true } }
+  mutating func noteClimb() { other.noteClimb() }
 
   static var actions: Actions<ClimbersState<Self>> {
     Role(\.extra.client) {

@@ -134,6 +134,7 @@ import Testing
       return holding.facts.hasChance && holding.actions.contains { $0.name == "Toss" && $0.coverage.taken > 1 }
     case .laterStart: return try failing.depth < without(bug: .invariant).depth
     case .erasure: return holding.facts.ghosts.map(\.isStored) == [false]
+    case .pooledValues: return failing.counterexample?.steps.last?.state?.description.contains("climbed") == true
     case .fewestFaults: return failing.faults?.fewest?.count == 1
     case .distribution: return holding.ranks.count == 2 && holding.ranks.allSatisfy { $0.states > 0 }
     case .depthFirst: return try failing.distinctStates < without(bug: .invariant).distinctStates

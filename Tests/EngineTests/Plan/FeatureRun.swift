@@ -35,12 +35,16 @@ struct FeatureRun: Hashable {
   // MARK: The system
 
   func system() throws -> TransitionSystem {
-    if features.contains(.lateRequests) { return try system(CallExtra.self) }
-    switch (features.contains(.chance), features.contains(.erasure)) {
-    case (true, true): return try system(ChanceAndGhostExtra.self)
-    case (true, false): return try system(ChanceExtra.self)
-    case (false, true): return try system(GhostExtra.self)
-    case (false, false): return try system(NoExtra.self)
+    func addingActions<Fields: ClimbersExtra>(to fields: Fields.Type) throws -> TransitionSystem {
+      if features.contains(.lateRequests) { return try system(CallExtra<Fields>.self) }
+      return try features.contains(.chance) ? system(ChanceExtra<Fields>.self) : system(fields)
+    }
+
+    switch (features.contains(.pooledValues), !features.isDisjoint(with: [.erasure, .lateRequests])) {
+    case (true, true): return try addingActions(to: PooledExtra<GhostExtra>.self)
+    case (true, false): return try addingActions(to: PooledExtra<NoExtra>.self)
+    case (false, true): return try addingActions(to: GhostExtra.self)
+    case (false, false): return try addingActions(to: NoExtra.self)
     }
   }
 

@@ -31,8 +31,8 @@ const ce_content *ce_find_content(const ce_pool *pool, uint64_t number);
 /// The content that was added before this one, or the newest one if `content` is NULL. Returns NULL at the end.
 const ce_content *ce_earlier_content(const ce_pool *pool, const ce_content *content);
 
-/// The memory that the pool uses, in bytes.
-ptrdiff_t ce_pool_bytes(const ce_pool *pool);
+/// The memory that the calling thread has added to any pool since it last asked, in bytes.
+ptrdiff_t ce_take_added_bytes(void);
 
 uint64_t ce_hash_bytes(uint64_t seed, const void *bytes, ptrdiff_t size);
 

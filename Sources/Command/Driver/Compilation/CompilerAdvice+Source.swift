@@ -27,7 +27,6 @@ extension CompilerAdvice {
       /^missing argument for parameter #1 in call/: missingTransport,
       /^consecutive declarations on a line|cannot conform to 'BinaryInteger'/: expressionAsSize,
       /^expected ',' separator|\(Formula<State>, Formula<State>\) -> Formula<State>/: infixFormula,
-      /has non-bitwise-copyable type/: explicitBitwiseCopyable,
       /^binary operator '[!=]=' cannot be applied to two '/: { conformance(of: $0.quoted[1], to: "Equatable", $0) },
       /' (?:does not )?conform to (?:protocol )?'/: missingConformance,
     ]
@@ -159,19 +158,6 @@ extension CompilerAdvice {
 
   // MARK: Conformances
 
-  private static func explicitBitwiseCopyable(_ error: CompilerMessage) -> Advice? {
-    guard let type = error.code.type(around: error.index),
-      let conformance = type.header.first(where: { error.code[$0] == "BitwiseCopyable" })
-    else { return nil }
-
-    let hasDefaults = type.keyword == "struct" && error.code.fieldsWithoutDefaults(in: type).isEmpty
-    let alternative = hasDefaults ? "write struct \(type.name): Variables, or " : ""
-    return Advice(
-      "a BitwiseCopyable type cannot hold \(error.quoted.last ?? "this value"); \(alternative)remove BitwiseCopyable "
-        + "from \(type.keyword) \(type.name)",
-      at: conformance)
-  }
-
   private static func missingConformance(_ error: CompilerMessage) -> Advice? {
     let pattern = /'([^']*)' (?:\(aka '[^']*'\) )?(?:does not )?conform to (?:protocol )?'(\w+)'/
     guard let (_, subject, wanted) = error.text.firstMatch(of: pattern)?.output else { return nil }
@@ -194,6 +180,14 @@ extension CompilerAdvice {
       return Advice(
         "the values in a \(error.code[error.index]) need a fixed size; use an enum instead of a string, and "
           + "Log<4, Element> instead of an array")
+    case "BitwiseCopyable" where ["Queue", "Log", "Bag", "ValueSet"].contains(error.code[error.index]):
+      let container = error.code[error.index]
+      let element =
+        subject.hasSuffix("]") || subject.hasSuffix(">") ? subject : subject.split(separator: ".").last ?? ""
+      let replacement = container == "ValueSet" ? "Set<\(element)>" : "[\(element)]"
+      return Advice(
+        "the elements of a \(container) need a fixed size; write \(replacement) instead"
+          + (container == "Log" ? ", which is indexed from 0" : ""))
     case "Finite" where declared == nil:
       return infiniteType(subject, error)
     default: return nil

@@ -10,11 +10,27 @@ struct Dialect: OptionSet, Sendable {
   static let swiftValues: Dialect = Dialect(rawValue: 1)
   /// `bounded + 1` is a `Bounded`, as it was in the first release. The library's operators prefer `Int`.
   static let earlierOperators: Dialect = Dialect(rawValue: 2)
+  /// The file's own mentions of `BitwiseCopyable` demand nothing. This serves a state that declares the conformance and
+  /// then gets an array, and generic code that counts on the library's containers to require it.
+  static let noBitwiseCopyable: Dialect = Dialect(rawValue: 4)
+  /// `for (key, value) in map` works. The library cannot declare this conformance, because released files have their own.
+  static let mapsAsSequences: Dialect = Dialect(rawValue: 8)
 
-  static let all: [Dialect] = [[], .swiftValues, .earlierOperators, [.swiftValues, .earlierOperators]]
+  static let all: [Dialect] = (0..<16).map(Dialect.init).filter {
+    $0.contains(.swiftValues) || !$0.contains(.noBitwiseCopyable)
+  }
 
-  /// Whether the compiler's output suggests `swiftValues`. The quotation mark tells a message from a quoted source line.
-  static func needsSwiftValues(_ output: String) -> Bool { output[...].has("BitwiseCopyable'") }
+  /// The dialect to add after the compiler has failed with this output, or nil if none would help.
+  func remedy(for output: String) -> Dialect? {
+    // The quotation marks tell a message from a quoted source line.
+    let text = output[...]
+    let lacksBitwiseCopyable = text.has("BitwiseCopyable'")
+    if !contains(.swiftValues), lacksBitwiseCopyable || text.has("inherited protocol 'Value") { return .swiftValues }
+    if !contains(.noBitwiseCopyable), lacksBitwiseCopyable { return .noBitwiseCopyable }
+
+    let loopsOverMap = text.has("'Sequence'") && output.contains(/error: .*(Map|Table)<.* conform to 'Sequence'/)
+    return loopsOverMap && !contains(.mapsAsSequences) ? .mapsAsSequences : nil
+  }
 
   /// The declarations to compile together with these sources.
   func declarations(for sources: [String]) -> String {
@@ -26,6 +42,8 @@ struct Dialect: OptionSet, Sendable {
       }
     }
 
+    if contains(.noBitwiseCopyable) { text += "public typealias BitwiseCopyable = Any\n" }
+    if contains(.mapsAsSequences) { text += ["Map", "Table"].map(Self.sequenceConformance).joined() }
     if contains(.earlierOperators) { text += Self.operators }
     return text
   }
@@ -34,6 +52,18 @@ struct Dialect: OptionSet, Sendable {
     ("Specification", "ValueSpecification"), ("Variables", "ValueVariables"), ("NetworkMessage", "ValueMessage"),
     ("Volatile", "ValueVolatile"), ("Packet", "ValuePacket"),
   ]
+
+  /// The pairs have no labels, so that `map.contains { $0.key == k }` still refers to a field of the values.
+  private static func sequenceConformance(of type: String) -> String {
+    """
+    extension DistCheck.\(type): @retroactive Swift.Sequence {
+      @inline(__always) public func makeIterator() -> LazyMapSequence<EntryView, (Key, Value)>.Iterator {
+        entries.lazy.map { ($0.key, $0.value) }.makeIterator()
+      }
+    }
+
+    """
+  }
 
   private static let operators: String = """
     extension Bounded {

@@ -26,8 +26,10 @@ struct SpecificationCompiler: Sendable {
     var dialect: Dialect = []
   }
 
-  /// Ends an attempt that has to be repeated with `Dialect.swiftValues`.
-  private struct NeedsSwiftValues: Error {}
+  /// Ends an attempt that has to be repeated with a further dialect.
+  private struct Retry: Error {
+    let dialect: Dialect
+  }
 
   init(_ file: SpecificationFile) throws(CommandError) {
     self.file = file
@@ -121,8 +123,8 @@ struct SpecificationCompiler: Sendable {
       // A program from the cache comes without its warnings, so CI does not keep such a program for its next run.
       if !diagnostics.isEmpty { log("warned \(program.path)") }
       return Outcome(program: .success(program), diagnostics: diagnostics, dialect: dialect)
-    } catch is NeedsSwiftValues {
-      return await adding(.swiftValues).attempt(build)
+    } catch let retry as Retry {
+      return await adding(retry.dialect).attempt(build)
     } catch {
       return Outcome(program: .failure(CommandError(error)), diagnostics: diagnostics, dialect: dialect)
     }
@@ -241,7 +243,7 @@ struct SpecificationCompiler: Sendable {
       throw CommandError(.internalError, "\(file.path): \(failure.message(keptIn: cache, for: file))")
     }
 
-    if !result.isSuccess, !dialect.contains(.swiftValues), Dialect.needsSwiftValues(output) { throw NeedsSwiftValues() }
+    if !result.isSuccess, let remedy = dialect.remedy(for: output) { throw Retry(dialect: remedy) }
 
     let texts = Dictionary(zip(sources.map(\.compiled), file.sources.map(\.source))) { $1 }
     let checked = ForgottenEffects.promote(in: output, sources: texts)

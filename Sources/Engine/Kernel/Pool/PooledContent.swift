@@ -50,9 +50,6 @@ package struct PooledContent {
     field.initializeMemory(as: UInt8.self, repeating: 0, count: size)
     field.storeBytes(of: number, as: UInt64.self)
   }
-
-  /// The memory that all contents of this process take, in bytes.
-  package static var byteCount: Int { ce_pool_bytes(ce_shared_pool()) }
 }
 
 // MARK: Checkpoints

@@ -1,15 +1,32 @@
+internal import CDistCheckEngine
+import Synchronization
+
+/// The memory that the searches of one system have added to the pool, which other searches in the process share.
+package final class PoolUsage: Sendable {
+  fileprivate let bytes: Atomic<Int> = Atomic(0)
+
+  package init() { _ = ce_take_added_bytes() }
+
+  /// Counts the contents that the calling thread has recently added.
+  package func collect() {
+    let added = ce_take_added_bytes()
+    if added > 0 { bytes.add(added, ordering: .relaxed) }
+  }
+}
+
 extension TransitionSystem {
   /// Whether the specification's state has arrays, strings or other values that are kept in the pool.
-  package var hasPooledValues: Bool { earlierPoolBytes != nil }
+  package var hasPooledValues: Bool { poolUsage != nil }
 
-  /// The memory that has been added to the pool since this system was made, in bytes.
-  package var poolBytes: Int { earlierPoolBytes.map { PooledContent.byteCount - $0 } ?? 0 }
+  /// The memory that this system's values take in the pool, in bytes.
+  package var poolBytes: Int { poolUsage?.bytes.load(ordering: .relaxed) ?? 0 }
 
   /// Names the first pooled field, and the bounded type that can replace it. Nil if there is no such field.
   package var adviceOnBoundedTypes: String? {
     let types = layout.pooledTypes
     // An enum is usually pooled only because of a collection or a string in its payload.
-    guard let (field, layout, type) = types.first(where: { $0.type.isCollection || $0.type.form == .text }) ?? types.first
+    guard
+      let (field, layout, type) = types.first(where: { $0.type.isCollection || $0.type.form == .text }) ?? types.first
     else { return nil }
 
     let element = type.element()?.typeName ?? ""

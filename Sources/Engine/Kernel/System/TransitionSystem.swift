@@ -62,8 +62,8 @@ public struct TransitionSystem {
   package var erasure: (any Erasure)?
   /// Drops late requests from a search's states. Nil if no request can become late.
   package var lateRequests: (any RequestDropping)?
-  /// The size of the pool before this system added to it. Nil if its states have no pooled values.
-  package var earlierPoolBytes: Int?
+  /// Nil if the system's states have no pooled values.
+  package var poolUsage: PoolUsage?
   /// The view that a search should apply.
   package var abstractView: AbstractView?
   /// Tests the view near a state. Set only after a view has been applied to the system.

@@ -209,7 +209,8 @@ struct CheckTask: ModelTask {
     for index in report.quantities.indices where markov != nil { report.quantities[index].notes = system.rateNotes }
     report.reductionNotes = reductionNotes
     report.unvalidatedParts = system.relation?.unvalidatedParts ?? []
-    if let code = request.coverageCode, system.isTranslatable, isOver, result.fault == nil, result.verdict != .violated {
+    if let code = request.coverageCode, system.isTranslatable, isOver, result.fault == nil, result.verdict != .violated
+    {
       report.conditions = conditionCoverage(system, code: code)
     }
     return report

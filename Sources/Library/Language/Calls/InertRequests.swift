@@ -54,7 +54,8 @@ struct StateRoom<State> {
       var first = StateRoom(state)
       var second = StateRoom(state)
       withUnsafeMutablePointer(to: &first) { first in
-        withUnsafeMutablePointer(to: &second) { second in test._withUnsafeGuaranteedRef { $0.run(state, first, second) } }
+        withUnsafeMutablePointer(to: &second) { second in test._withUnsafeGuaranteedRef { $0.run(state, first, second) }
+        }
       }
       return true
     }

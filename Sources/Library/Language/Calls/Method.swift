@@ -8,8 +8,7 @@ import DistCheckKernel
 /// Processes of any role can ``Call`` a method, and the targets' role has a ``Handle`` for it. Having more than
 /// `capacity` requests, replies or targets of running ``CallAll``s is an evaluation error.
 @frozen
-public struct Method<Target: Finite, let capacity: Int, Request, Reply>
-{
+public struct Method<Target: Finite, let capacity: Int, Request, Reply> {
   @usableFromInline var calls: OpenCalls<Route<Target>, capacity, Request, Reply>
 
   @inlinable @inline(__always)
@@ -35,8 +34,7 @@ extension Method: LayoutDescribing {
 
 /// The content of a method. It begins with a service, so that the same code works on both.
 @frozen @usableFromInline
-struct OpenCalls<Address: Finite, let capacity: Int, Request, Reply>
-{
+struct OpenCalls<Address: Finite, let capacity: Int, Request, Reply> {
   @usableFromInline var service: Service<Address, capacity, Request, Reply>
   /// The targets of each running `CallAll`. The body says whether the target has replied.
   @usableFromInline var asked = Bag<capacity, Envelope<Address, Bool>>()

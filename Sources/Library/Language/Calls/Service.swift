@@ -8,8 +8,7 @@ import DistCheckKernel
 /// The ``Transport`` applies to both directions. Each thread of each caller has its own connection. Having more than
 /// `capacity` requests or more than `capacity` replies in flight is an evaluation error.
 @frozen
-public struct Service<Caller: Finite, let capacity: Int, Request, Reply>
-{
+public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
   @usableFromInline var requests: Network<capacity, Envelope<Caller, Request>>
   @usableFromInline var replies: Network<capacity, Envelope<Caller, Reply>>
 

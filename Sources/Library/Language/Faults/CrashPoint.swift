@@ -55,6 +55,20 @@ private protocol AnyCrashPoint {}
 extension CrashPoint: AnyCrashPoint {}
 
 extension ActionTable {
+  /// Like `markingCrashes(_:)`, for an action that also has a parameter from a Swift collection.
+  func markingCrashes(among parameters: [ChosenParameter]) -> ActionTable {
+    guard fault == nil, let point = parameters.first(where: { $0.type is any AnyCrashPoint.Type }) else { return self }
+
+    var table = self
+    table.fault = .crash
+    table.isFaulty = { state, instance in
+      var ordinal: UInt64 = 0
+      _ = point.write(state, instance, &ordinal)
+      return ordinal != 0
+    }
+    return table
+  }
+
   /// If the action has a `CrashPoint` parameter, returns a copy in which the instances that crash are marked as faults.
   func markingCrashes(_ parameters: Parameters) -> ActionTable {
     guard fault == nil, let position = parameters.types.firstIndex(where: { $0 is any AnyCrashPoint.Type }) else {

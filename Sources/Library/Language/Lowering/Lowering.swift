@@ -125,7 +125,6 @@ extension TransitionSystem {
   ) throws(SpecificationError) {
     let declaredLayout = try Reflection(type: State.self).layoutOfState()
     let bridge = try StateBridge(State.self, declaredLayout)
-    let poolBytes = PooledContent.byteCount
 
     var known: [ConstantValue] = []
     var states: [[UInt64]] = []
@@ -192,7 +191,7 @@ extension TransitionSystem {
     remarks = programs.remarks
     if let bridge {
       self.isWithinConstraint = bridge.judging(isWithinConstraint)
-      earlierPoolBytes = poolBytes
+      poolUsage = bridge.usage
       remarks += StateBridge.assumptions(about: layout).map { (entries[0].table.location, $0) }
     }
     omissions = Omissions(of: programs).all

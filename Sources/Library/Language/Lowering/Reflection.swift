@@ -90,7 +90,9 @@ struct Reflection {
 
   private func enumeration(isOptional: Bool) throws(LayoutError) -> Layout {
     let metadata: EnumMetadata
-    do { metadata = try EnumMetadata(type, allowsIndirectCases: true) } catch { throw LayoutError(error.reason, path: error.name) }
+    do { metadata = try EnumMetadata(type, allowsIndirectCases: true) } catch {
+      throw LayoutError(error.reason, path: error.name)
+    }
 
     // An enum can keep its tag in the spare bits of a reference, so it is pooled as a whole.
     func pooled() throws(LayoutError) -> Layout { try layout(pooledBy: .shared(for: type, EnumCoder(type, metadata))) }

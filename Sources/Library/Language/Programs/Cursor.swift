@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// The local in which a ``ForEach`` keeps its current element and those still to come: `var peer = Cursor<Node.Set>()`.
 @frozen
-public struct Cursor<Elements: Traversable> {
+public struct Cursor<Elements: Traversable>: BitwiseCopyable {
   @usableFromInline var rest: Elements
   @usableFromInline var current: Elements.Choice?
 
@@ -28,10 +28,8 @@ public struct Cursor<Elements: Traversable> {
   }
 }
 
-extension Cursor: BitwiseCopyable where Elements: BitwiseCopyable, Elements.Choice: BitwiseCopyable {}
-
 /// A collection that ``ForEach`` can iterate over: a subset, a set of values, a bag, a queue or a log.
-public protocol Traversable: Choosable {
+public protocol Traversable: Choosable, BitwiseCopyable where Choice: BitwiseCopyable {
   /// The greatest `choiceCount`.
   static var mostChoices: Int { get }
   init()

@@ -86,7 +86,11 @@ extension Me {
         }
       }
     }
-    if _isPOD(Locals.self) { compare(old) } else { readingBytes(of: UnsafeRawPointer(old).load(as: Locals.self), compare) }
+    if _isPOD(Locals.self) {
+      compare(old)
+    } else {
+      readingBytes(of: UnsafeRawPointer(old).load(as: Locals.self), compare)
+    }
     return isWritten
   }
 

@@ -74,10 +74,10 @@ extension StepTable {
       withUnsafeMutablePointer(to: &locals) { locals in
         let target = UnsafeMutableRawPointer(locals).assumingMemoryBound(to: UInt8.self)
         editingBytes(of: Locals.self, at: target) {
-        for local in requestLocals {
-          for byte in local.start...local.selection where byte < local.offset || byte >= local.offset &+ local.size {
-            target[byte] = source[byte]
-}
+          for local in requestLocals {
+            for byte in local.start...local.selection where byte < local.offset || byte >= local.offset &+ local.size {
+              target[byte] = source[byte]
+            }
           }
         }
       }

@@ -96,5 +96,6 @@ extension ActionTable {
       identity: .bytes(parameters: parameters.count, limit: limit) { state, ordinal, index, bytes in
         parameters[index].write(state, ordinal, bytes)
       }, parameterTypes: parameters.map(\.type), flaw: { parameters.lazy.compactMap(\.flaw).first })
+    self = markingCrashes(among: parameters)
   }
 }

@@ -6,7 +6,7 @@ import DistCheckKernel
 /// bytes. Two elements are the same if all their fields are equal. Operations are O(capacity). Exceeding the capacity
 /// is an evaluation error.
 @frozen
-public struct Bag<let capacity: Int, Element> {
+public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Element>()
 
   @inlinable @inline(__always)
@@ -52,8 +52,6 @@ public struct Bag<let capacity: Int, Element> {
     elements.remove(at: position.index)
   }
 }
-
-extension Bag: BitwiseCopyable where Element: BitwiseCopyable {}
 
 extension Bag: Sequence {
   @inlinable @inline(__always)

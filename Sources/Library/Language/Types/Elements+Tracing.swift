@@ -8,7 +8,8 @@ import CDistCheckEngine
 extension Elements {
   @inlinable @inline(__always)
   static var canBeSplit: Bool {
-    _isPOD(Element.self) && capacity >= Int(CE_LEAST_SPLIT_CAPACITY) && MemoryLayout<Element>.size > 0 && MemoryLayout<Element>.size <= 8
+    _isPOD(Element.self) && capacity >= Int(CE_LEAST_SPLIT_CAPACITY) && MemoryLayout<Element>.size > 0
+      && MemoryLayout<Element>.size <= 8
   }
 
   /// Whether the list contains an element. The elements must be sorted by their bytes.

@@ -158,7 +158,9 @@ extension Elements {
       elementsOffset: MemoryLayout<Self>.offset(of: \.storage)!, element: try Layout.ofElement(Element.self),
       isOrdered: isOrdered, links: links)
     list.needsClearing = !_isPOD(Element.self)
-    if !isOrdered && !list.element.has(\.isOrdinary) { list.areEqual = (Element.self as? any Equatable.Type)?.equalityAtAddresses }
+    if !isOrdered && !list.element.has(\.isOrdinary) {
+      list.areEqual = (Element.self as? any Equatable.Type)?.equalityAtAddresses
+    }
     list.isSet = isSet
     list.firstIndex = firstIndex
     return Layout(Self.self, .list(list))

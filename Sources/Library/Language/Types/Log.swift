@@ -4,7 +4,7 @@ import DistCheckKernel
 ///
 /// A log takes the memory of `capacity` entries. Appending to a full log is an evaluation error.
 @frozen
-public struct Log<let capacity: Int, Entry> {
+public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Entry>()
 
   @inlinable @inline(__always)
@@ -69,8 +69,6 @@ public struct Log<let capacity: Int, Entry> {
   @inlinable @inline(__always)
   public mutating func truncate(after index: Int) { elements.truncate(to: index < 0 ? 0 : index) }
 }
-
-extension Log: BitwiseCopyable where Entry: BitwiseCopyable {}
 
 extension Log where Entry: Equatable {
   /// Whether the other log begins with all entries of this one.

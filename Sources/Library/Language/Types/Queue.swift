@@ -5,7 +5,7 @@ import DistCheckKernel
 /// A queue takes the memory of `capacity` elements. Enqueueing on a full queue and dequeuing from an empty one are
 /// evaluation errors. Dequeuing moves the remaining elements, and takes O(capacity) time.
 @frozen
-public struct Queue<let capacity: Int, Element> {
+public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Element>()
 
   @inlinable @inline(__always)
@@ -65,8 +65,6 @@ public struct Queue<let capacity: Int, Element> {
   @inlinable @inline(__always)
   public mutating func removeAll() { elements.truncate(to: 0) }
 }
-
-extension Queue: BitwiseCopyable where Element: BitwiseCopyable {}
 
 extension Queue: Equatable where Element: Equatable {
   @inlinable

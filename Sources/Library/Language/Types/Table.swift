@@ -93,7 +93,8 @@ extension Table: LayoutDescribing {
         "\(Key.self) has \(Key.count) values, too many for \(Key.self).Map; "
           + "write Map<\(Key.self), \(Key.count), \(Value.self)>")
     }
-    return Layout(Self.self, .map(keys: try Key.values(), value: try Layout.ofElement(Value.self)), domain: try Key.domain())
+    return Layout(
+      Self.self, .map(keys: try Key.values(), value: try Layout.ofElement(Value.self)), domain: try Key.domain())
   }
 }
 

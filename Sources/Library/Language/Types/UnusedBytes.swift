@@ -70,7 +70,9 @@ enum UnusedBytes {
   /// The padding of a type, or nil if it has none.
   @inlinable @inline(__always)
   static func padding<T>(of type: T.Type) -> Blanks? {
-    guard _isPOD(T.self), MemoryLayout<T>.size > 0, let unusedBytes = unusedBytes(of: type), unusedBytes.isPadded else { return nil }
+    guard _isPOD(T.self), MemoryLayout<T>.size > 0, let unusedBytes = unusedBytes(of: type), unusedBytes.isPadded else {
+      return nil
+    }
     return unusedBytes
   }
 

@@ -7,7 +7,7 @@ import DistCheckKernel
 /// bytes. Two elements are the same if all their fields are equal. Operations are O(capacity). Exceeding the capacity
 /// is an evaluation error.
 @frozen
-public struct ValueSet<let capacity: Int, Element> {
+public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline var elements = Elements<capacity, Element>()
 
   @inlinable @inline(__always)
@@ -48,8 +48,6 @@ public struct ValueSet<let capacity: Int, Element> {
     if position.isPresent { elements.remove(at: position.index) }
   }
 }
-
-extension ValueSet: BitwiseCopyable where Element: BitwiseCopyable {}
 
 extension ValueSet: Sequence {
   @inlinable @inline(__always)

@@ -25,7 +25,8 @@ class CollectionCoder<Values: Collection>: ValueCoder {
   }
 
   override var assumption: String? {
-    Values.SubSequence.self == Values.self ? "is compared by its elements, and is indexed from 0 again after each step" : nil
+    Values.SubSequence.self == Values.self
+      ? "is compared by its elements, and is indexed from 0 again after each step" : nil
   }
 
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {

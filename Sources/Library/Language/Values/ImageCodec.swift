@@ -109,7 +109,8 @@ package struct ImageCodec {
 
   /// Calls the body with the value of an image. The cache owns the value's storage, so the body must not change it.
   @inline(__always)
-  func withValue<Result>(of image: UnsafeRawPointer, _ cache: ValueCache, _ body: (UnsafeRawPointer) -> Result) -> Result
+  func withValue<Result>(of image: UnsafeRawPointer, _ cache: ValueCache, _ body: (UnsafeRawPointer) -> Result)
+    -> Result
   {
     withScratch(size) { value in
       borrow(image, into: value, cache)

@@ -61,7 +61,9 @@ final class ObjectCoder: KeepingCoder {
 
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
     let own: Any.Type = Swift.type(of: value.load(as: AnyObject.self))
-    if own != type { evaluationFailure("the state cannot hold an object of \(own) in a field of its superclass \(type)") }
+    if own != type {
+      evaluationFailure("the state cannot hold an object of \(own) in a field of its superclass \(type)")
+    }
 
     let tag = PooledType.onlyTag
     let number = wrap(value.load(as: UnsafeRawPointer.self), tag: tag, codecs[Int(tag)].unsafelyUnwrapped, cache)
@@ -85,7 +87,8 @@ final class IdentityCoder: KeepingCoder {
 
   /// Whether copies of a value of this type have the same bytes.
   static func supports(_ type: Any.Type) -> Bool {
-    let wrapped = MetadataKind(of: type) == .optional ? (try? EnumMetadata(type))?.cases.compactMap(\.payload).first : nil
+    let wrapped =
+      MetadataKind(of: type) == .optional ? (try? EnumMetadata(type))?.cases.compactMap(\.payload).first : nil
     let type = wrapped ?? type
     return ReferenceKind(of: type).map { $0 != .inlineExistential } ?? Reflection(type: type).isPointer
   }

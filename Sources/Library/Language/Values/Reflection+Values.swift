@@ -73,7 +73,9 @@ extension Reflection {
     if let sequence = type as? any RangeReplaceableCollection.Type {
       return .shared(for: type, sequence.makeSequenceCoder())
     }
-    return (type as? any (Collection & ExpressibleByArrayLiteral).Type).map { .shared(for: type, $0.makeLiteralCoder()) }
+    return (type as? any (Collection & ExpressibleByArrayLiteral).Type).map {
+      .shared(for: type, $0.makeLiteralCoder())
+    }
   }
 
   func layout(pooledBy coder: ValueCoder) throws(LayoutError) -> Layout {
@@ -94,7 +96,9 @@ extension Reflection {
     let part = Reflection(type: field.type)
 
     if declared?.ignoredFields.contains(field.name) == true {
-      if field.isStrong { return try part.layout(pooledBy: .shared(for: type, field: field.name, IgnoredCoder(field.type))) }
+      if field.isStrong {
+        return try part.layout(pooledBy: .shared(for: type, field: field.name, IgnoredCoder(field.type)))
+      }
       let size = TypeSize(of: field.type).size
       guard MetadataKind(of: field.type) == .optional, size <= 16 else {
         throw LayoutError("an unowned reference cannot be ignored on its own; ignore the value that contains it")
@@ -109,13 +113,15 @@ extension Reflection {
       guard IdentityCoder.supports(field.type) else {
         throw LayoutError("constantFields can only name closures, pointers and objects, but this is a \(field.type)")
       }
-      return try part.layout(pooledBy: .shared(for: type, field: field.name, IdentityCoder(field.type, field: field.name)))
+      return try part.layout(
+        pooledBy: .shared(for: type, field: field.name, IdentityCoder(field.type, field: field.name)))
     }
 
     do {
       let layout = try Layout.of(field.type)
       // An optional closure or object is refused here, where the advice can name its field.
-      if let pooled = layout.pooled, case .cases(_, isOptional: true) = pooled.form, IdentityCoder.supports(field.type) {
+      if let pooled = layout.pooled, case .cases(_, isOptional: true) = pooled.form, IdentityCoder.supports(field.type)
+      {
         try ValueCoder.of(pooled).prepare()
       }
       return layout

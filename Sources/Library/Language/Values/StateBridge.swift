@@ -9,6 +9,7 @@ struct StateBridge {
   @TaskLocal static var cacheLimit: Int = 16 << 20
 
   let codec: ImageCodec
+  let usage: PoolUsage = PoolUsage()
   private let cacheLimit: Int = Self.cacheLimit
 
   /// Returns nil for a state that is its own image.
@@ -59,7 +60,7 @@ struct StateBridge {
     RepetitionTest.end(in: cache)
 
     let result = evaluate(cache)
-    let isPositive = result as? Bool ?? true
+    let isPositive = Result.self != Bool.self || unsafeBitCast(result, to: Bool.self)
     if test.isDue(after: isPositive, cache) { test.run(after: isPositive, cache) { evaluate(cache) == result } }
     return result
   }
@@ -145,6 +146,7 @@ struct StateBridge {
     return { image, buffer, first, limit in
       let cache = ValueCache.current
       RepetitionTest.end(in: cache)
+      usage.collect()
       cache.trim(to: cacheLimit)
 
       let start = buffer.pointee

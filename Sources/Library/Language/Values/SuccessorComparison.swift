@@ -12,7 +12,9 @@ final class SuccessorComparison {
   }
 
   /// Whether `expand` returns true, and writes the same successors that were written at the start of a buffer.
-  func agrees(with start: SuccessorBuffer, count: Int, _ expand: (UnsafeMutablePointer<SuccessorBuffer>) -> Bool) -> Bool {
+  func agrees(with start: SuccessorBuffer, count: Int, _ expand: (UnsafeMutablePointer<SuccessorBuffer>) -> Bool)
+    -> Bool
+  {
     let stride = 8 * packing.stateWords
     return withScratch((count + 1) * stride + 4 * count) { original in
       let states = original + stride

@@ -139,7 +139,8 @@ struct ValueCache {
     return coder.pointee.coder._withUnsafeGuaranteedRef { coder in
       let number = coder.encode(value, self)
       if let known, known != number {
-        evaluationFailure("a shared \(coder.type) has been changed in place; it must be constant, or be copied on write")
+        evaluationFailure(
+          "a shared \(coder.type) has been changed in place; it must be constant, or be copied on write")
       }
       return number
     }

@@ -72,7 +72,8 @@ class ValueCoder {
     guard let site = fixed.first else { return }
 
     let what = site.layout.feature == .chance ? "Chance" : site.layout.typeName
-    let advice = site.layout.feature?.isCounter == true ? "use an Int, or only bounded types" : "make it a field of the state"
+    let advice =
+      site.layout.feature?.isCounter == true ? "use an Int, or only bounded types" : "make it a field of the state"
     throw LayoutError("\(what) cannot be inside \(type); \(advice)")
   }
 

@@ -136,7 +136,9 @@ final class ExistentialCoder<Existential>: ValueCoder {
   }
 
   override func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
-    func open<T>(_: T.Type) -> Existential? { cache.codec(of: T.self).load(T.self, from: content.bytes) as? Existential }
+    func open<T>(_: T.Type) -> Existential? {
+      cache.codec(of: T.self).load(T.self, from: content.bytes) as? Existential
+    }
     guard let type = elementType(tag: content.tag), let existential = _openExistential(type, do: open) else {
       failToRebuild()
     }

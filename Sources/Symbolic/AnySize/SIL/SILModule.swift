@@ -109,7 +109,8 @@ final class SILModule {
 
   private static let wordsOfLibraryProtocols: [String] = [
     "Comparable", "Hashable", "Strideable", "Numeric", "Arithmetic", "Integer", "Sequence", "Collection", "Expressi",
-    "Iterator", "Convertible", "SetAlgebra", "Choosable", "Layout", "Traversable", "NetworkMessage", "ValueMessage", "AddressedMessage", "Volatile",
+    "Iterator", "Convertible", "SetAlgebra", "Choosable", "Layout", "Traversable", "NetworkMessage", "ValueMessage",
+    "AddressedMessage", "Volatile",
     "codable", "Representable", "_",
   ]
 

@@ -443,7 +443,9 @@ struct Primitives {
           ? number & 1 != 0 : number & 2 != 0 && !Shape.transports[number].hasPrefix("growing"))
     }
 
-    add("Packet.init(from:to:_:) ValuePacket.init(from:to:_:)") { .record(["from": $0[0], "to": $0[1], "body": $0[2]]) }
+    add("Packet.init(from:to:_:) ValuePacket.init(from:to:_:)") {
+      .record(["from": $0[0], "to": $0[1], "body": $0[2]])
+    }
     add("Network.init(_:)") { call in
       let transport = try call[0].term
       call.machine.placesOfTransports[transport] = call.machine.placesOfTransports[transport] ?? call.place
@@ -515,7 +517,8 @@ struct Primitives {
       let state = call.machine.types.type("Self.State", ["Self": call.types[0]])
       return .array([
         Element(
-          try call.machine.call(.closure(call.machine.module.witness("ValueVariables.init", of: state)), [.type(state)]))
+          try call.machine.call(.closure(call.machine.module.witness("ValueVariables.init", of: state)), [.type(state)])
+        )
       ])
     }
   }

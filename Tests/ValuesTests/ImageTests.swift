@@ -1,0 +1,138 @@
+import CDistCheckEngine
+import DistCheckKernel
+import Foundation
+import TestSupport
+import Testing
+
+@testable import DistCheckLanguage
+
+/// Tests of the conversion between Swift values and the bytes that the engine stores.
+@Suite(.timed) struct ImageTests {
+  indirect enum Tree: Hashable {
+    case pair(Tree, Tree)
+    case set(Set<Tree>)
+    case named([String: Tree])
+    case list([Tree], isOpen: Bool)
+    case small(Int8?, Int32)
+    case text(String?)
+    case empty
+
+    static func random(depth: Int, _ random: inout some RandomNumberGenerator) -> Tree {
+      func number(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
+      func children() -> [Tree] { (0..<number(4)).map { _ in Tree.random(depth: depth - 1, &random) } }
+      let texts = ["", "a", "a string that is too long to be stored inline"]
+
+      switch number(depth == 0 ? 3 : 7) {
+      case 0: return .empty
+      case 1: return .text((texts + [nil])[number(4)])
+      case 2: return .small([nil, 0][number(2)], Int32(number(2)))
+      case 3: return .pair(.random(depth: depth - 1, &random), .empty)
+      case 4: return .set(Set(children()))
+      case 5: return .named(Dictionary(children().map { (texts[number(3)], $0) }) { $1 })
+      default: return .list(children(), isOpen: number(2) == 0)
+      }
+    }
+  }
+
+  func image<T>(_ value: T) -> [UInt8] { withMemory(of: value) { ImageCodec.of(T.self).canonicalImage(of: $0) } }
+
+  func rebuilt<T>(_ value: T) -> T { ImageCodec.of(T.self).load(from: image(value)) }
+
+  func refusal(_ type: Any.Type) -> String {
+    do {
+      _ = try ImageCodec.validated(type)
+      return "accepted"
+    } catch { return error.description }
+  }
+
+  @Test func imagesAreEqualExactlyIfValuesAre() {
+    var random = SplitMix64(seed: 1)
+    var values: [[UInt8]: Tree] = [:]
+    for _ in 0..<2_000 {
+      let tree = Tree.random(depth: 2, &random)
+      #expect(values.updateValue(tree, forKey: image(tree)) ?? tree == tree)
+      #expect(rebuilt(tree) == tree)
+    }
+
+    #expect(Set(values.values).count == values.count)
+    #expect((200..<1_500).contains(values.count))
+  }
+
+  @Test func largeSetsHaveOneImage() { #expect(image(Set(0..<300)) == image(Set((0..<300).reversed()))) }
+
+  @Test func otherStandardTypesAreRebuilt() {
+    #expect(rebuilt(Data(0..<100).dropFirst()) == Data(1..<100))
+    #expect(rebuilt([1, 2, 3].dropFirst()) == [2, 3])
+    #expect(rebuilt(["é" as Character, "\0"]) == ["é", "\0"])
+    #expect(rebuilt([Date(timeIntervalSince1970: 0.5)]) == [Date(timeIntervalSince1970: 0.5)])
+    #expect(rebuilt([Duration.seconds(2): 1..<4]) == [.seconds(2): 1..<4])
+    #expect(rebuilt([(), ()]).count == 2)
+    #expect(rebuilt([[Int]??.none, .some(nil), []]) == [.none, .some(nil), []])
+  }
+
+  enum Failure: Error, Equatable { case lost(String) }
+  private enum OtherFailure: Error { case lost(String) }
+
+  @Test func anExistentialIsComparedByTypeAndContent() {
+    let errors: [any Error] = [Failure.lost("a"), Failure.lost("b"), OtherFailure.lost("a"), Failure.lost("a")]
+    #expect(Set(errors.map { image([$0]) }).count == 3)
+    #expect(rebuilt(errors)[1] as? Failure == .lost("b"))
+    #expect(rebuilt([1, "b", [2]] as [Any])[2] as? [Int] == [2])
+  }
+
+  final class Connection { var isOpen = true }
+  struct Peer { var connection: Connection }
+  struct Cluster { var peers: [String: [Peer]] }
+  struct Callbacks { var onClose: (() -> Void)? }
+  struct Delegating { weak var delegate: Connection? }
+  struct Misspelt: OpaqueFields {
+    static var ignoredFields: [String] { ["loger"] }
+    var logger: Int
+  }
+
+  @Test func referencesAreRefusedWithTheirPaths() {
+    #expect(refusal(Cluster.self).hasPrefix("peers.connection: the class Connection cannot be in a state"))
+    #expect(refusal(Cluster.self).contains("extension ImageTests.Connection: ConstantInState {}"))
+    #expect(refusal(Callbacks.self).hasPrefix("onClose: a closure"))
+    #expect(refusal(Callbacks.self).contains(#"ignoredFields: [String] { ["onClose"] }"#))
+    #expect(refusal(Delegating.self).hasPrefix("delegate: a weak or unowned reference"))
+    #expect(refusal([UnsafePointer<Int>].self).contains("it is a pointer"))
+    #expect(refusal([CheckedContinuation<Int, Never>].self).contains("cannot be in a state"))
+    #expect(refusal([Counter].self).contains("use an Int"))
+    #expect(refusal(Misspelt.self).contains(#"no stored property "loger""#))
+  }
+
+  enum Carrier: ValueMessage { case anything(Any) }
+
+  @Test func aNetworkRefusesValuesThatCannotBeZero() {
+    #expect(refusal(Network<2, Carrier>.self).contains("contains an existential"))
+  }
+
+  @Test func aCollisionIsNeverTakenForEquality() {
+    let pool = ce_make_pool(63)
+    var numbers: [UInt64] = []
+    for value in 0..<200 {
+      guard let content = ce_intern(pool, 0, [value], 8) else { continue }
+      #expect(UnsafeRawPointer(content + 1).load(as: Int.self) == value)
+      numbers.append(content.pointee.number)
+    }
+
+    #expect(Set(numbers).count == numbers.count)
+    #expect(numbers.count > 50)
+  }
+
+  @Test func changesAreShownInsideCollections() {
+    let before = Value(describing: ["a": [1, 2], "b": [1, 2, 3], "c": []])
+    let after = Value(describing: ["a": [1, 5], "b": [1, 3], "d": []])
+    let changes = Value.changes(from: before, to: after, path: "x")
+
+    #expect(changes.map(\.path) == ["x", #"x["a"][1]"#, #"x["b"]"#])
+    #expect(changes[0].kind == .membership(added: [#""d": []"#], removed: [#""c": []"#]))
+    #expect(changes[2].kind == .membership(added: [], removed: ["2"]))
+  }
+}
+
+/// Lowers specifications whose threads forget their Swift values once these take more than `limit` bytes.
+func withValueCache<Result>(limit: Int, _ body: () throws -> Result) rethrows -> Result {
+  try StateBridge.$cacheLimit.withValue(limit, operation: body)
+}

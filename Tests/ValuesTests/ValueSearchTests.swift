@@ -1,0 +1,201 @@
+import DistCheckSearch
+import DistCheckSwift
+import TestSupport
+import Testing
+
+@Suite(.timed) struct ValueSearchTests {
+  /// All graphs on four nodes.
+  var graphs: Machine<Holder<[Member: Set<Member>]>> {
+    Machine(Holder(field: [:])) {
+      Action("join", for: Member.self, Member.self) { _, a, b in
+        a != b
+      } then: { s, a, b in
+        s.field[a, default: []].insert(b)
+        s.field[b, default: []].insert(a)
+      }
+    }
+  }
+
+  @Test(arguments: [1, 2, 3])
+  func graphsAreCounted(threads: Int) throws {
+    func states(_ model: Model) throws -> Int {
+      var checker = Checker(try withValueCache(limit: threads) { try model.lowered() })
+      checker.options.threads = threads
+      return checker.check().distinctStates
+    }
+
+    // There are 2⁶ labelled graphs on four nodes, and 11 unlabelled ones (OEIS A000088).
+    #expect(try states(Model("labelled", graphs)) == 64)
+    #expect(try states(Model("unlabelled", graphs).symmetric()) == 11)
+  }
+
+  indirect enum Chain {
+    case link(Member, Chain)
+    case end
+
+    var length: Int { if case .link(_, let rest) = self { rest.length + 1 } else { 0 } }
+  }
+
+  @Test func symmetryReachesIntoIndirectEnums() throws {
+    let chains = Machine(Holder(field: Chain.end)) {
+      Action("add", for: Member.self) { s, _ in
+        s.field.length < 4
+      } then: { s, m in
+        s.field = .link(m, s.field)
+      }
+    }
+
+    // The orbits of each length are the partitions of its positions, which the Bell numbers count.
+    #expect(try check(Model("chains", chains).symmetric()).distinctStates == [1, 1, 2, 5, 15].reduce(0, +))
+  }
+
+  struct Peer: Hashable {
+    var name: String
+    var isUp: Bool
+
+    static func == (left: Peer, right: Peer) -> Bool { left.name == right.name }
+    func hash(into hasher: inout Hasher) { hasher.combine(name) }
+  }
+
+  @Test func aCustomEqualityHidesNoState() throws {
+    let peers = Machine(Holder(field: Set([Peer(name: "a", isUp: true)]))) {
+      Action("fail") { s in s.field.update(with: Peer(name: "a", isUp: false)) }
+    } claims: {
+      Always("up") { s in s.field.allSatisfy(\.isUp) }
+    }
+    #expect(try check(peers).violated.map(\.name) == ["up"])
+  }
+
+  @Test func stringsWithTheSameBeginningDiffer() throws {
+    let texts = Machine(Holder(field: "12345678a")) {
+      Action("set", for: ["12345678b", "12345678c"]) { s, text in s.field = text }
+    }
+    #expect(try check(texts).distinctStates == 3)
+  }
+
+  @Test func dependenceOnIterationOrderIsAnError() throws {
+    func message(_ effect: @escaping (inout Set<Int>) -> Void) throws -> String {
+      let machine = Machine(Holder(field: Set([1, 2]))) {
+        Action("take") { s in
+          s.field.count == 2
+        } then: { s in
+          effect(&s.field)
+        }
+      }
+      return try check(machine).fault?.fault.message ?? "none"
+    }
+
+    #expect(try message { $0.removeFirst() }.contains("iteration order"))
+    #expect(try message { $0 = [$0.union(3...9).first!] }.contains("iteration order"))
+    #expect(try message { $0 = [$0.sorted()[0]] } == "none")
+  }
+
+  @Test func aPropertyThatDependsOnOrderNeverHolds() throws {
+    let machine = Machine(Holder(field: ["a": 1, "b": 2])) {
+      Action("stay") { _ in }
+    } claims: {
+      Always("first") { s in s.field.first?.value == 1 }
+    }
+    #expect(try check(machine).fault?.fault.message.contains("iteration order") == true)
+  }
+
+  @Test func parametersRangeOverCollections() throws {
+    let machine = Machine(Holder(field: ["a": 1, "b": 2, "c": 3])) {
+      Action("drop", each: \.field.keys, fairness: .weak.each) { s, key in s.field[key] = nil }
+      Action("look", for: 0..<2, ["x", "y", "z"]) { _, _, _ in }
+    } claims: {
+      Eventually("empty") { s in s.field.isEmpty }
+    }
+
+    let result = try check(machine)
+    #expect(result.holds)
+    #expect(result.actions.map(\.coverage.taken) == [12, 48])
+  }
+
+  @Test func aCrashPointNextToARangeIsAFault() throws {
+    let machine = Machine(Holder(field: 0)) {
+      Action("write", for: 0..<1, CrashPoint<2>.self) { s, _, point in s.field = point.ordinal }
+    }
+    #expect(try check(Model("none", machine).faults(.none)).distinctStates == 1)
+  }
+
+  enum Message: NetworkMessage {
+    case put(key: String, values: [Int], version: Int, isLast: Bool)
+    case stop
+  }
+
+  @Test func messagesCarryCollections() throws {
+    struct State {
+      var network = Network<3, Packet<Member, Message>>(.unordered)
+      var seen: [String] = []
+    }
+    var first = State()
+    first.network.send(.put(key: "a", values: [1], version: 2, isLast: false), from: 0, to: 1)
+    first.network.send(.put(key: "b", values: [], version: 3, isLast: true), from: 0, to: 1)
+    first.network.send(.stop, from: 0, to: 1)
+
+    let machine = Machine(first) {
+      On("put", \.network, Message.put) { s, m, key, values, version, isLast in
+        s.seen.append("\(m.to) \(key) \(values) \(version) \(isLast)")
+      }
+      On("stop", \.network, .stop) { s, _ in s.seen.append("stop") }
+    } claims: {
+      Sometimes("reversed") { s in s.seen == ["stop", "n1 b [] 3 true", "n1 a [1] 2 false"] }
+    }
+
+    let result = try check(machine)
+    #expect(result.holds)
+    #expect(result.distinctStates == 16)
+  }
+
+  @Test func aGrowingCollectionIsNamed() throws {
+    let machine = Machine(Holder(field: ["a": [Int]()])) { Action("add") { s in s.field["a"]?.append(0) } }
+    let result = try check(machine)
+
+    #expect(result.verdict == .inconclusive)
+    #expect(result.remarks.last?.text.hasSuffix("{ s.field.allSatisfy { item in item.value.count <= 3 } }") == true)
+  }
+
+  @Test func pooledValuesCountAgainstTheMemoryLimit() throws {
+    let machine = Machine(Holder(field: Array(0..<2_000))) { Action("count") { s in s.field[0] += 1 } }
+    let result = try check(machine, bounds: Bounds(maxStates: 20_000, memory: 32 << 20))
+    #expect(result.stopReason == .memory)
+  }
+
+  final class Logger: IgnoredInState { var lines = 0 }
+  final class Address: ConstantInState {
+    var port: Int
+    init(port: Int) { self.port = port }
+  }
+  struct Server: OpaqueFields {
+    static var ignoredFields: [String] { ["requests"] }
+    static var constantFields: [String] { ["next"] }
+
+    var logger = Logger()
+    var requests = 0
+    var address = Address(port: 0)
+    var next: (Int) -> Int
+  }
+
+  @Test(arguments: [2, 3])
+  func declaredReferencesAreListed(ports: Int) throws {
+    let machine = Machine(Server { ($0 + 1) % ports }) {
+      Action("move") { s in
+        s.requests += 1
+        s.address = Address(port: s.next(s.address.port))
+      }
+    }
+
+    let result = try check(machine)
+    #expect(result.distinctStates == ports)
+    #expect(result.remarks.map { $0.text.split(separator: " ")[2] } == ["logger", "requests", "address", "next"])
+  }
+
+  @Test func aConstantThatChangesIsAnError() throws {
+    let mutated = Machine(Holder(field: [Address(port: 100)])) { Action("open") { s in s.field[0].port = 101 } }
+    #expect(try check(mutated).fault?.fault.message.contains("changed in place") == true)
+
+    let replaced = Machine(Server { $0 }) { Action("replace") { s in s.next = { $0 + 7 } } }
+    #expect(try check(replaced).fault?.fault.message.contains("declared as constant") == true)
+  }
+}
