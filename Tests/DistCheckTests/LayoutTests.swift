@@ -41,15 +41,18 @@ import Testing
         (refusal(of: InlineArray<2, T>(repeating: value)), "State"),
       ] {
         #expect(text.hasPrefix(path), "\(text)", sourceLocation: sourceLocation)
-        #expect(text.hasSuffix("is not a finite type"), "\(text)", sourceLocation: sourceLocation)
+        #expect(text.contains("cannot be in a state"), "\(text)", sourceLocation: sourceLocation)
         #expect(!text.contains("\n"), sourceLocation: sourceLocation)
       }
     }
-    expectRefusal(1.5)
-    expectRefusal(Float(1.5))
     expectRefusal(UnsafeRawPointer(bitPattern: 8)!)
     expectRefusal(UnsafePointer<Int>(bitPattern: 8)!)
     expectRefusal(ObjectIdentifier(Int.self))
+  }
+
+  @Test func floatingPointIsAccepted() {
+    #expect(refusal(of: Inner(bad: 1.5)) == "nothing")
+    #expect(refusal(of: Inner(bad: Float(1.5))) == "nothing")
   }
 
   @Test func limits() {

@@ -1,5 +1,3 @@
-// row: A part of the state that is no finite type, such as a `Double`
-// options: --model double
 // row: A pointer in the state
 // options: --model pointer
 // row: More than 64 identities of a kind, or none
@@ -27,12 +25,6 @@ extension Specification {
     } then: { s in
     }
   }
-}
-
-struct Floating: Specification {
-  struct State: BitwiseCopyable { var time = 0.5 }
-  var initial: Initial<State> { State() }
-  static var models: Models { Model("double", Floating()) }
 }
 
 struct Pointing: Specification {

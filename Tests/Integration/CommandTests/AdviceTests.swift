@@ -102,7 +102,6 @@ import Testing
           "24: if a helper's closures use the state, declare its parameter as `_ s: State`"),
         Mistake(
           .field, "func isLow() -> Bool { tries < limit }", "13: State cannot read the specification's constants"),
-        Mistake(.field, "var log: [Int] = []", "8: a BitwiseCopyable type cannot hold [Int]"),
         Mistake(
           .action, "Action(\"Set\") { s in true } then: { s in s.tries = limit }",
           "18: convert the Int with Bounded(number)"

@@ -7,6 +7,7 @@ import Testing
 /// Each row has an example in a file of `Tests/Refusals`, which names it by its first cell and says with which options the
 /// file is run: `// row: …`, and below it `// options: …`. Such a file can have several examples. What is in backticks in
 /// the second cell has to be printed, and the command has to end with the code in the third.
+/// A line such as `// command: prove` before the options chooses a subcommand.
 @Suite(.timed) struct RefusalTests {
   @Test func everyRowHasAnExample() throws {
     let rows = try Row.all().map(\.what)
@@ -36,7 +37,8 @@ import Testing
     for example in try Example.all() where example.file == file {
       guard let row = rows.first(where: { $0.what == example.row }) else { continue }  // told by the other test
       func run(_ options: String) async throws -> Outcome {
-        try await workspace.shell("exec \"$distcheck\" \(file) \(options)", environment: environment)
+        try await workspace.shell(
+          "exec \"$distcheck\" \(example.command) \(file) \(options)", environment: environment)
       }
       let outcome: Outcome
       if let limit = example.options.firstMatch(of: /(\d+)ms/), let milliseconds = Int(limit.output.1) {
@@ -86,6 +88,7 @@ private struct Row {
 private struct Example {
   var file: String
   var row: String
+  var command: String
   var options: String
 
   static let folder = root.appending(path: "Tests/Refusals")
@@ -95,11 +98,14 @@ private struct Example {
     for file in try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted() where file.hasSuffix(".swift")
     {
       var row: String?
+      var command = ""
       for line in try String(contentsOf: folder.appending(path: file), encoding: .utf8).split(separator: "\n") {
         if let text = line.wholeMatch(of: /\/\/ row: (.*)/) { row = String(text.output.1) }
+        if let text = line.wholeMatch(of: /\/\/ command: (.*)/) { command = String(text.output.1) }
         guard let text = line.wholeMatch(of: /\/\/ options: ?(.*)/), let name = row else { continue }
-        examples.append(Example(file: file, row: name, options: String(text.output.1)))
+        examples.append(Example(file: file, row: name, command: command, options: String(text.output.1)))
         row = nil
+        command = ""
       }
     }
     return examples

@@ -1,0 +1,43 @@
+// row: A class in the state
+// options: --model class
+// row: A closure in the state
+// options: --model closure
+// row: Code that depends on the iteration order of a `Set` or a `Dictionary`
+// options: --model order
+// row: A collection that grows without end
+// options: --model growing --max-states 10
+// row: `distcheck prove`, and a Swift collection or a string in the state
+// command: prove
+// options: --model growing
+
+import DistCheckSwift
+
+final class Connection { var isOpen: Bool = true }
+
+struct Sharing: Specification {
+  struct State: Variables { var connection: Connection = Connection() }
+  var actions: Actions<State> { Action("Close") { s in s.connection.isOpen = false } }
+  static var models: Models { Model("class", Sharing()) }
+}
+
+struct Calling: Specification {
+  struct State: Variables { var onClose: () -> Void = {} }
+  var actions: Actions<State> { Action("Close") { s in s.onClose() } }
+  static var models: Models { Model("closure", Calling()) }
+}
+
+struct Electing: Specification {
+  struct State: Variables {
+    var members: Set<Int> = [1, 2, 3]
+    var leader: Int? = nil
+  }
+  var actions: Actions<State> { Action("Elect") { s in s.leader = s.members.first } }
+  static var models: Models { Model("order", Electing()) }
+}
+
+struct Growing: Specification {
+  struct State: Variables { var log: [Int] = [] }
+  var actions: Actions<State> { Action("Append") { s in s.log.append(1) } }
+  var properties: Properties<State> { Always("no zero") { s in !s.log.contains(0) } }
+  static var models: Models { Model("growing", Growing()) }
+}
