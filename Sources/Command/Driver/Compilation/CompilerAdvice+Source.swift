@@ -23,6 +23,7 @@ extension CompilerAdvice {
       /^cannot convert value of type '\(\)' to closure result type 'Bool'/: conditionWithoutResult,
       /^declared closure result '.*' is incompatible with contextual type 'Bool'/: guardWithValue,
       /^closure passed to parameter of type '\w*KeyPath<.*' that does not accept a closure/: closureForKeyPath,
+      /^initializer 'init\(_:each:.*' conform to 'Collection'/: { _ in keyPathAdvice },
       /^missing argument for parameter 'then' in call/: missingEffect,
       /^missing argument for parameter #1 in call/: missingTransport,
       /^consecutive declarations on a line|cannot conform to 'BinaryInteger'/: expressionAsSize,
@@ -152,8 +153,13 @@ extension CompilerAdvice {
 
   private static func closureForKeyPath(_ error: CompilerMessage) -> Advice? {
     guard ["each", "receiving"].contains(error.code[error.index - 2]) else { return nil }
-    return Advice(
-      "each: and receiving: take a key path to a stored property of the state, such as \\.network; for a part that "
+    return keyPathAdvice
+  }
+
+  private static var keyPathAdvice: Advice {
+    Advice(
+      "each: and receiving: take a key path to a stored property of the state, such as \\.network; "
+        + "each: also takes a closure that returns a Swift collection, such as an Array; for a part that "
         + "belongs to one identity, write for: Server.self, each: { s, i in s.inbox[i] }")
   }
 
