@@ -99,6 +99,79 @@ import Testing
     #expect(try check(machine).fault?.fault.message.contains("iteration order") == true)
   }
 
+  struct Number: Specification {
+    var initial: Initial<Holder<Int>> { (1...2).map(Holder.init) }
+    var actions: Actions<Holder<Int>> { Action("stay") { _ in } }
+  }
+
+  @Test func mappingsAndRatesAreTestedForOrder() throws {
+    let mapped = Machine(Holder(field: Set([1, 2]))) {
+      Action("stay") { _ in }
+    } claims: {
+      Refines("a number", Number()) { s in Holder(field: s.field.first!) }
+    }
+    let rated = Machine(Holder(field: Set([1, 2]))) { Action("stay") { _ in }.rate { s in Fraction(s.field.first!) } }
+
+    #expect(try check(mapped).fault?.fault.message.contains("iteration order") == true)
+    #expect(try check(rated).fault?.fault.message.contains("iteration order") == true)
+  }
+
+  struct Listed: Specification {
+    var members: [Member] = []
+    var isShuffled = false
+
+    var initial: Initial<Holder<[Int]>> { Holder(field: isShuffled ? Array(Set(0..<6)) : []) }
+    var actions: Actions<Holder<[Int]>> { Action("stay") { _ in } }
+    var interchangeable: Interchangeable { Member.self }
+  }
+
+  @Test func initialStatesAreTestedForOrder() {
+    let error = #expect(throws: SpecificationError.self) { try check(Listed(isShuffled: true)) }
+    #expect(error?.description.contains("iteration order") == true)
+  }
+
+  @Test func anArrayConstantCanBreakSymmetry() throws {
+    let error = #expect(throws: SpecificationError.self) { try check(Model("one", Listed(members: [1])).symmetric()) }
+    #expect(error?.description.hasPrefix("the constant members = [n1] breaks symmetry") == true)
+    #expect(try check(Model("all", Listed(members: [0, 1, 2, 3])).symmetric()).holds)
+  }
+
+  @Test func aDrawFromASetDoesNotDependOnItsOrder() throws {
+    struct State {
+      var chance = Chance()
+      var left: Set<Int> = [1, 2, 3]
+    }
+    let machine = Machine(State()) {
+      Action("draw") { s in
+        !s.left.isEmpty
+      } then: { s in
+        s.left.remove(s.chance.pick(from: s.left))
+      }
+    }
+    #expect(try check(machine).distinctStates == 8)
+  }
+
+  @Test func anErasedGhostArrayCanBeIndexed() throws {
+    struct State {
+      var isOn = false
+      @Ghost var counts = [0, 0]
+    }
+    let machine = Machine(State()) {
+      Action("toggle") { s in
+        s.isOn.toggle()
+        s.counts[1] += 1
+      }
+    }
+    #expect(try check(machine, bounds: Bounds(maxStates: 100)).distinctStates == 2)
+  }
+
+  @Test func growthIsMeasuredFromTheInitialState() throws {
+    let machine = Machine(Holder(field: (table: Array(0..<300), log: Array(0..<5)))) {
+      Action("add") { s in s.field.log.append(0) }
+    }
+    #expect(try check(machine).remarks.last?.text.hasSuffix("{ s.field.log.count <= 8 }") == true)
+  }
+
   @Test func parametersRangeOverCollections() throws {
     let machine = Machine(Holder(field: ["a": 1, "b": 2, "c": 3])) {
       Action("drop", each: \.field.keys, fairness: .weak.each) { s, key in s.field[key] = nil }
@@ -194,6 +267,13 @@ import Testing
   @Test func aConstantThatChangesIsAnError() throws {
     let mutated = Machine(Holder(field: [Address(port: 100)])) { Action("open") { s in s.field[0].port = 101 } }
     #expect(try check(mutated).fault?.fault.message.contains("changed in place") == true)
+
+    struct Owner: OpaqueFields {
+      static var constantFields: [String] { ["address"] }
+      var address = Address(port: 0)
+    }
+    let owned = Machine(Owner()) { Action("open") { s in s.address.port = 1 } }
+    #expect(try check(owned).fault?.fault.message.contains("declared as constant") == true)
 
     let replaced = Machine(Server { $0 }) { Action("replace") { s in s.next = { $0 + 7 } } }
     #expect(try check(replaced).fault?.fault.message.contains("declared as constant") == true)

@@ -2,9 +2,8 @@ import DistCheckKernel
 import DistCheckStateSpace
 
 extension Checker {
-  /// The limits of a search in which a collection seems to grow without end. They leave room to find a counterexample.
+  /// The limit of a search in which a collection seems to grow without end. It leaves room to find a counterexample.
   private static let statesDespiteGrowth: Int = 200_000
-  private static let depthDespiteGrowth: Int = 2_000
 
   /// Runs a search. If a collection seems to grow without end and the user has set no limit, the search stops early.
   /// An unfinished search names the collection.
@@ -15,7 +14,8 @@ extension Checker {
     var remark = growth.remark
     if bounds.maxStates == nil && bounds.maxDepth == nil && bounds.timeout == nil {
       checker.bounds.maxStates = Self.statesDespiteGrowth
-      checker.bounds.maxDepth = growth.explosiveDepth ?? Self.depthDespiteGrowth
+      checker.bounds.maxDepth = growth.safeDepth
+      // Reports store remarks as text, so `InconclusiveHeadline` recognises this one by its beginning.
       remark = "the search has stopped early (set --max-states to go further), because \(remark)"
     }
 

@@ -6,20 +6,32 @@ struct GrowingField {
   /// A Swift expression that limits the collection's length. Nil if the collection is inside an enum or a library type
   /// that such an expression cannot look into.
   private(set) var condition: String?
+  /// Counts only what the initial states do not have.
   private let sizes: PooledSizes
+  private let initial: PooledSizes.Table
 
   /// A collection with fewer elements is not the one that has been growing.
   private static let longCount: Int = 20
 
   var name: String { names.isEmpty ? "the state" : names.joined(separator: ".") }
 
-  init(in layout: Layout, at address: UnsafeRawPointer, _ sizes: PooledSizes) {
-    self.sizes = sizes
+  init(in layout: Layout, at address: UnsafeRawPointer, initial: PooledSizes.Table) {
+    self.initial = initial
+    sizes = PooledSizes(known: initial.mapValues { $0.mapValues { _ in 0 } })
     condition = descend(into: layout, at: address, expression: "s", level: 0)
   }
 
   private func size(of layout: Layout, at address: UnsafeRawPointer) -> Int {
     sizes.total(of: PooledSizes.fields(of: layout), at: address)
+  }
+
+  /// A length that leaves the short collections of the initial states some room.
+  private func limit(for type: PooledType) -> Int {
+    let stride = type.element()?.stride ?? 1
+    let counts = initial[type.identifier, default: [:]].keys.compactMap { PooledContent(number: $0)?.size }.map {
+      $0 / stride
+    }
+    return 3 + (counts.filter { $0 < Self.longCount }.max() ?? 0)
   }
 
   /// Follows the largest part of a value, and returns the condition for the value that `expression` names.
@@ -39,7 +51,7 @@ struct GrowingField {
     if let pooled = layout.pooled, let content = PooledContent(at: address) {
       let addresses = pooled.addresses(in: content)
       if pooled.form == .text || addresses.count >= Self.longCount {
-        return "\(expression).\(layout.typeName == "ByteBuffer" ? "readableBytes" : "count") <= 3"
+        return "\(expression).\(layout.typeName == "ByteBuffer" ? "readableBytes" : "count") <= \(limit(for: pooled))"
       }
       guard let element = pooled.element(tag: content.tag) else { return nil }
       if case .cases(_, isOptional: true) = pooled.form {

@@ -10,8 +10,8 @@ package final class GrowthProbe {
     package var remark: String
     /// The index of the action that last made the state larger.
     package var action: Int
-    /// The depth of the probe's path if values become huge along it; nil if they grow slowly.
-    package var explosiveDepth: Int?
+    /// How deep a search can go before the values become unwieldy.
+    package var safeDepth: Int
   }
 
   /// How often the largest state has to be outdone.
@@ -49,6 +49,7 @@ package final class GrowthProbe {
     }
     for state in system.initialStates.prefix(Self.patience) { add(state, depth: 1, action: 0) }
 
+    let initial = sizes.known
     var largest = waiting.keys.max() ?? 0
     var records = 0
     var sinceRecord = 0
@@ -65,7 +66,8 @@ package final class GrowthProbe {
         records += 1
         sinceRecord = 0
         if records == Self.neededRecords || isHuge {
-          return Growth(remark: remark(on: state, depth: depth), action: action, explosiveDepth: isHuge ? depth : nil)
+          return Growth(
+            remark: remark(on: state, depth: depth, initial), action: action, safeDepth: isHuge ? depth : 4 * depth)
         }
       }
       for step in scan.steps(from: state) {
@@ -75,8 +77,8 @@ package final class GrowthProbe {
     return nil
   }
 
-  private func remark(on state: [UInt64], depth: Int) -> String {
-    let field = GrowingField(in: system.layout, at: state, sizes)
+  private func remark(on state: [UInt64], depth: Int, _ initial: PooledSizes.Table) -> String {
+    let field = GrowingField(in: system.layout, at: state, initial: initial)
     let advice = field.condition.map { "func constraint(_ s: State) -> Bool { \($0) }" }
     return "\(field.name) seems to grow without end: it was still growing after \(depth - 1) steps; "
       + "limit it with a guard, or with a state constraint\(advice.map { ": \($0)" } ?? "")"
@@ -87,7 +89,12 @@ package final class GrowthProbe {
 final class PooledSizes {
   typealias Fields = [(offset: Int, type: PooledType)]
 
-  private var sizes: [ObjectIdentifier: [UInt64: Int]] = [:]
+  /// The sizes of contents, by their types and numbers.
+  typealias Table = [ObjectIdentifier: [UInt64: Int]]
+
+  private(set) var known: Table
+
+  init(known: Table = [:]) { self.known = known }
 
   static func fields(of layout: Layout) -> Fields {
     layout.sites(where: \.isPooled).compactMap { site in
@@ -101,13 +108,13 @@ final class PooledSizes {
 
   private func size(of type: PooledType, at field: UnsafeRawPointer) -> Int {
     guard let content = PooledContent(at: field) else { return 0 }
-    if let known = sizes[type.identifier]?[content.number] { return known }
-    guard let element = type.element(tag: content.tag) else { return content.size }
+    if let size = known[type.identifier]?[content.number] { return size }
 
-    let inner = Self.fields(of: element)
-    var size = content.size / element.stride
+    let element = type.element(tag: content.tag)
+    let inner = element.map(Self.fields) ?? []
+    var size = content.size / (element?.stride ?? 1)
     if !inner.isEmpty { size += type.addresses(in: content).reduce(0) { $0 + total(of: inner, at: $1) } }
-    sizes[type.identifier, default: [:]][content.number] = size
+    known[type.identifier, default: [:]][content.number] = size
     return size
   }
 }

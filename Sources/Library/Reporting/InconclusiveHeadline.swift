@@ -25,13 +25,17 @@ struct InconclusiveHeadline {
   }
 
   private var stop: String {
-    switch report.stopReason {
+    let isEarly = report.specificationRemarks.contains { $0.text.hasPrefix("the search has stopped early") }
+    return switch report.stopReason {
+    case .maxDepth where isEarly, .maxStates where isEarly: "stopped because a collection keeps growing"
     case .maxDepth where report.strategy != .breadthFirst:
       "--max-depth limited paths to \(counted(report.depth, "state"))"
     case .maxDepth: "stopped at the depth given by --max-depth"
     case .maxStates: "stopped at the number of states given by --max-states"
     case .timeout: "stopped by --timeout"
     case .interrupt: "interrupted"
+    case .memory where report.facts.plan.contains { $0.feature == SearchFeature.pooledValues.title }:
+      "stopped when the memory was used up (raise --memory; --spill helps with states, but not with their collections)"
     case .memory: "stopped when the memory was used up (raise --memory, or use the disk with --spill)"
     case .disk: "stopped because the disk failed"
     case .constraint: "nothing was checked, as no initial state is within the state constraint"

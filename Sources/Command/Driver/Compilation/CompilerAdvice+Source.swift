@@ -245,7 +245,7 @@ extension CompilerAdvice {
       return conformance(of: subject, to: "Enumeration", error)
     }
 
-    if subject == "Int", error.code[error.index] == "Action" {
+    if subject == "Int", ["Action", "Line"].contains(error.code[error.index]) {
       return Advice("Int has too many values to try them all; give a range, as in for: 0..<3")
     }
     return Advice(

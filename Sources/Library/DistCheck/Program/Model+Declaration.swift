@@ -5,7 +5,10 @@ import DistCheckReporting
 extension Model {
   /// The specification as Swift source, with the constants that differ from their defaults: `Raft<3>(maxTerm: 2)`.
   func declaration(with constants: [(name: String, value: Value)]) -> String {
-    let changed = zip(constants, defaultConstants).filter { $0.value != $1.value }.map {
+    var defaults = defaultConstants
+    if constants.count > defaults.count { defaults += ordinaryDefaults }
+
+    let changed = zip(constants, defaults).filter { $0.value != $1.value }.map {
       "\($0.0.name): \($0.0.value.swiftSource)"
     }
     return "\(type)(\(changed.joined(separator: ", ")))"

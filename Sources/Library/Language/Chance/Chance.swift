@@ -35,6 +35,8 @@ public struct Chance: BitwiseCopyable, Equatable {
   /// Picks an element of a set, a range or a container uniformly at random.
   @inlinable @inline(__always)
   public mutating func pick<Values: Sequence>(from values: Values) -> Values.Element {
+    if Values.self is any UnorderedCollection.Type { return pick(from: inRepeatableOrder(Array(values))) }
+
     let count = values.count { _ in true }
     var rest = Self.uniform(count)
     for value in values {
@@ -64,7 +66,9 @@ public struct Chance: BitwiseCopyable, Equatable {
   public mutating func draw<Values: Sequence>(from values: Values, weight: (Values.Element) -> Fraction)
     -> Values.Element
   {
-    let (value, weight) = Self.weighted(values, weight)
+    let (value, weight) =
+      Values.self is any UnorderedCollection.Type
+      ? Self.weighted(inRepeatableOrder(Array(values)), weight) : Self.weighted(values, weight)
     return Self.drawn(value, weight.numerator, weight.denominator)
   }
 

@@ -73,10 +73,62 @@ struct ConstantValue {
   var layout: Layout
   var words: [UInt64]
 
+  /// Whether the constant is an array, a string or another value that is not of a finite type.
+  var isOrdinary: Bool { layout.has(\.isOrdinary) }
+
   var value: Value { words.withUnsafeBytes { layout.value(at: $0.baseAddress!) } }
 }
 
+extension ConstantValue {
+  fileprivate static func ordinary(of type: Any.Type, at specification: UnsafeRawPointer) -> [ConstantValue] {
+    StoredProperty.all(of: type).compactMap { property in
+      guard let layout = try? Layout.of(property.type), layout.has(\.isOrdinary),
+        !layout.pooledTypes.contains(where: { [.existential, .ignored, .opaque].contains($0.type.form) }),
+        let codec = try? ImageCodec.validated(property.type)
+      else { return nil }
+
+      var words = [UInt64](repeating: 0, count: layout.words)
+      codec.writeCanonicalImage(of: specification + property.offset, to: &words, .current)
+      return ConstantValue(name: property.name, layout: layout, words: words)
+    }
+  }
+
+  /// A kind of identities that the constant treats differently, or nil if there is none. A list of all nodes is fine
+  /// as long as nothing uses its order, which only the search can test.
+  func kindThatMatters(among kinds: [Layout.IdentityKind]) -> Layout.IdentityKind? {
+    guard isOrdinary else { return layout.kindThatMatters(in: words, among: kinds) }
+
+    return kinds.first { kind in
+      func text(swapping other: Int) -> String {
+        var images = Array(0..<kind.count)
+        images.swapAt(0, other)
+        let swapped = layout.renaming { own, index in own == kind ? .identity(kind.name, images[index]) : nil }
+        return swapped.value(at: words).textWithoutOrder
+      }
+      return layout.contains(anyOf: [kind]) && (1..<kind.count).contains { text(swapping: $0) != text(swapping: 0) }
+    }
+  }
+}
+
+extension Value {
+  fileprivate var textWithoutOrder: String {
+    switch self {
+    case .variant(let name, let payload): "\(name)(\(payload.textWithoutOrder))"
+    case .record(let fields): "(\(fields.map(\.value.textWithoutOrder).joined(separator: ",")))"
+    case .map(let entries): Value.set(entries.map { .variant($0.key.textWithoutOrder, $0.value) }).textWithoutOrder
+    case .set, .sequence, .links: "{\(elements.map(\.textWithoutOrder).sorted().joined(separator: ","))}"
+    case .integer, .identity, .boolean, .name, .packet: description
+    }
+  }
+}
+
 extension ValueSpecification {
+  /// The stored constants that are arrays, strings or other ordinary values.
+  @usableFromInline
+  static func ordinaryConstants(of specification: Self) -> [ConstantValue] {
+    withMemory(of: specification) { ConstantValue.ordinary(of: Self.self, at: $0) }
+  }
+
   /// The stored constants and their values.
   @usableFromInline
   static func constants(of specification: Self) -> [ConstantValue] {
@@ -92,6 +144,13 @@ extension ValueSpecification {
 }
 
 extension Model {
+  /// The default values of the constants that are arrays, strings or other ordinary values.
+  package var ordinaryDefaults: [(name: String, value: Value)] {
+    var found: [ConstantValue] = []
+    defaults { found = ConstantValue.ordinary(of: type, at: $0) }
+    return found.map { ($0.name, $0.value) }
+  }
+
   /// The sizes in the specification's type: `[3]` for `Raft<3>`.
   package var sizes: [Int] {
     let name = "\(type)"

@@ -97,7 +97,8 @@ extension ValueSpecification {
   ) throws(SpecificationError) -> TransitionSystem {
     let specification = self
     return try TransitionSystem(
-      assumptions: { specification.assumptions }, constants: { Self.constants(of: specification) }, state: State.self,
+      assumptions: { specification.assumptions }, constants: { Self.constants(of: specification) },
+      ordinaryConstants: { Self.ordinaryConstants(of: specification) }, state: State.self,
       initial: { specification.initial }, actions: { specification.actions },
       properties: { properties(specification) },
       isWithinConstraint: { specification.constraint($0.assumingMemoryBound(to: State.self).pointee) },
@@ -117,7 +118,7 @@ extension TransitionSystem {
   @usableFromInline
   init<State>(
     assumptions: @escaping () -> Assumptions, constants: @escaping () -> [ConstantValue],
-    state: State.Type,
+    ordinaryConstants: @escaping () -> [ConstantValue], state: State.Type,
     initial: @escaping () -> [State], actions: @escaping () -> Actions<State>,
     properties: @escaping () -> Properties<State>,
     isWithinConstraint: @escaping (UnsafeRawPointer) -> Bool, mayStop: @escaping (UnsafeRawPointer) -> Bool,
@@ -135,13 +136,19 @@ extension TransitionSystem {
     var broken: Assume?
     do {
       ValueCache.current.acceptsConstants = true
-      defer { ValueCache.current.acceptsConstants = false }
+      defer {
+        ValueCache.current.acceptsConstants = false
+        RepetitionTest.end(in: .current)
+      }
       try catchingTraps {
         known = constants()
+        // Tokens and checkpoints depend on the constants, and those of bounded states have never included these.
+        if bridge != nil { known += ordinaryConstants() }
         assumed = assumptions()
         broken = assumed.first { !$0.holds() }
         guard broken == nil else { return }
         states = initial().map { declaredLayout.words(of: $0) }
+        bridge?.test(initialStates: states, declaredLayout) { initial().map { declaredLayout.words(of: $0) } }
         entries = actions()
         declared = properties()
         kinds = interchangeable().kinds.withoutRepetitions
@@ -243,7 +250,7 @@ extension TransitionSystem {
     _ kinds: [Layout.IdentityKind], _ layout: Layout, _ constants: [ConstantValue]
   ) -> String? {
     for constant in constants {
-      guard let kind = constant.layout.kindThatMatters(in: constant.words, among: kinds) else { continue }
+      guard let kind = constant.kindThatMatters(among: kinds) else { continue }
       return
         "the constant \(constant.name) = \(constant.value) breaks symmetry by singling out some \(kind.name); "
         + "remove \(kind.name) from `interchangeable`, or check without symmetry"

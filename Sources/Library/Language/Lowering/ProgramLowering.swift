@@ -96,7 +96,7 @@ struct ProgramLowering {
 
   /// Makes all functions take images. The losses of services already describe their messages from an image.
   private mutating func adapt(by bridge: StateBridge, losses: Range<Int>) {
-    let comparison = SuccessorComparison(layout)
+    let comparison = SuccessorComparison(layout, initial: initialStates[0])
     for (index, action) in actions.enumerated() {
       actions[index] = bridge.adapted(action, comparingBy: comparison)
       if losses.contains(index) { actions[index].arguments = action.arguments }

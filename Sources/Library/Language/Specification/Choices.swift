@@ -40,6 +40,19 @@ func sortedByContent<Element>(_ elements: [Element]) -> [Element] {
   return order.map { elements[$0] }
 }
 
+@usableFromInline protocol UnorderedCollection {}
+extension Set: UnorderedCollection {}
+extension Dictionary: UnorderedCollection {}
+extension Dictionary.Keys: UnorderedCollection {}
+extension Dictionary.Values: UnorderedCollection {}
+
+/// Orders the elements of a set or a dictionary for a random draw. A specification with a bounded state keeps the
+/// order of iteration, on which its released replay tokens depend.
+@usableFromInline @inline(never)
+func inRepeatableOrder<Element>(_ elements: [Element]) -> [Element] {
+  ValueCache.current.isEmpty ? elements : sortedByContent(elements)
+}
+
 private func orderByContent(_ elements: UnsafeRawPointer, count: Int, _ type: Any.Type) -> [Int] {
   let codec = ImageCodec.of(type)
   let stride = codec.stride

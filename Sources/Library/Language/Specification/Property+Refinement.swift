@@ -52,9 +52,7 @@ struct RefinementClaim {
 
   /// The claim with a mapping that takes the image of a concrete state.
   func adapted(by bridge: StateBridge) -> RefinementClaim {
-    RefinementClaim(abstract: abstract, state: state, lower: lower) { image, target in
-      bridge.codec.withValue(of: image) { map($0, target) }
-    }
+    RefinementClaim(abstract: abstract, state: state, lower: lower, map: bridge.mapping(to: state, map))
   }
 
   func lowered(of property: String, at location: SourceLocation) throws(SpecificationError) -> Refinement {

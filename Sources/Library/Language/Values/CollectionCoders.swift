@@ -81,13 +81,16 @@ class CollectionCoder<Values: Collection>: ValueCoder {
 
   /// Builds a set or a dictionary for a `RepetitionTest`. In a small one, each element gets its turn to come first.
   private func reordered(_ elements: [Values.Element], _ content: PooledContent, _ cache: ValueCache) -> Values {
-    guard (2...4).contains(elements.count) else { return make(elements, (elements.count + 1) << (cache.order % 3)) }
+    let smallCount = cache.order > RepetitionTest.usualOrders ? 24 : 4
+    guard (2...smallCount).contains(elements.count) else {
+      return make(elements, (elements.count + 1) << (cache.order % 3))
+    }
     let codec = codecs[0].unsafelyUnwrapped
     let wanted = content.bytes + cache.order % elements.count * codec.stride
 
     // The order depends on the capacity and on the address, so rejected attempts have to stay alive.
     var attempts: [Values] = []
-    while attempts.count < 16 {
+    while attempts.count < 10 * elements.count {
       let values = make(elements, elements.count << (attempts.count % 4))
       let first = withMemory(of: values[values.startIndex]) { codec.canonicalImage(of: $0) }
       if memcmp(first, wanted, codec.size) == 0 { return values }

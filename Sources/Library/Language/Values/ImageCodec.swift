@@ -43,6 +43,7 @@ package struct ImageCodec {
   var type: Any.Type { table.pointee.type }
   package var size: Int { table.pointee.size }
   var stride: Int { table.pointee.stride }
+  var witnesses: ValueWitnesses { table.pointee.witnesses }
   var blanks: Blanks? { table.pointee.blanks }
   var hasPooledFields: Bool { !table.pointee.sites.isEmpty }
   /// Whether a run of values is its own canonical image.
@@ -144,7 +145,7 @@ package struct ImageCodec {
   /// Writes the value of an image to uninitialised memory. The caller owns the value.
   func initialize(_ value: UnsafeMutableRawPointer, from image: UnsafeRawPointer, _ cache: ValueCache) {
     guard hasPooledFields else { return value.copyMemory(from: image, byteCount: size) }
-    withValue(of: image, cache) { table.pointee.witnesses.initialize(value, withCopyOf: $0) }
+    withValue(of: image, cache) { witnesses.initialize(value, withCopyOf: $0) }
   }
 
   /// The value of an image. `T` must have the layout of the codec's type.
@@ -210,7 +211,7 @@ package struct ImageCodec {
   ) {
     withScratch(size) { image in
       writeImage(of: value, to: image, cache, origin: origin)
-      table.pointee.witnesses.destroy(value)
+      witnesses.destroy(value)
       value.copyMemory(from: image, byteCount: size)
     }
   }

@@ -75,21 +75,26 @@ final class ObjectCoder: KeepingCoder {
 /// Codes the closures, pointers or objects in one of the `constantFields` by their identity.
 final class IdentityCoder: KeepingCoder {
   private let field: String
+  private let isObject: Bool
   private let count: Atomic<UInt64> = Atomic(0)
   private var numbers: [[UInt8]: UInt64] = [:]
 
   init(_ type: Any.Type, field: String) {
     self.field = field
+    isObject = ReferenceKind(of: Self.unwrapped(type)) == .object
     super.init(type, .opaque)
     // Each of these types represents nil by a null pointer.
     keep([UInt8](repeating: 0, count: handle.pointee.witnesses.size), as: 0)
   }
 
+  private static func unwrapped(_ type: Any.Type) -> Any.Type {
+    guard MetadataKind(of: type) == .optional else { return type }
+    return (try? EnumMetadata(type))?.cases.compactMap(\.payload).first ?? type
+  }
+
   /// Whether copies of a value of this type have the same bytes.
   static func supports(_ type: Any.Type) -> Bool {
-    let wrapped =
-      MetadataKind(of: type) == .optional ? (try? EnumMetadata(type))?.cases.compactMap(\.payload).first : nil
-    let type = wrapped ?? type
+    let type = unwrapped(type)
     return ReferenceKind(of: type).map { $0 != .inlineExistential } ?? Reflection(type: type).isPointer
   }
 
@@ -97,10 +102,18 @@ final class IdentityCoder: KeepingCoder {
 
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
     if value.load(as: UInt.self) == 0 { return 0 }
-    let bytes = Array(UnsafeRawBufferPointer(start: value, count: handle.pointee.witnesses.size))
+    var bytes = Array(UnsafeRawBufferPointer(start: value, count: handle.pointee.witnesses.size))
+    if isObject {
+      // With its properties in the key, an object that has changed counts as a new value.
+      let object = value.load(as: UnsafeRawPointer.self)
+      for property in StoredProperty.all(of: Swift.type(of: value.load(as: AnyObject.self))) {
+        bytes += UnsafeRawBufferPointer(start: object + property.offset, count: TypeSize(of: property.type).size)
+      }
+    }
+
     if let known = lock.withLock({ _ in numbers[bytes] }) { return known }
     guard cache.acceptsConstants else {
-      evaluationFailure("the field \(field) is declared as constant, but has got a value that no initial state has")
+      evaluationFailure("the field \(field) is declared as constant, but a step has changed its value")
     }
 
     // Values are numbered in the order in which the initial states mention them, because addresses vary between runs.

@@ -10,10 +10,13 @@ import Synchronization
 ///
 /// Positive outcomes, such as an enabled action, are sampled separately from negative ones, because either can be rare.
 final class RepetitionTest: Sendable {
-  /// After this many samples, the distance to the next ones doubles.
-  private static var samplesPerStage: Int { 128 }
+  /// This many evaluations are all tested. After them, the distance between samples doubles with each stage.
+  private static var denseSamples: Int { 2_048 }
+  private static var samplesPerStage: Int { 32 }
   private static var lastStage: Int { 8 }
-  private static var orders: Int { 8 }
+  /// The number of orders that most samples choose from. The very first samples try `allOrders`.
+  static var usualOrders: Int { 8 }
+  private static var allOrders: Int { 32 }
 
   private let positiveSamples: Atomic<Int> = Atomic(0)
   private let negativeSamples: Atomic<Int> = Atomic(0)
@@ -24,7 +27,7 @@ final class RepetitionTest: Sendable {
   @inline(__always)
   func isDue(after isPositive: Bool, _ cache: ValueCache) -> Bool {
     let samples = isPositive ? positiveSamples.load(ordering: .relaxed) : negativeSamples.load(ordering: .relaxed)
-    let distance: UInt64 = 1 << UInt64(min(Self.lastStage, samples / Self.samplesPerStage))
+    let distance: UInt64 = 1 << UInt64(min(Self.lastStage, max(0, samples - Self.denseSamples) / Self.samplesPerStage))
     return cache.randomWord() & (distance - 1) == 0 || hasFailed.load(ordering: .relaxed)
   }
 
@@ -33,8 +36,9 @@ final class RepetitionTest: Sendable {
   func run(after isPositive: Bool, _ cache: ValueCache, isSame: () -> Bool) {
     let counted = isPositive ? positiveSamples.add(1, ordering: .relaxed) : negativeSamples.add(1, ordering: .relaxed)
     let sample = counted.oldValue
-    var rounds = sample < Self.samplesPerStage ? Self.orders : 2
-    if hasFailed.load(ordering: .relaxed) { rounds = 4 * Self.orders }
+    let isThorough = sample < 8 || hasFailed.load(ordering: .relaxed)
+    let orders = isThorough ? Self.allOrders : Self.usualOrders
+    let rounds = isThorough || sample < 128 ? orders : 2
 
     cache.runningTest = .passRetained(self)
     var agrees = true
@@ -44,7 +48,7 @@ final class RepetitionTest: Sendable {
       // The seed of a new set is its address, so each round takes away the addresses that the last one has used.
       for step in 0..<8 { blocks.append(.allocate(byteCount: 88 + 16 * step, alignment: 8)) }
       ce_vary_hash_seeds(true)
-      cache.order = 1 + (2 * sample + round) % Self.orders
+      cache.order = 1 + (2 * sample + round) % orders
       cache.isCareful = round == 0
       agrees = isSame()
     }

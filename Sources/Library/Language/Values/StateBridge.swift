@@ -55,6 +55,16 @@ struct StateBridge {
   }
 
   @inline(__always)
+  private func judging<Result: Equatable>(instance function: @escaping (UnsafeRawPointer, Int) -> Result)
+    -> (UnsafeRawPointer, Int) -> Result
+  {
+    let test = RepetitionTest()
+    return { image, ordinal in
+      Self.tested(by: test) { cache in codec.withValue(of: image, cache) { function($0, ordinal) } }
+    }
+  }
+
+  @inline(__always)
   private static func tested<Result: Equatable>(by test: RepetitionTest, _ evaluate: (ValueCache) -> Result) -> Result {
     let cache = ValueCache.current
     RepetitionTest.end(in: cache)
@@ -107,24 +117,62 @@ struct StateBridge {
 
   // MARK: Functions that write
 
+  /// Adapts a function that writes a Swift value of some type to uninitialised memory, and tests it on a sample.
+  func mapping(to type: Any.Type, _ map: @escaping (UnsafeRawPointer, UnsafeMutableRawPointer) -> Void)
+    -> (UnsafeRawPointer, UnsafeMutableRawPointer) -> Void
+  {
+    let test = RepetitionTest()
+    func content(_ image: UnsafeRawPointer) -> [UInt8] {
+      let target = ImageCodec.of(type)
+      return withScratch(target.size) { value in
+        codec.withValue(of: image) { map($0, value) }
+        defer { target.witnesses.destroy(value) }
+        return target.canonicalImage(of: value)
+      }
+    }
+
+    return { image, value in
+      let cache = ValueCache.current
+      RepetitionTest.end(in: cache)
+      if test.isDue(after: true, cache) {
+        let first = content(image)
+        test.run(after: true, cache) { content(image) == first }
+      }
+      codec.withValue(of: image) { map($0, value) }
+    }
+  }
+
   func changing(_ change: @escaping (UnsafeMutableRawPointer) -> Void) -> (UnsafeMutableRawPointer) -> Void {
-    { state in
-      codec.initialize(state, from: state, .current)
-      change(state)
+    let changed = mapping(to: codec.type) { state, copy in
+      codec.witnesses.initialize(copy, withCopyOf: state)
+      change(copy)
+    }
+    return { state in
+      changed(state, state)
       codec.consume(state, .current)
     }
   }
 
+  /// Tests that the initial states do not depend on the order of a set that is created for them.
+  func test(initialStates states: [[UInt64]], _ layout: Layout, compute: () -> [[UInt64]]) {
+    // Each computation makes new closures and objects, which differ by identity.
+    guard states.count <= 1_000, !layout.pooledTypes.contains(where: { $0.type.form == .opaque }) else { return }
+
+    let packing = Packing(layout.withFreshCounters)
+    let first = Set(states.map(packing.canonical))
+    RepetitionTest().run(after: true, .current) { Set(compute().map(packing.canonical)) == first }
+  }
+
   func adapted(_ action: ActionTable, comparingBy comparison: SuccessorComparison) -> ActionTable {
     var adapted = action
-    adapted.expand = tested(action.expand, comparison)
+    adapted.expand = comparison.ghosts.fillingBefore(tested(action.expand, comparison))
     adapted.instanceCount = reading(action.instanceCount)
     adapted.arguments = reading(instance: action.arguments)
-    adapted.isFair = action.isFair.map { reading(instance: $0) }
+    adapted.isFair = action.isFair.map { judging(instance: $0) }
     adapted.isFaulty = action.isFaulty.map { reading(instance: $0) }
     adapted.takesMessage = action.takesMessage.map { reading(instance: $0) }
     adapted.messageOffset = action.messageOffset.map { reading(instance: $0) }
-    adapted.rate = action.rate.map { reading(instance: $0) }
+    adapted.rate = action.rate.map { judging(instance: $0) }
 
     if let actor = action.actor {
       adapted.actor = { image, ordinal, arguments in codec.withValue(of: image) { actor($0, ordinal, arguments) } }

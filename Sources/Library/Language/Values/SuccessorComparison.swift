@@ -3,12 +3,12 @@ import DistCheckKernel
 /// Compares the successors that an action has written with those of a repetition.
 final class SuccessorComparison {
   private let packing: Packing
-  private let ghosts: [Range<Int>]
+  let ghosts: ErasedGhosts
 
   /// - Parameter layout: The layout of a state, including its program counters.
-  init(_ layout: Layout) {
+  init(_ layout: Layout, initial: [UInt64]) {
     packing = Packing(layout.withFreshCounters)
-    ghosts = layout.sites { $0 == .ghost }.map { $0.offset..<$0.offset + $0.layout.size }
+    ghosts = ErasedGhosts(layout, initial: initial)
   }
 
   /// Whether `expand` returns true, and writes the same successors that were written at the start of a buffer.
@@ -31,11 +31,7 @@ final class SuccessorComparison {
   }
 
   private func cleared(_ state: UnsafeMutableRawPointer) -> UnsafePointer<UInt64> {
-    // The last byte of a ghost says that it is erased. Its value is then arbitrary.
-    for ghost in ghosts where state.load(fromByteOffset: ghost.upperBound - 1, as: UInt8.self) != 0 {
-      (state + ghost.lowerBound).initializeMemory(as: UInt8.self, repeating: 0, count: ghost.count - 1)
-    }
-
+    ghosts.fill(state)
     let words = state.assumingMemoryBound(to: UInt64.self)
     packing.clearUnusedPayloads(words)
     return UnsafePointer(words)

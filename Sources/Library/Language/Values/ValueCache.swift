@@ -98,6 +98,8 @@ struct ValueCache {
 
   // MARK: Values
 
+  var isEmpty: Bool { storage.pointee.byteCount == 0 }
+
   /// The address of the value with a number. It is valid until the next call of `trim`.
   @inline(__always)
   func value(_ number: UInt64, _ coder: ValueCoder.Handle) -> UnsafeRawPointer {

@@ -80,6 +80,11 @@ struct Declarations {
     switch kind {
     case "extension": return head.unquoted
     case "func": break
+    // The command adds these aliases to a file in which some state has Swift collections. `ValuePacket` is translated
+    // like `Packet`.
+    case "typealias"
+    where owner.isEmpty && ["Specification", "Variables", "Packet"].contains(head) && rest == "\(head) = Value\(head)":
+      break
     case "class" where Self.keywords.contains(head): break
     case "case":
       guard rest.pieces().allSatisfy({ !$0.includes("(") || $0.group("(") != nil }) else { throw Refusal.unknown(line) }
