@@ -98,6 +98,7 @@ import Testing
     #expect(refusal(Delegating.self).hasPrefix("delegate: a weak or unowned reference"))
     #expect(refusal([UnsafePointer<Int>].self).contains("it is a pointer"))
     #expect(refusal([CheckedContinuation<Int, Never>].self).contains("cannot be in a state"))
+    #expect(refusal([ContinuousClock].self) == "accepted")
     #expect(refusal([Counter].self).contains("use an Int"))
     #expect(refusal(Misspelt.self).contains(#"no stored property "loger""#))
   }
@@ -119,6 +120,14 @@ import Testing
 
     #expect(Set(numbers).count == numbers.count)
     #expect(numbers.count > 50)
+  }
+
+  /// Checkpoints and tokens depend on the numbers. This one comes from an implementation of SplitMix64 in Python.
+  @Test func numbersStayTheSame() { #expect(PooledContent(text: "distcheck").number == 0x5914_804F_1073_9ABC) }
+
+  @Test func changesAreShownInsidePayloads() {
+    let values = [true, false].map { Value(describing: Tree.list([.empty], isOpen: $0)) }
+    #expect(Value.changes(from: values[0], to: values[1], path: "x").map(\.path) == ["x.list.isOpen"])
   }
 
   @Test func changesAreShownInsideCollections() {

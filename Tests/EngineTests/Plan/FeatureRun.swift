@@ -28,7 +28,7 @@ struct FeatureRun: Hashable {
 
   /// The run that asks the same question of the same specification, without any other feature.
   var plain: FeatureRun {
-    let shapingTheState: Set<SearchFeature> = [.erasure, .lateRequests, .spilling]
+    let shapingTheState: Set<SearchFeature> = [.erasure, .pooledValues, .lateRequests, .spilling]
     return FeatureRun(features: features.intersection(Self.questions.union(shapingTheState)), bug: bug, isPlain: true)
   }
 

@@ -68,7 +68,8 @@ import Testing
     #expect(
       reports.map { $0["verdict"] as? String }
         == ["not-checked", "holds", "not-checked", "not-checked", "not-checked", "not-checked"])
-    let reason = "two actions or two properties are called \"small\""
+    let reason =
+      "two actions or two properties are called \"small\"; give each its own name, such as \"small \\(i)\" in a loop"
     #expect(
       reports.map { ($0["error"] as? Object)?["message"] as? String } == [
         "refused.swift:12: model \"first\": \(reason)", nil, "refused.swift:12: model \"third\": \(reason)",

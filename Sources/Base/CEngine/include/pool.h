@@ -1,5 +1,5 @@
 // The pool that holds the contents of arrays, strings and other values that do not fit into a state.
-// Documentation/Engine/Values.md describes how it is used.
+// Documentation/Engine/ValuePool.md describes how it is used.
 #pragma once
 
 #include <stdbool.h>

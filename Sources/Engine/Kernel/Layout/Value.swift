@@ -116,6 +116,12 @@ public struct Change: Equatable {
 extension Value {
   /// The differences between two values of the same type, in the order of its fields.
   public static func changes(from before: Value, to after: Value, path: String = "") -> [Change] {
+    changes(from: before, to: after, path: path, isInCollection: false)
+  }
+
+  /// - Parameter isInCollection: Whether the values are inside an array or a dictionary. There, and wherever a payload
+  ///   has one of those, an enum that has kept its case shows only what has changed in its payload.
+  static func changes(from before: Value, to after: Value, path: String, isInCollection: Bool) -> [Change] {
     guard before != after else { return [] }
     if let old = before.asArray, let new = after.asArray { return changes(from: old, to: new, path: path) }
     if let old = before.asDictionary, let new = after.asDictionary { return changes(from: old, to: new, path: path) }
@@ -123,12 +129,17 @@ extension Value {
     switch (before, after) {
     case (.record(let old), .record(let new)):
       return old.indices.flatMap { index in
-        changes(from: old[index].value, to: new[index].value, path: Self.path(path, old[index].name, index))
+        changes(
+          from: old[index].value, to: new[index].value, path: Self.path(path, old[index].name, index),
+          isInCollection: isInCollection)
       }
     case (.map(let old), .map(let new)):
       return zip(old, new).flatMap { old, new in
-        changes(from: old.value, to: new.value, path: "\(path)[\(old.key)]")
+        changes(from: old.value, to: new.value, path: "\(path)[\(old.key)]", isInCollection: isInCollection)
       }
+    case (.variant(let name, let old), .variant(let other, let new))
+    where name == other && before.standardLiteral == nil && (isInCollection || old.hasCollection):
+      return changes(from: old, to: new, path: Self.path(path, name, 0), isInCollection: isInCollection)
     case (.set(let old), .set(let new)):
       let removed = difference(old, new).map(\.description)
       let added = difference(new, old).map(\.description)

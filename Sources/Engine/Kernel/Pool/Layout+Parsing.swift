@@ -7,7 +7,7 @@ extension Layout {
   package func store(parsing text: String, at target: UnsafeMutableRawPointer) -> Bool {
     switch feature {
     case .pooled(let type)? where type.form == .text:
-      let isCharacter = type.identifier == ObjectIdentifier(Character.self)
+      let isCharacter = typeName == "Character"
       guard !isCharacter || text.count == 1 else { return false }
       // The null character is stored as the empty content.
       PooledContent(text: isCharacter && text == "\0" ? "" : text).store(at: target, size: size)

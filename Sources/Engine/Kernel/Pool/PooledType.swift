@@ -31,6 +31,7 @@ package final class PooledType: Equatable {
   /// The tag of the forms `wrapper`, `object` and `opaque`.
   package static var onlyTag: UInt64 { 1 }
 
+  /// Identifies the coder of the values, which can differ between two fields of one Swift type.
   package let identifier: ObjectIdentifier
   package let form: Form
   private let makeElement: (_ tag: UInt64) -> Layout?

@@ -37,6 +37,12 @@ extension Value {
     return asString?.debugDescription ?? asDouble?.description
   }
 
+  /// Whether the value is an array or a dictionary, or a record with one.
+  var hasCollection: Bool {
+    if case .record(let fields) = self { return fields.contains(where: \.value.hasCollection) }
+    return asArray != nil || asDictionary != nil
+  }
+
   /// The order in which reports list the elements of a `Set` and the keys of a `Dictionary`.
   func precedes(_ other: Value) -> Bool {
     switch (self, other) {
@@ -51,7 +57,7 @@ extension Value {
   /// has lost and those that were appended. Any other change replaces the whole array.
   static func changes(from old: [Value], to new: [Value], path: String) -> [Change] {
     if old.count == new.count {
-      return old.indices.flatMap { changes(from: old[$0], to: new[$0], path: "\(path)[\($0)]") }
+      return old.indices.flatMap { changes(from: old[$0], to: new[$0], path: "\(path)[\($0)]", isInCollection: true) }
     }
 
     // The longest beginning of the new array that remains if elements are removed from the old one.
@@ -82,7 +88,7 @@ extension Value {
     }
     for entry in new {
       guard let earlier = old.first(where: { $0.key == entry.key }) else { continue }
-      found += changes(from: earlier.value, to: entry.value, path: "\(path)[\(entry.key)]")
+      found += changes(from: earlier.value, to: entry.value, path: "\(path)[\(entry.key)]", isInCollection: true)
     }
     return found
   }

@@ -204,6 +204,8 @@ struct ConditionCompiler {
       }
 
       let first = try expression(left)
+      // In `phase < .busy`, the mistake to report is that `phase` is not a number.
+      if !first.shape.isCounter { _ = try real(first, left) }
       let second = try expression(right)
       if first.shape.isDouble || second.shape.isDouble {
         return try ordering(real(first, left), sign, real(second, right))

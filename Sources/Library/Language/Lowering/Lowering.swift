@@ -47,7 +47,8 @@ extension SpecificationError: CustomStringConvertible {
     case .layout(let type, let error): "\(type)\(error.path.isEmpty ? "" : ".\(error.path)"): \(error.reason)"
     case .noInitialState: "the specification has no initial state"
     case .noActions: "the specification has no actions"
-    case .duplicateName(let name, _): "two actions or two properties are called \"\(name)\""
+    case .duplicateName(let name, _):
+      "two actions or two properties are called \"\(name)\"; give each its own name, such as \"\(name) \\(i)\" in a loop"
     case .symmetry(let reason): reason
     case .action(let name, _, let reason): "action \(name): \(reason)"
     case .fault(let fault): "the specification fails before its first step: \(fault.message)"

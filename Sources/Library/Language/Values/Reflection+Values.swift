@@ -13,7 +13,8 @@ extension Reflection {
   /// Structs of the standard library whose fields describe their values.
   private static let plainStructs: Set<Substring> = [
     "Swift.Range", "Swift.ClosedRange", "Swift.PartialRangeFrom", "Swift.PartialRangeUpTo", "Swift.PartialRangeThrough",
-    "Swift.Unicode.Scalar", "Swift.ContinuousClock.Instant", "Swift.SuspendingClock.Instant",
+    "Swift.Unicode.Scalar", "Swift.ContinuousClock.Instant", "Swift.SuspendingClock.Instant", "Swift.ContinuousClock",
+    "Swift.SuspendingClock",
   ]
 
   /// The full name without its generic arguments. A type that is nested in a generic one keeps them.
@@ -172,7 +173,7 @@ extension Reflection {
   private func advice(on field: StoredProperty, canBeConstant: Bool) -> String {
     let alternative = canBeConstant && ReferenceKind(of: field.type) != .object
     return "; if the field does not affect the behaviour, add "
-      + "`extension \(extensionName): OpaqueFields { static var ignoredFields: [String] { [\"\(field.name)\"] } }`"
+      + "`extension \(extensionName): OpaqueFields { public static var ignoredFields: [String] { [\"\(field.name)\"] } }`"
       + (alternative ? ", and if it never changes, list it in constantFields instead" : "")
   }
 }
