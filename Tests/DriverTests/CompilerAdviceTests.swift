@@ -39,7 +39,35 @@ import Testing
     ),
   ]
 
-  @Test(arguments: advised)
+  private static let returned: String =
+    "cannot convert return expression of type 'A.State' to return type 'Initial<A.State>'"
+  private static let processes: String = "var p = Node.Processes<L>()\n"
+
+  private static let guesses: [(String, String, Int, String)] = [
+    ("var initial: Initial<State> { let n = 1\nreturn ^State(n: n) }", returned, 2, "remove the word return"),
+    ("var initial: Initial<State> { if a { return ^x }\nreturn y }", returned, 1, "return […]"),
+    ("var initial: Initial<State> { if a { return x }\nreturn ^y }", returned, 2, "return […]"),
+    ("var properties: P { ^Never(a) { s in b } }", "no exact matches in call", 1, "!(condition)"),
+    ("var properties: P { ^Invariant(a) { s in b } }", "cannot find 'Invariant' in scope", 1, "write Always("),
+    ("var actions: A { ^Drop(a) }", "cannot find 'Drop' in scope", 1, "losing:"),
+    ("Role(p) { ^Step(a) { s, me in } }", "cannot convert value of type 'Property<State>'", 1, "every Step"),
+    ("Role(p) { ^Wait(a) { s, me in b } }", "cannot find 'Wait' in scope", 1, "write Await("),
+    ("Always^ { s in b }", "missing argument for parameter #1 in call", 1, "needs a name"),
+    ("LeadsTo(a) { s in b } to: ^{ s in c }", "extra trailing closure passed in call", 1, "then:"),
+    ("Action(a) { s in }.fair(^)", "missing argument for parameter 'where' in call", 1, "fairness: .weak)"),
+    ("On(a) { s in }.^fairness(.strong.each)", "has no member 'fairness'", 1, "On(…, fairness: .strong.each)"),
+    (processes + "s.p.^map { f }", "'Processes<N, 2, L>' has no member 'map'", 2, "Node.all.map({ s.p[$0] })"),
+    (processes + "s.p.count^(where: f)", "(have 'where:', expected 'at:')", 2, "Node.all.map"),
+    (processes + "for q in s.^p {}", "for-in loop requires 'Processes<N, 2, L>'", 2, "Node.all.map"),
+    ("On(a, \\.net) { s, m in\n}^", "missing argument for parameter 'then' in call", 1, "receiving: \\.net)"),
+    ("On(a, \\.net, ^M.self, fairness: .weak) {}", "cannot convert", 1, "receiving: \\.net, fairness: .weak)"),
+    ("enum M { case b(Int) }\n^On(a, \\.net, .b) {}", "that 'M' conform to 'AddressedMessage'", 2, "write M.b"),
+    ("On(a, n, M.b) { ^s in }", "contextual closure type '(inout S)' expects 2 arguments, but 1 was", 1, "the case"),
+    ("s.net.^append(m)", "value of type 'Network<2, M>' has no member 'append'", 1, "send(message)"),
+    ("Network(.^lossy)", "type 'Transport' has no member 'lossy'", 1, ".unordered.losing"),
+  ]
+
+  @Test(arguments: advised + guesses)
   func pointsAtTheLineToChange(source: String, message: String, line: Int, code: String) {
     let text = advice(source, message)
     #expect(text.hasPrefix("a.swift:\(line): ") && text.contains(code), "\(text)")
@@ -50,6 +78,13 @@ import Testing
     ("Always(a) { t in let s = t; s.^n = 1 }", constant),
     ("func mayStop(_ s: State) -> Bool { s.^n = 1 }", constant),
     ("struct A: Specification { struct State { var n = 0; func f() { n ^+= 1 } } }", immutable),
+    ("func f() -> Initial<State> { return ^State() }", returned),
+    ("func Never() {}; var properties: P { ^Never(a) }", "no exact matches in call"),
+    ("var properties: P { ^Step(a) { s in b } }", "no exact matches in call"),
+    ("var actions: A { Action(a) { s in ^Rule(b) } }", "cannot find 'Rule' in scope"),
+    ("Action(a) { s in }.fair(^for: N.self)", "missing argument for parameter 'where' in call"),
+    ("var p = Node.Processes<L>(); s.p.^seen", "'Processes<N, 2, L>' has no member 'seen'"),
+    ("On(a, \\.net, M.b) { s in ^x }", "cannot find 'x' in scope"),
     ("func f() { ^s.n = 1 }", "cannot find 's' in scope"),
     ("let a = 1^ let b = 2", "consecutive statements on a line must be separated by ';'"),
     ("LeadsTo(a) { s in true }^", "missing argument for parameter 'then' in call"),

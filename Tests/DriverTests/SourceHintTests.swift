@@ -21,6 +21,13 @@ import Testing
   ])
   func deterministicCode(source: String) { #expect(SourceHints.nondeterminism(in: source, path: "a.swift").isEmpty) }
 
+  @Test(arguments: ["Specification", "Equatable"], ["State", "Initial<State>"])
+  func ignoredInitialState(conformance: String, type: String) {
+    let source = "struct A: \(conformance) {\nvar initial: \(type) { State() } }"
+    let text = SourceHints.ignoredInitialStates(in: source, path: "a.swift").joined()
+    #expect(text.hasPrefix("a.swift:2: this initial state") == (conformance == "Specification" && type == "State"))
+  }
+
   @Test(arguments: ["", ".symmetric()"])
   func unusedSymmetry(modifier: String) throws {
     let workspace = try Workspace()

@@ -42,7 +42,9 @@ import Testing
       "is not a specification: it does not declare a \"struct Name: Specification\""
     ),
     (
-      "struct A<T>: Specification {}", "A: the generic parameter \"T\" is not an integer; write \"let n: Int\""
+      "struct A<T>: Specification {}",
+      "A: the generic parameter \"T\" is not an integer; write \"let n: Int\" for a size, or remove the parameter "
+        + "and choose a type inside the struct: typealias T = <#type#>"
     ),
   ])
   func noSpecification(source: String, reason: String) async throws {

@@ -61,6 +61,7 @@ import Testing
   @Test func trapsAreLocatedAndEditsAreNoticed() async throws {
     let first = try await workspace.run(Self.specification)
     #expect(first.code == 75, "\(first.errors)")
+    #expect(first.errors.contains("building "))
     #expect(first.output.contains("models: 1 passed, 3 failed"))
     #expect(first.output.contains("\(Self.production):3: action Up: precondition failure: too high: 2"))
     #expect(first.output.contains("\(Self.production):4: action Up: fatal error: broken"))

@@ -95,7 +95,10 @@ package final class Builds: Sendable {
     func isNew(_ text: String) -> Bool { !text.isEmpty && state.withLock { $0.printed.insert(text).inserted } }
     ProgressLine.clear()
     if file.object == nil, isNew(file.path) {
-      for part in file.parts { SourceHints.nondeterminism(in: part.source, path: part.path).forEach(Terminal.inform) }
+      for part in file.parts {
+        SourceHints.nondeterminism(in: part.source, path: part.path).forEach(Terminal.inform)
+        SourceHints.ignoredInitialStates(in: part.source, path: part.path).forEach(Terminal.inform)
+      }
     }
     if isNew(outcome.diagnostics) {
       if case .failure = outcome.program {

@@ -131,6 +131,16 @@ extension CompilerAdvice {
   }
 
   private static func wrongParameters(_ error: CompilerMessage) -> Advice? {
+    if error.callee == "On" {
+      return Advice(
+        "the closures of On take the state, then the packet if the network carries packets, and then one parameter "
+          + "for each value of the case: for case vote(Int, Bool), write { s, term, isGranted in … }")
+    }
+
+    if error.callee == "Action", error.isInProgram {
+      return Advice("a step of a role is a Line; replace every Action in the role: Line(\"name\") { s, me in … }")
+    }
+
     guard error.callee == "Action" else { return nil }
     return Advice(
       "the guard and the effect take the state, then one parameter for each type or collection after for: and for the "

@@ -52,6 +52,21 @@ package enum SourceHints {
     }
   }
 
+  /// A hint for each `var initial: State`. Swift does not match it with the protocol's requirement, so the search would
+  /// start from the defaults of the fields.
+  static func ignoredInitialStates(in source: String, path: String) -> [String] {
+    guard source[...].has("initial: State") else { return [] }
+
+    let code = SourceTokens(source)
+    return code.occurrences(of: "var", "initial", ":", "State", "{").compactMap { index in
+      guard let type = code.type(around: index), type.body.contains(index),
+        type.header.contains(where: { ["Specification", "ValueSpecification"].contains(code[$0]) })
+      else { return nil }
+      return "\(path):\(code.line(of: index)): this initial state is ignored, because it has the wrong type; write "
+        + "var initial: Initial<State> { State(…) }"
+    }
+  }
+
   /// The hint for a file that declares interchangeable identities, but has no model that makes use of them.
   package static func unusedSymmetry(in file: SpecificationFile) -> String? {
     guard let part = file.parts.first(where: { $0.source[...].has("var interchangeable") }),

@@ -211,7 +211,8 @@ package struct SpecificationFile: Sendable {
         guard parts.count == 4, parts[0] == "let", parts[2] == ":", parts[3] == "Int" else {
           throw CommandError(
             .notASpecification,
-            "\(file.path): \(scanner.text(name)): the generic parameter \"\(parameter)\" is not an integer; write \"let n: Int\""
+            "\(file.path): \(scanner.text(name)): the generic parameter \"\(parameter)\" is not an integer; "
+              + "write \"let n: Int\"" + Self.adviceForType(parts.first)
           )
         }
         sizeNames.append(String(parts[1]))
@@ -219,6 +220,12 @@ package struct SpecificationFile: Sendable {
       found.append(Declaration(name: scanner.text(name), sizeNames: sizeNames))
     }
     return found
+  }
+
+  /// The end of the message about a generic parameter, if its first word is the name of a type.
+  private static func adviceForType(_ name: Substring?) -> String {
+    guard let name, name != "let", name != "each" else { return "" }
+    return " for a size, or remove the parameter and choose a type inside the struct: typealias \(name) = <#type#>"
   }
 
   /// The generic parameters, each as its words and signs with spaces between them. The token is the one behind them then.

@@ -51,7 +51,9 @@ struct SwiftPackage: Sendable {
 
   /// Builds the imported modules and their dependencies, and blocks until that is done.
   func build() throws(CommandError) -> ImportedModules {
-    if Terminal.showsProgress { ProgressLine.show("building \(imports.joined(separator: ", ")) …") }
+    // A build can take minutes, so a log needs this line as much as a terminal does.
+    let activity = "building \(imports.joined(separator: ", ")) …"
+    if Terminal.showsProgress { ProgressLine.show(activity) } else { Terminal.inform(activity) }
     defer { ProgressLine.clear() }
 
     var plan = if let recentPlan { recentPlan } else { try swiftBuild(["--print-manifest-job-graph"]) }
