@@ -1,5 +1,5 @@
 extension JSON {
-  /// An equal value that shares the memory of an earlier one wherever they agree, as the steps of a trace mostly do.
+  /// Returns an equal value that shares memory with `earlier` wherever they agree. A trace's steps are mostly alike.
   package func sharing(with earlier: JSON) -> JSON {
     if self == earlier { return earlier }
     switch (self, earlier) {

@@ -43,7 +43,7 @@ public struct JSONText {
 
   public init() {}
 
-  /// Replaces the tokens by those of a text.
+  /// Parses JSON text, replacing the current tokens.
   public mutating func parse(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
     if scanFlatObject(bytes) { return }
     tokens.removeAll(keepingCapacity: true)

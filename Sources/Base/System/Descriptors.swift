@@ -17,7 +17,7 @@ package final class Descriptor: Sendable {
   }
 }
 
-/// Waits until a descriptor has input or is closed. The result is that of `poll`.
+/// Waits until a descriptor has input or is closed, and returns the result of `poll`.
 package func waitForInput(_ descriptor: Int32, milliseconds: Int32) -> Int32 {
   ce_wait_for_input(descriptor, milliseconds)
 }

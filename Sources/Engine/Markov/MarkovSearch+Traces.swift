@@ -54,7 +54,7 @@ extension MarkovSearch {
           let successor = Array(UnsafeBufferPointer(start: words, count: state.count))
           guard packer.pack(successor) == target else { return true }
           match = (candidate, successor)
-          // The outcomes of an instance follow its first one.
+          // An instance's other outcomes are numbered after its first outcome.
           return candidate.ordinal < choice?.ordinal ?? 0
         }
         guard let match else { return nil }

@@ -24,7 +24,7 @@ struct AbstractionStack {
 
   var isEmpty: Bool { abstractions.isEmpty }
   private var whole: TransitionSystem { systems[0] }
-  /// The system after the erasure alone. Its steps are still those of the specification.
+  /// The system with only erasure applied. It still has the same steps as the specification.
   var erased: TransitionSystem { systems[whole.erasure == nil ? 0 : 1] }
   /// The system after all abstractions.
   var searched: TransitionSystem { systems[systems.count - 1] }

@@ -26,7 +26,7 @@ public struct Checker {
   package var seeksFewestFaults: Bool = false
   /// False in a resumed search, which must drop exactly the late requests that its checkpoint names.
   var choosesLateRequests: Bool = true
-  /// The actions before an abstraction has changed their successors; nil if none has.
+  /// The original actions, if an abstraction has changed their successors. Otherwise nil.
   var writtenActions: [ActionTable]?
   /// Receives a closure that removes the checkpoint of a finished search.
   private var onRemovable: ((@escaping () -> Void) -> Void)?

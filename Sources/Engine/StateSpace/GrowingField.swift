@@ -6,7 +6,7 @@ struct GrowingField {
   /// A Swift expression that limits the collection's length. Nil if the collection is inside an enum or a library type
   /// that such an expression cannot look into.
   private(set) var condition: String?
-  /// Counts only what the initial states do not have.
+  /// Measures pooled values, ignoring any that already occur in the initial states.
   private let sizes: PooledSizes
   private let initial: PooledSizes.Table
 

@@ -1,7 +1,8 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Finds out what late requests cost. They lie among other requests, and in several fields, so no single field shows that.
+/// Measures how much late requests enlarge the state space. They are mixed with other requests and spread over several
+/// fields, so per-field statistics do not show their cost.
 struct LateRequestSurvey {
   private let system: TransitionSystem
   private let services: [(name: String, requests: RequestList)]
@@ -33,7 +34,7 @@ struct LateRequestSurvey {
 
     let rests: Set<UInt64> = Set(
       (0..<states.count).lazy.map { withoutLateRequests(states.state($0)).reduce(1) { mix($0, $1) } })
-    // They pile up late in a run, far beyond the first states of a search.
+    // Late requests pile up only deep into a run, beyond a search's first states, so also examine states from walks.
     for state in walkedStates { _ = withoutLateRequests(state) }
 
     let tenths = (states.count * 10 + rests.count / 2) / rests.count

@@ -154,7 +154,7 @@ package struct Canonicalizer {
     return true
   }
 
-  // MARK: Few orders
+  // MARK: Fast path for states with few candidate permutations
 
   @inline(never)
   private func findOrders(_ number: Int, _ ranking: Int) -> Orders {

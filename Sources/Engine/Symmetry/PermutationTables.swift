@@ -134,7 +134,7 @@ final class PermutationTables {
         case .map: addMap(operation, inner, at: field)
         default:
           calls.append(PermutationTable.Call(place: part, operation: index))
-          // The offset of `when` is that of the tag, which can come after the payload.
+          // A `when` operation's offset points to the enum's tag, which can come after the payload.
           let payload = operation.code == .when ? program[inner].map(\.offset) : []
           firstOpaqueByte = min(firstOpaqueByte, Int(part.target) + Int(payload.reduce(operation.offset, min)))
         }

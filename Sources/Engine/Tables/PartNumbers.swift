@@ -277,7 +277,7 @@ final class PartNumbers {
   /// Ties and overflows are harmless.
   private static func rank(of number: Int, in part: Int) -> UInt64 { number.word << (15 * (3 - part % 4)) }
 
-  /// Gives a part another bit, if its next number needs one.
+  /// Widens a part by one bit if its next value number would not fit.
   private func makeRoom(in part: Int) -> Bool {
     values[part].count >> parts[part].bits.count == 0 || bitLock.withLock { _ in addBit(to: part) }
   }

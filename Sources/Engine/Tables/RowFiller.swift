@@ -92,8 +92,8 @@ struct RowFiller {
     descent.pointee.mayStop = { RowFiller.perform(.mayStop, $0, $1) != 0 }
   }
 
-  /// Evaluates the properties that have no projection, once the successors have depth labels. Returns false if the compiled
-  /// code has to explore the block.
+  /// Evaluates the properties whose results are not cached, because they have no projection. The successors must
+  /// already have depth labels. Returns false if the compiled code has to explore the block.
   static func evaluateDirectly(_ filler: UnsafeMutablePointer<RowFiller>) -> Bool {
     let descent = filler.pointee.descent
     let tables = filler.pointee.tables
@@ -218,11 +218,11 @@ struct RowFiller {
       (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
     }
 
-    // A wish that adds nothing would be repeated forever.
+    // A request that adds no fields to the projection would be repeated forever.
     if wanted.isSubset(of: tables.projections[predicate]) { tables.giveUp() }
     wish(.predicate(predicate, reads: wanted))
-    // Let the descent continue, so that it makes all its wishes at once. This answer is forgotten when the wishes are
-    // granted.
+    // Let the descent continue, so that all its requests (`wish`) are collected in one pass. This provisional answer is
+    // discarded when the requests are applied.
     return holds || predicate > 0 ? CE_YES : CE_NO
   }
 

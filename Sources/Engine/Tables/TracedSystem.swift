@@ -128,7 +128,7 @@ final class TracedSystem {
       return Closure(of: action.expand).twin.map { _ in action }
     }
 
-    // `flatMap` would wrap the closure in another one, which has no twin.
+    // `flatMap` would wrap the closure in another closure, which has no instrumented copy.
     guard let plain = action.bare, let expand = Closure(of: plain).twin else { return nil }
     var twin = action
     twin.expand = { expand.expand($0, $1, $2, $3) }

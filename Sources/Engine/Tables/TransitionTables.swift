@@ -248,7 +248,7 @@ package final class TransitionTables {
 
   // MARK: While no worker is at work
 
-  /// Grants the wishes, and makes room for more rows.
+  /// Applies the changes that workers have requested (their wishes), and makes room for more rows.
   ///
   /// - Parameter mostBytes: The memory that the rows may take from now on.
   package func maintain(mostBytes: Int, _ pool: WorkerPool) {

@@ -24,7 +24,7 @@ struct Cube: Hashable {
     Cube(positive: positive & ~other.positive, negative: negative & ~other.negative)
   }
 
-  /// The literals that both have.
+  /// The literals that both cubes contain.
   func shared(_ other: Cube) -> Cube {
     Cube(positive: positive & other.positive, negative: negative & other.negative)
   }

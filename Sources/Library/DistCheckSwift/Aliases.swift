@@ -1,5 +1,5 @@
 // Import this module instead of DistCheck to use arrays, sets, dictionaries and strings in a state. Its names shadow
-// those of DistCheck, which require `BitwiseCopyable`, and have to go on doing so for the programs that rely on that.
+// the DistCheck declarations, which still require `BitwiseCopyable` because existing programs rely on it.
 @_exported import DistCheck
 
 /// A specification whose state can be any value type.

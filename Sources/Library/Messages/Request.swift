@@ -130,7 +130,7 @@ public struct Request: ReflectedCodable, Sendable {
     public var token: String?
     /// The initial state of a new execution.
     public var initial = 0
-    /// Titles of steps to take first, as far as they are possible.
+    /// The titles of the steps to take first, stopping at a step that is not possible.
     public var titles: [String] = []
     /// The number of uniformly random steps to take first.
     public var randomSteps = 0
@@ -342,7 +342,7 @@ public struct Request: ReflectedCodable, Sendable {
     public var witnesses: [String] = []
     /// Whether to send only the ends of long traces, as the text report shows them.
     package var abridgesTraces: Bool = false
-    /// Whether to look into what makes the state space large, even if the search is not stopped.
+    /// Whether to analyse why the state space is large, even if the search is not stopped early.
     package var analyzesSize: Bool = false
     /// Where the Markov model is to be written, if there are quantities. Nil leaves them out.
     package var markovFile: String?

@@ -27,7 +27,7 @@ extension SearchOptions {
 }
 
 extension Value {
-  /// The value as lines `path`, `text`, with all paths below the given one.
+  /// Flattens the value into pairs of a path and a text. Every path starts with `path`.
   public func lines(path: String = "") -> [(path: String, text: String)] {
     parts(path: path).map { ($0.path, $0.value.description) }
   }

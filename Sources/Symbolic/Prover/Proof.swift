@@ -16,7 +16,7 @@ final class Proof {
   private let ghostSteps: GhostSteps
   /// True in every state in which a ghost field can make a step fail.
   private let ghostMayOverflow: Term
-  /// What the erasure of ghost fields knew before the first search. Nil if there are no ghost fields.
+  /// A snapshot of the ghost-field erasure's knowledge, taken before the first search. Nil without ghost fields.
   private let initialKnowledge: [UInt64]?
   /// The invariants and step properties that could be translated. A claim's number is the index of its property.
   private(set) var claims: [Induction.Claim] = []

@@ -165,7 +165,7 @@ package final class DriverProcess: DriverConnection {
 
   private func readErrors() { keepTail(of: 1, in: &errorTail) }
 
-  /// Reads what a driver writes while it ends, since a full pipe would block it.
+  /// Reads a driver's output while it exits, because a full pipe would block it.
   private func drain() {
     guard poll(watched, 2, 1) > 0 else { return }
     keepTail(of: 0, in: &lastOutput)

@@ -11,7 +11,7 @@ final class StepTable {
   @exclusivity(unchecked) private var fixed: [[Step?]]
   /// The steps that are not in `fixed`, keyed by `key(of:in:)`.
   @exclusivity(unchecked) private var varying: [UInt64: Step] = [:]
-  /// The first few thousand different steps, in the order in which they were met.
+  /// The first few thousand distinct steps, in order of first appearance.
   @exclusivity(unchecked) private(set) var met: [Step] = []
   private var metHashes: Set<UInt64> = []
   /// The identity of each action's instances; nil unless the parameters alone decide the arguments.

@@ -7,7 +7,7 @@ extension Value {
   /// The value's text as the key of a JSON object.
   var plainKey: String { if case .identity(_, let index) = self { "\(index)" } else { asString ?? description } }
 
-  /// The parts in which plain JSON disagrees with the value.
+  /// Compares this value with plain JSON, and returns the parts that differ.
   ///
   /// - Parameter isWhole: Whether a part that the JSON leaves out has to be nil or empty. Otherwise it may be anything.
   func differences(from json: JSON, at path: String = "", isWhole: Bool = false) -> [DriveReport.Difference] {

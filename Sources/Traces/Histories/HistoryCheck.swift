@@ -116,7 +116,7 @@ public struct HistoryCheck {
 extension [HistoryCheck.Finding] {
   var holding: [HistoryCheck.Finding] { filter(\.verdict.isHolding) }
 
-  /// The models that hold and are not implied by another one that does.
+  /// The models that hold, excluding any that a stronger satisfied model implies.
   public func strongest(in lattice: Lattice) -> [HistoryCheck.Finding] {
     let holding = holding
     return holding.filter { one in

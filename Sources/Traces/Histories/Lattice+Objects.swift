@@ -1,5 +1,5 @@
 extension Lattice {
-  /// Models of single objects, and of stores in which each key is one.
+  /// Consistency models for single objects, and for stores in which each key is a separate object.
   public static let objects = Lattice([
     Entry(
       "linearizable", "linearizability", "Herlihy, Wing 1990", implies: ["sequential", "regular"], needsRealTime: true,

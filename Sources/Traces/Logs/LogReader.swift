@@ -28,7 +28,7 @@ public final class LogReader {
 
   /// The forms of the lines that were events.
   @exclusivity(unchecked) var forms: [Form] = []
-  /// The form of the last record. It is added to `forms` once the record is known not to be dismissed.
+  /// The last record's format. It is added to `forms` only once the record is known to be an event (see `dismisses`).
   @exclusivity(unchecked) private var lastForm: Form?
   /// Whether the file has had one JSON object per line so far, which enables a fast path.
   @exclusivity(unchecked) private var isPlainJSON = false

@@ -49,7 +49,7 @@ package final class LogContext {
 
   func note(_ flaw: String) { if self.flaw == nil { self.flaw = flaw } }
 
-  /// Adapts a function that reads states as Swift values, so that it takes their images.
+  /// Wraps a function that reads states as Swift values, so that it accepts encoded states (images) instead.
   @usableFromInline
   static func bridged(_ answer: @escaping (StateField.Question) -> StateField.Answer, _ state: Any.Type)
     -> (StateField.Question) -> StateField.Answer
@@ -75,7 +75,7 @@ package final class LogContext {
   @usableFromInline
   func beginStep(_ name: String) {
     while !arguments.isEmpty { arguments.removeLast() }
-    // Comparing a few names is faster than hashing one.
+    // With only a few actions, a linear search is faster than a dictionary lookup.
     action = (actions.count <= 12 ? actions.lastIndex { $0.action == name } : numbers[name]) ?? -1
     guard action < 0 else { return }
     note("there is no action \"\(name)\"; the specification has \(actions.map(\.action).joined(separator: ", "))")

@@ -17,7 +17,7 @@ package struct RequestProbeLimit {
   /// The processor time that slow probes may take in total.
   private static let allowedNanoseconds: UInt64 = 1_000_000_000
 
-  /// Its deadline has passed, so it interrupts every probe that runs for about 0.4 seconds.
+  /// This watchdog's deadline has already passed, so it interrupts any probe that runs for about 0.4 seconds.
   nonisolated(unsafe) private static let watchdog: Watchdog = Watchdog(.copying([SearchControl()]), deadline: .now)
 
   private let watchdogIdentity: UInt64 = Self.watchdog.identity

@@ -24,7 +24,7 @@ public struct Blanks: @unchecked Sendable {
   }
 
   private struct Form {
-    /// First, so that the address of a form is that of its program.
+    /// This must be the first field, so that a pointer to the form is also a pointer to its program.
     var program: ce_blank_program
     /// The size of a value in bytes.
     var size: Int

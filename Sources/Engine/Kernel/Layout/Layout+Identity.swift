@@ -65,7 +65,7 @@ extension Layout {
     ([self] + pooledElements).flatMap(\.inlineIdentityKinds).withoutRepetitions
   }
 
-  /// The same kinds, except for those that occur only in pooled values.
+  /// The identity kinds in this layout, excluding kinds that occur only in pooled values.
   private var inlineIdentityKinds: [IdentityKind] {
     let parts: [Layout] =
       switch kind {

@@ -9,13 +9,13 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
   case fewestFaults, distribution, depthFirst, threads, lossyStorage, spilling, checkpoints, fullStorage, compactStorage
   case selfCheck
 
-  // What the search leaves out.
+  // Reductions of the state space.
   case partialOrder, view, deadFields, deadMessages
 
-  // What it checks beside safety, and what it shows.
+  // Checks other than safety, and extra output.
   case temporalProperties, quantities, witnesses, minimization
 
-  // Shortcuts that it takes by itself.
+  // Optimisations that the search applies automatically.
   case lateRequests, sieve, tables
 
   /// The three reductions that `--reduce` asks for.

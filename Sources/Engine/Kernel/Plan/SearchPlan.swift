@@ -19,7 +19,7 @@ package struct SearchPlan: Sendable {
   }
 
   package let wishes: SearchWishes
-  /// The first conflict that a command has to refuse. A search that runs all the same goes without `refusal.feature`.
+  /// The first conflict that a command must reject. If the search runs anyway, `refusal.feature` is turned off.
   package private(set) var refusal: Refusal?
   /// A bit for each feature that is on.
   private var activeBits: UInt64 = 0

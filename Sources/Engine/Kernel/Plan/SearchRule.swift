@@ -24,7 +24,7 @@ package struct SearchRule: Sendable {
   package let effect: Effect
   /// A clause that can follow "because" or a colon.
   package let reason: String
-  /// What a user can do after a refusal, if there is more to say than to drop one of the two options.
+  /// Advice to show with a refusal. Nil if the only remedy is to drop one of the two options.
   package private(set) var advice: String?
 
   private init(

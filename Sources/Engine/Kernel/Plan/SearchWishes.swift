@@ -10,7 +10,7 @@ package struct SearchWishes: Equatable, Sendable {
     for feature in features { demand(feature) }
   }
 
-  /// The wishes that are known before a model is compiled.
+  /// The requested features that are known before a model is compiled.
   package init(_ options: SearchOptions) {
     demand(.depthFirst, if: options.strategy != .breadthFirst)
     demand(.lossyStorage, if: options.lossy != nil)
@@ -34,7 +34,7 @@ package struct SearchWishes: Equatable, Sendable {
     if options.sumsSteps { circumstances.insert(.versionComparison) }
   }
 
-  /// The wishes of the options and of a model.
+  /// The features that the options and the model request.
   package init(_ options: SearchOptions, _ system: TransitionSystem) {
     self.init(options)
 

@@ -57,7 +57,7 @@ package struct PooledContent {
 extension PooledContent {
   /// Writes all contents of this process.
   package static func saveAll(to writer: inout CheckpointWriter) throws(FileError) {
-    // Another search in this process may add contents meanwhile, so both passes start from the same one.
+    // Another search in this process may add contents meanwhile, so both passes start from the same pool entry.
     let newest = ce_earlier_content(ce_shared_pool(), nil)
     func all() -> some Sequence<PooledContent> {
       sequence(state: newest) { next -> PooledContent? in

@@ -140,7 +140,7 @@ public struct CheckResult {
   public var checkpoint: Checkpoint?
   /// The number of threads that took part.
   public var threads: Int = 1
-  /// How much the threads held each other up, or nil if there was only one.
+  /// Statistics on thread contention, or nil for a single-threaded search.
   public var contention: Contention?
   /// The statistics of each rank in a distributed search. Empty otherwise.
   public var ranks: [RankStatistics] = []

@@ -8,7 +8,8 @@ package enum EngineBug {
   /// If the engine caused a trap, ends the process with a signal, which makes the command exit with code 70.
   package static func endProcess(ifItCaused fault: ce_fault) {
     guard [CE_TRAP, CE_MEMORY, CE_ARITHMETIC, CE_ABORT].contains(fault.kind), !fault.isInEvaluation else { return }
-    // Not every call into the specification is marked as an evaluation, so the stack trace decides.
+    // Not every call into the specification is marked as an evaluation, so use the stack trace to see whose code
+    // failed.
     let error = EvaluationError(fault)
     guard let functions = functions(at: error.frames),
       !functions.prefix(while: { $0 != "ce_guard" }).contains(where: isOfSpecification)
@@ -51,7 +52,7 @@ package enum EngineBug {
     let digits = function.dropFirst(2).prefix(while: \.isNumber)
     guard function.hasPrefix("$s"), let length = Int(digits) else { return false }
     let module = function.dropFirst(2 + digits.count).prefix(length)
-    // The optimiser inlines a specification's closures into those of the language.
+    // The optimiser inlines a specification's closures into the language library's closures.
     return !module.hasPrefix("DistCheck") || ["DistCheck", "DistCheckLanguage", "DistCheckMappings"].contains(module)
   }
 }

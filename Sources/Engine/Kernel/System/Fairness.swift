@@ -43,7 +43,7 @@ public struct Fairness: Equatable, Sendable {
   /// - Parameter parameters: The positions of those parameters, counted from 0.
   public func each(_ parameters: Int...) -> Fairness { Fairness(strength, scope: .each(parameters), group: group) }
 
-  /// The same assumption for each thread that calls a server, and for each target.
+  /// Applies the fairness assumption separately to each thread that calls a server, and to each target.
   public var eachCaller: Fairness { each(Self.caller) }
 
   /// The parameter position that stands for the caller. `Scope` is released API, so it cannot get another case.

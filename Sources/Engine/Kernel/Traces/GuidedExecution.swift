@@ -104,7 +104,7 @@ public struct GuidedExecution {
     }
   }
 
-  /// A scenario can leave out what a step draws. It can also spell the step as earlier releases did.
+  /// Whether a scenario's step matches a choice. The step may omit random draws, or use an earlier release's spelling.
   private func matches(_ pattern: TitlePattern, _ choice: Path.Choice, in state: UnsafePointer<UInt64>) -> Bool {
     let action = system.actions[choice.action]
     let lists = [action.arguments(state, choice.ordinal), action.outcomes?.arguments(of: choice.ordinal, in: state)]

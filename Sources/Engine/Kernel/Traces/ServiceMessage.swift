@@ -49,7 +49,7 @@ extension InteractionFinder.Exchange {
     let new = step.envelopesAfter.filter { gone.firstIndex(where: $0.isCopy).map { gone.remove(at: $0) } == nil }
     if let own = step.envelopesBefore.first(where: { $0.offset == step.receivedOffset }), !received.isEmpty {
       received[0].connection = own.connection
-      // On one connection, every late request is older than every current one.
+      // Within a connection, every late request is older than every current request.
       received[0].olderCopies = own.isLate ? 0 : step.envelopesBefore.count { $0.isLate && $0.isCopy(of: own) }
     }
 

@@ -4,7 +4,7 @@ public struct Trace {
     /// The action taken, or nil for the initial state.
     public var action: String?
     public var arguments: [Value]
-    /// The kind of fault, if the step is one.
+    /// The kind of fault that the step injects, if any.
     public var fault: FaultKind?
     /// The state after the step, or nil if the step has an evaluation error.
     public var state: Value?

@@ -128,7 +128,7 @@ final class MatrixExponential {
         rest -= length
         products += 1
       }
-      // A square has the roundings of its sums, and those of the sums of its factor's rows.
+      // Squaring a matrix adds rounding errors from the product's sums, and from the row sums of the original matrix.
       let spread = Double(level == 0 ? roundings : 2 * size + 8) * 0x1.1p-52
       column.drift += spread * ((time / length).rounded(.down) / 8).squareRoot()
     }

@@ -22,7 +22,7 @@ final class StiffChain {
   /// The tails for the last matrix, keyed by whether the complement is requested.
   private var tails: [Bool: Tail] = [:]
 
-  /// Bounds for times later than that of the last matrix.
+  /// Bounds for times beyond the period that the last matrix covers.
   private struct Tail {
     /// For each start, the probability of not having been absorbed yet.
     var alive: MatrixExponential.Column

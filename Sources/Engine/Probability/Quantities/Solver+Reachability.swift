@@ -2,7 +2,7 @@ extension Solver {
   /// The probability of ever reaching the goal. Probabilities 0 and 1 are always exact.
   package func probability(of goal: [Bool], _ optimum: Optimum) -> Solution {
     let attractors = attractors
-    // For each state: whether the probability is 0, whether it is 1, and the choice that makes it so.
+    // For each state: whether the probability is 0, whether it is 1, and the choice that achieves this value.
     let isZero: [Bool]
     let isOne: [Bool]
     let choices: [Int32]

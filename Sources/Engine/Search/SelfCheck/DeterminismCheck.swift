@@ -15,8 +15,8 @@ import DistCheckSystem
 final class DeterminismCheck {
   private static let thorough = 4
   private static let firstStates = 256
-  /// The number of states that are examined regardless of time, so that an unoptimised build notices what an optimised
-  /// one does.
+  /// The minimum number of states to examine, however long that takes, so that unoptimised and optimised builds detect
+  /// the same problems.
   private static let leastStates = 32
   private static let firstInitialStates = 1024
   /// The time budget for evaluating all of the first states.

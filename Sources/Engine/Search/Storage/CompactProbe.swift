@@ -73,7 +73,7 @@ struct CompactProbe: NumberedProbe {
     trees.encode(rest, into: block.keys, adds: true)
   }
 
-  /// Returns the key of a state, and gives numbers to those of its nodes that have none yet.
+  /// Returns a state's key, numbering any of its nodes that are new.
   @inline(never)
   func makeKey(_ packed: UnsafePointer<UInt64>) -> UInt64 {
     trees?.makeKey(packed) ?? partKeys?.key(of: packed, adds: true) ?? packed[0]

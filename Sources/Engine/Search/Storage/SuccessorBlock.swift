@@ -46,7 +46,7 @@ struct SuccessorBlock {
   let postponed: UnsafeMutablePointer<Int>
   /// For each successor that is looked up and turns out to be new, its index among the new states.
   let numbers: UnsafeMutablePointer<Int32>
-  /// Successors that are the same as an earlier one.
+  /// Successors that duplicate an earlier successor.
   let repeats: UnsafeMutablePointer<ce_repeat>
   /// The successors that were not in the store, and whether the constraint excludes them.
   let newStates: UnsafeMutablePointer<Int>

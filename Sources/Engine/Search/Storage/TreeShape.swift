@@ -43,7 +43,7 @@ struct TreeShape {
   private let leafMemory: UnsafeMutablePointer<BitField>
   let pairs: UnsafeBufferPointer<Pair>
   let root: (left: Int, right: Int)
-  /// The split points in preorder: that of the whole range first, then those of its left side, then those of its right.
+  /// The split points in preorder: first the root, then the left subtree, then the right subtree.
   var splitPoints: [Int] { Array(splitPointMemory) }
   /// A buffer instead of an array, because all workers copy the shape for every block, and an array would be
   /// reference-counted.

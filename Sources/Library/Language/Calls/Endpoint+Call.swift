@@ -12,7 +12,7 @@ enum Attempts {
 /// How a call retries, and which replies it takes.
 @frozen @usableFromInline
 struct CallPolicy {
-  /// The number of lines at which the call waits. Each counted attempt has one.
+  /// The number of lines at which the call waits: one for each counted attempt.
   @usableFromInline let waits: Int
   @usableFromInline let timesOut: Bool
   @usableFromInline let isEndless: Bool

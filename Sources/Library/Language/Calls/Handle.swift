@@ -150,8 +150,8 @@ extension Endpoint {
             guard let request = request(k, in: s), Process.isAt(step, target(request.caller), in: s) else {
               return false
             }
-            // The threads' program counters are adjacent, so shifting the state's address reads those of the earlier
-            // threads.
+            // The threads' program counters are adjacent, so shifting the state's address reads an earlier thread's
+            // counter.
             var earlier = step.pointee.preferredThreads
             while earlier > 0 {
               if Process.isAt(step, target(request.caller), in: UnsafeRawPointer(s) - earlier) { return false }

@@ -20,7 +20,7 @@ public struct Links<Kind, let size: Int>: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   public init() {}
 
-  /// Whether messages of the first node arrive at the second one.
+  /// Whether messages from `sender` reach `receiver`.
   @inlinable @inline(__always)
   public func connects(_ sender: Node, _ receiver: Node) -> Bool { !cut[sender].contains(receiver) }
 

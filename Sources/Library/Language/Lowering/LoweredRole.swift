@@ -286,7 +286,7 @@ struct LoweredRole {
         for name in content.names + thread.ownNames(of: line) + [thread.exactName(of: line)] {
           names[alwaysIdle.contains(name) ? "\(name): idle" : name, default: LineSet()].insert(counter, of: index)
         }
-        // Handlers come last, so the first thread is one only if all are.
+        // Handlers come last, so the first thread is a handler only if every thread is a handler.
         if line != thread.graph.done && (!thread.isHandler || index == 0) { unfinished.insert(counter, of: index) }
         if line == thread.crashed { crashed.insert(counter, of: index) }
       }

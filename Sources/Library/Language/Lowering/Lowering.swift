@@ -143,7 +143,8 @@ extension TransitionSystem {
       }
       try catchingTraps {
         known = constants()
-        // Tokens and checkpoints depend on the constants, and those of bounded states have never included these.
+        // Tokens and checkpoints depend on the list of constants. To keep existing ones valid, constants of ordinary
+        // Swift types are left out if the state has only bounded types.
         if bridge != nil { known += ordinaryConstants() }
         assumed = assumptions()
         broken = assumed.first { !$0.holds() }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Values for constants that replace those of the model, such as those of `-D`.
+/// Overrides for a model's constants, such as the values given with `-D`.
 @usableFromInline
 struct ConstantChange {
   /// The names of the constants that this change sets.

@@ -29,7 +29,7 @@ struct ServiceAddresses {
       let isRequest = index == 0
       var (body, caller, target) = parts(
         of: list.element, marks: isRequest ? (leasedKey != nil ? 8 : marksEnds ? 4 : 2) : nil)
-      // The messages of a store say what they are.
+      // A store's messages already name their operation, so they are not labelled with the method.
       if let method, !["StoreRequest<", "StoreReply<"].contains(where: body.layout.typeName.hasPrefix) {
         body = Self.field(hiding: [], behind: body)
         body.layout.feature = .named(isRequest ? method : "\(method) reply")

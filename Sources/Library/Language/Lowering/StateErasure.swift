@@ -105,7 +105,7 @@ final class StateErasure: Erasure {
     return anywhere.reduce(.max, &) != 0
   }
 
-  /// Whether the steps of a role have to report reads: those of dead locals, or those of unnamed conditions.
+  /// Whether a role's steps have to report reads of dead locals, or reads by unnamed conditions.
   private func isMarked(_ role: Int) -> Bool { resets(role) || allowsMarks && roles[role].races != nil }
 
   var resettableBytes: Set<Int> {

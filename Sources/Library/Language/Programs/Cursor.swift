@@ -19,7 +19,7 @@ public struct Cursor<Elements: Traversable>: BitwiseCopyable {
     return current
   }
 
-  /// The element at an index, if it can be the next one.
+  /// The element at an index, or nil if the iteration cannot visit it next.
   @inlinable @inline(__always)
   func next(at index: Int, _ order: IterationOrder) -> Elements.Choice? {
     guard index < rest.choiceCount else { return nil }

@@ -7,7 +7,7 @@ import DistCheckKernel
 /// finite if it conforms to ``Enumeration``. A specification can also make a type of its own finite. Before the search,
 /// distcheck then checks that every ordinal from 0 to `count - 1` creates a value with that ordinal.
 public protocol Finite: BitwiseCopyable, Equatable {
-  /// How many values there are.
+  /// The number of values of this type.
   static var count: Int { get }
 
   /// Creates the value with the given ordinal. It is an evaluation error if there is no such value.

@@ -10,7 +10,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   public init() {}
 
-  /// How many entries there are, which is the index of the last one.
+  /// The number of entries, which is also the index of the last entry.
   @inlinable @inline(__always)
   public var count: Int { elements.count }
 

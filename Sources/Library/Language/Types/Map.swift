@@ -8,7 +8,7 @@ import DistCheckKernel
 public struct Map<Key: Finite, let size: Int, Value> {
   @usableFromInline var storage: InlineArray<size, Value>
 
-  /// The same value for every key.
+  /// Creates a map with the same value for every key.
   @inlinable @inline(__always)
   public init(_ value: Value) {
     if size != Key.count { specificationFailure("the Map has size %, but its number of keys is %", size, Key.count) }

@@ -11,7 +11,7 @@ public struct Table<Key: Finite, let room: Int, Value> {
   @usableFromInline var first: InlineArray<room, Value>
   @usableFromInline var last: Value
 
-  /// The same value for every key.
+  /// Creates a table with the same value for every key.
   @inlinable @inline(__always)
   public init(_ value: Value) { self.init { (_: Key) in value } }
 

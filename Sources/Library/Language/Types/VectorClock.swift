@@ -31,7 +31,7 @@ public struct VectorClock<Node: Finite, let size: Int, let bound: Int>: BitwiseC
   @inlinable @inline(__always)
   public mutating func tick(_ node: Node) { counts[node] += 1 }
 
-  /// Adds the past of another clock to this one.
+  /// Merges another clock into this one, taking the maximum for each node.
   @inlinable @inline(__always)
   public mutating func merge(_ other: Self) {
     for node in Node.allValues where other[node] > self[node] { self[node] = other[node] }

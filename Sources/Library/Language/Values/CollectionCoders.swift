@@ -2,7 +2,7 @@ import CDistCheckEngine
 import DistCheckKernel
 import DistCheckSystem
 
-/// Codes a collection as the images of its elements.
+/// Encodes a collection as the images of its elements.
 class CollectionCoder<Values: Collection>: ValueCoder {
   private let isSorted: Bool
   private let make: ([Values.Element], _ capacity: Int) -> Values
@@ -19,7 +19,7 @@ class CollectionCoder<Values: Collection>: ValueCoder {
   override func elementLayout(tag: UInt64) throws(LayoutError) -> Layout? {
     do { return try super.elementLayout(tag: tag) } catch {
       guard pooled.form == .dictionary else { throw error }
-      // Nobody has declared the fields `key` and `value`, so paths leave them out.
+      // The user did not declare the fields `key` and `value`, so the error's path omits them.
       throw LayoutError(error.reason, path: error.path.split(separator: ".").dropFirst().joined(separator: "."))
     }
   }
@@ -42,7 +42,7 @@ class CollectionCoder<Values: Collection>: ValueCoder {
     }
   }
 
-  /// Returns the number of the content that has a run of Swift values as its elements.
+  /// Encodes `count` consecutive Swift values as one pool entry, and returns the entry's number.
   final func encode(elements: UnsafeRawPointer, count: Int, _ cache: ValueCache) -> UInt64 {
     let codec = codecs[0].unsafelyUnwrapped
     let size = count * codec.stride
@@ -112,7 +112,7 @@ final class ArrayCoder<Element>: CollectionCoder<[Element]> {
   }
 }
 
-/// Codes a `String`, a `Substring` or a `Character` as UTF-8.
+/// Encodes a `String`, a `Substring` or a `Character` as UTF-8.
 final class TextCoder: ValueCoder {
   init(_ type: Any.Type) { super.init(type, .text) }
 
@@ -134,7 +134,7 @@ final class TextCoder: ValueCoder {
   }
 }
 
-/// Codes SwiftNIO's `ByteBuffer` by its readable bytes. This library cannot import SwiftNIO, so the coder wraps each
+/// Encodes SwiftNIO's `ByteBuffer` by its readable bytes. This library cannot import SwiftNIO, so the coder wraps each
 /// buffer in a `ByteBufferView`, which is an ordinary collection.
 final class ByteBufferCoder: ValueCoder {
   /// The offsets of the stored properties that the coder relies on.

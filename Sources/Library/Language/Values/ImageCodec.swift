@@ -119,7 +119,7 @@ package struct ImageCodec {
     }
   }
 
-  /// Calls the body with the value of an image, which it must not change.
+  /// Decodes an image, and calls `body` with the value. `body` must not modify the value.
   package func withValue<Result>(of image: UnsafeRawPointer, _ body: (UnsafeRawPointer) -> Result) -> Result {
     withValue(of: image, .current, body)
   }
@@ -142,7 +142,7 @@ package struct ImageCodec {
     }
   }
 
-  /// Writes the value of an image to uninitialised memory. The caller owns the value.
+  /// Decodes an image into uninitialised memory. The caller owns the resulting value.
   func initialize(_ value: UnsafeMutableRawPointer, from image: UnsafeRawPointer, _ cache: ValueCache) {
     guard hasPooledFields else { return value.copyMemory(from: image, byteCount: size) }
     withValue(of: image, cache) { witnesses.initialize(value, withCopyOf: $0) }
@@ -189,7 +189,7 @@ package struct ImageCodec {
       && (size == 8 || memcmp(left, right, size) == 0)
   }
 
-  /// Writes `size` bytes that are equal exactly for values with the same content.
+  /// Writes an image of `size` bytes. Two values get the same bytes if and only if they have the same content.
   func writeCanonicalImage(of value: UnsafeRawPointer, to image: UnsafeMutableRawPointer, _ cache: ValueCache) {
     writeImage(of: value, to: image, cache)
     blanks?.clearAll(image)

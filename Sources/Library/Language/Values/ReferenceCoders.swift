@@ -42,7 +42,7 @@ final class IgnoredCoder: KeepingCoder {
   }
 }
 
-/// Codes the objects of a `ConstantInState` class by their stored properties.
+/// Encodes an instance of a `ConstantInState` class as its stored properties.
 final class ObjectCoder: KeepingCoder {
   init(_ type: Any.Type) { super.init(type, .object) }
 
@@ -72,7 +72,7 @@ final class ObjectCoder: KeepingCoder {
   }
 }
 
-/// Codes the closures, pointers or objects in one of the `constantFields` by their identity.
+/// Encodes the closures, pointers or objects in one of the `constantFields` by their identity.
 final class IdentityCoder: KeepingCoder {
   private let field: String
   private let isObject: Bool
@@ -104,7 +104,7 @@ final class IdentityCoder: KeepingCoder {
     if value.load(as: UInt.self) == 0 { return 0 }
     var bytes = Array(UnsafeRawBufferPointer(start: value, count: handle.pointee.witnesses.size))
     if isObject {
-      // With its properties in the key, an object that has changed counts as a new value.
+      // The key includes the object's properties, so that a modified object counts as a new value.
       let object = value.load(as: UnsafeRawPointer.self)
       for property in StoredProperty.all(of: Swift.type(of: value.load(as: AnyObject.self))) {
         bytes += UnsafeRawBufferPointer(start: object + property.offset, count: TypeSize(of: property.type).size)

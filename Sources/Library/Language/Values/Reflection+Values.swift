@@ -189,7 +189,7 @@ extension Layout {
     let layout = try Layout.of(type)
     guard layout.hasPooledValues else { return layout }
 
-    // That code treats a value without references as its own image.
+    // The library's code treats a value without references as its own image (its encoded form).
     if ValueWitnesses(of: type).isTrivial {
       throw LayoutError("\(type) has ignored or constant fields, so it cannot be used here; keep it in an Array")
     }

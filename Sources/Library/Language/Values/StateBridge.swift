@@ -12,7 +12,7 @@ struct StateBridge {
   let usage: PoolUsage = PoolUsage()
   private let cacheLimit: Int = Self.cacheLimit
 
-  /// Returns nil for a state that is its own image.
+  /// Returns nil if the state has no pooled values, and so needs no conversion.
   init?(_ type: Any.Type, _ layout: Layout) throws(SpecificationError) {
     guard layout.hasPooledValues else { return nil }
 
@@ -35,7 +35,7 @@ struct StateBridge {
     { image, ordinal in codec.withValue(of: image, .current) { function($0, ordinal) } }
   }
 
-  /// Adapts a function on which a verdict depends, and tests it on a sample.
+  /// Adapts a function that affects the verdict to take images, and tests on a sample that its result is repeatable.
   @inline(__always)
   func judging<Result: Equatable>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
     let test = RepetitionTest()

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Compares the successors that an action has written with those of a repetition.
+/// Compares an action's successors with the successors from running the action again.
 final class SuccessorComparison {
   private let packing: Packing
   let ghosts: ErasedGhosts

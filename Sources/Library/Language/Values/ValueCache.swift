@@ -61,7 +61,7 @@ struct ValueCache {
     nonmutating set { storage.pointee.order = newValue }
   }
 
-  /// Whether every value is encoded, even if it has the bytes of a known one.
+  /// Whether to encode every value, even if its bytes match a cached value.
   var isCareful: Bool {
     get { storage.pointee.isCareful }
     nonmutating set { storage.pointee.isCareful = newValue }

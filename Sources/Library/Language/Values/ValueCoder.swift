@@ -40,10 +40,10 @@ class ValueCoder {
     return try Layout.of(type)
   }
 
-  /// Returns the number of a value's content.
+  /// Encodes a value, and returns the number of its pool entry.
   func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 { preconditionFailure("not overridden") }
 
-  /// Writes the value that has a content to zeroed memory.
+  /// Decodes a pool entry, and writes the resulting value to zeroed memory.
   func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
     preconditionFailure("not overridden")
   }
@@ -66,7 +66,7 @@ class ValueCoder {
     lock.withLock { _ in if codecs.isEmpty { codecs = .init(lasting: made) } }
   }
 
-  /// Refuses the library's types that the search has to find at a fixed offset.
+  /// Rejects element types, such as `Counter`, that must be at a fixed offset in the state.
   final func validate(element: Layout) throws(LayoutError) {
     let fixed = element.sites { $0.isCounter || [.ghost, .processes, .perRequest, .service, .chance].contains($0) }
     guard let site = fixed.first else { return }
@@ -79,7 +79,7 @@ class ValueCoder {
 
   // MARK: Values
 
-  /// Returns the number of the content whose only element is the value at an address.
+  /// Adds a single value to the pool as a one-element entry, and returns the entry's number.
   final func wrap(_ value: UnsafeRawPointer, tag: UInt64, _ codec: ImageCodec, _ cache: ValueCache) -> UInt64 {
     let number = withScratch(codec.stride) { image in
       memset(image, 0, codec.stride)

@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckSystem
 import Synchronization
 
-/// Codes an enum whose payloads have pooled values, or which has indirect cases.
+/// Encodes an enum that has pooled values in its payloads, or has indirect cases.
 final class EnumCoder: ValueCoder {
   private let metadata: EnumMetadata
   /// For each indirect case, the type that has the layout of its box.
@@ -72,7 +72,7 @@ private indirect enum Box<Payload>: AnyBox {
   }
 }
 
-/// Codes a value by the content that its type provides.
+/// Encodes a `StateRepresentable` value as its `stateContent`.
 final class RepresentationCoder<Represented: StateRepresentable>: ValueCoder {
   init() { super.init(Represented.self, .wrapper) }
 
@@ -93,7 +93,7 @@ extension StateRepresentable {
   static func makeCoder() -> ValueCoder { RepresentationCoder<Self>() }
 }
 
-/// Codes an existential, such as `any Error`, by the name of its value's type and by that value.
+/// Encodes an existential, such as `any Error`, by the name of its value's type and by that value.
 final class ExistentialCoder<Existential>: ValueCoder {
   private struct Placeholder: Error {}
 

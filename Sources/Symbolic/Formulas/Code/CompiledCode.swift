@@ -120,7 +120,7 @@ package final class CompiledCode {
 
   // MARK: Lines of the source
 
-  /// The source position of an instruction. For inlined code, it is that of the specification's call.
+  /// An instruction's source position. For inlined code, this is the call site in the specification.
   package func position(of location: Int) -> SourcePosition? {
     let positions = positions(of: location)
     return (positions.last { $0.isSpecification } ?? positions.last)?.position

@@ -28,7 +28,7 @@ struct Instruction {
     case load(CodeType, Operand)
     case store(CodeType, Operand, to: Operand)
     case address(CodeType, base: Operand, indices: [(CodeType, Operand)])
-    /// The type is that of the operands.
+    /// A binary operation. The `CodeType` is the type of the operands.
     case calculate(BinaryOperator, CodeType, Operand, Operand)
     case convert(isSigned: Bool, CodeType, Operand, to: CodeType)
     case choose(Operand, Operand, Operand)

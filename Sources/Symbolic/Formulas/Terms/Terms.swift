@@ -59,7 +59,7 @@ package final class Terms {
     }
   }
 
-  /// How many terms there are.
+  /// The number of terms.
   private(set) var count = 0
   @usableFromInline let nodes = ChunkedArray<Node>()
   @usableFromInline let nodeFacts = ChunkedArray<Facts>()

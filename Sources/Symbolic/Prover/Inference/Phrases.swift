@@ -56,7 +56,7 @@ struct Phrases {
     add(Phrase(layout: layout, text: { _ in "s" }, value: { (terms.isTrue, $1) }))
   }
 
-  /// The number of the sort of a type, if it is one.
+  /// The index of the sort that represents a type, or nil if the type is not a sort.
   func sort(of layout: Layout) -> Int? { sorts.firstIndex { $0.layout.typeName == layout.typeName } }
 
   /// The condition that no network in a state holds more than `limit` messages.

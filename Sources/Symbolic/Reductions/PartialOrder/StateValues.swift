@@ -6,7 +6,7 @@ import DistCheckFormulas
 /// by keeping a table for each pair of small parts. (Relations between pairs of variables as an abstract domain: Cousot
 /// and Cousot, "Abstract Interpretation", 1977; Miné, "Weakly Relational Numerical Abstract Domains", 2004.)
 struct StateValues {
-  /// Some bits of a part that are looked at together.
+  /// A group of bits within a part, which the analysis treats as one value.
   struct Atom {
     var part: Int
     var bits: UInt64
@@ -66,7 +66,7 @@ struct StateValues {
 
   // MARK: Pairs
 
-  /// The values of an atom that occur with a value of another one.
+  /// The values that `atom` can have when the atom `other` has the given value.
   func values(of atom: Int, with other: Int, _ value: Int) -> UInt64 {
     if !atoms[other].isTracked { return atoms[atom].all }
     return rows[offsets[other] + value * atoms.count + atom]

@@ -47,7 +47,7 @@ package final class ConcurrentEvents {
     var next: () throws -> LoggedEvent?
     var count = 0
     var isFinished = false
-    /// The index of the process name of the last event, which is usually also that of the next event.
+    /// The index of the last event's process name. The next event usually has the same name.
     var lastName: Int?
     var latestTime = -Double.infinity
   }

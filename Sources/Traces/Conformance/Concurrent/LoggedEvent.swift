@@ -1,4 +1,4 @@
-/// A line of a process's log: what it means, and what it says about when it happened.
+/// A line of a process's log, with its meaning and the information that orders it relative to other lines.
 package final class LoggedEvent {
   package let observation: Observation
   /// Whether the mapping has skipped the line, which then only passes on the order of its messages.

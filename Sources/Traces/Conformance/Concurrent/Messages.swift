@@ -72,7 +72,7 @@ struct MessageTable {
       .sorted { ($0.1, $0.2, $0.0) < ($1.1, $1.2, $1.0) }
   }
 
-  /// The number of messages that are sent but never received, and those of them whose ids are still known.
+  /// The number of messages that were sent but never received, with details for each one whose id is still known.
   var unreceived: (count: Int, known: [(id: String, file: String, line: Int)]) {
     let kept = open.compactMap { id, message in
       message.receiver == nil ? message.sender.map { (id, $0.file, $0.line) } : nil

@@ -1,7 +1,6 @@
 /// Checks the models in which causes precede their effects, given the write that each read is from.
 struct CausalCheck {
-  /// The order, which initially is only that of each process. A check adds to it, so each `CausalCheck` serves one
-  /// check.
+  /// The causal order, which starts as program order. Checking adds edges, so a `CausalCheck` can be used only once.
   var order: CausalOrder
 
   /// Checks causal consistency (CC): each read returns a value that no write in its causal past has overwritten.

@@ -19,7 +19,7 @@ struct RegisterAccesses {
   var intervals: [(begin: Int32, end: Int32)] = []
   /// The process of each operation, numbered from 0.
   var processes: [Int32] = []
-  /// The position of each operation among those of its process.
+  /// Each operation's position within its process.
   var positions: [Int32] = []
   private(set) var processCount = 0
   private(set) var keyCount = 0

@@ -97,7 +97,7 @@ struct StackOrder {
   }
 
   /// Processes the pops in the order of their ends. Each pop removes its value and all values that must lie above it.
-  /// Their stretch of time is then closed to the other values, which can all enclose it or follow it.
+  /// The time span of the removed values is then closed: every other value can enclose the whole span or follow it.
   ///
   /// - Returns: The conflicts and, for each value, the end of the pop that removed it.
   private func sweep() -> (conflicts: [Conflict], deadlines: [Int64?]) {

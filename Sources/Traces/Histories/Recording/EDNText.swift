@@ -14,7 +14,7 @@ struct EDNText {
 
   private(set) var tokens: [Token] = []
 
-  /// Replaces the tokens with those of a text that holds one value, or none.
+  /// Parses text that contains at most one value, replacing the current tokens.
   mutating func parse(_ bytes: UnsafeRawBufferPointer) throws(Failure) {
     tokens.removeAll(keepingCapacity: true)
     var parser = EDNParser(bytes: bytes)

@@ -58,8 +58,7 @@ extension HistoryBuilder {
 }
 
 extension RecordedHistory {
-  /// Makes a value the initial one. The checks represent the initial value as `Names.none`, so nil becomes an ordinary
-  /// value.
+  /// Sets the initial value. The checks represent the initial value as `Names.none`, so nil becomes an ordinary value.
   mutating func begin(with text: String) {
     // The trailing space distinguishes nil from the string "nil".
     let initial = names.number(of: text)

@@ -257,7 +257,7 @@ extension HistoryBuilder {
     var single: Int32?
     for index in operations.indices where operations[index].key == Self.openKey {
       let operation = operations[index]
-      // A read that returned nothing says nothing, whatever its key is.
+      // A read without a result gives no information, so its key does not matter.
       let isSilent = operation.span.outcome == .failed || operation.call == .read && operation.span.outcome != .ok
       if arePairs == true, !isSilent, workload == nil {
         throw error("this operation has no key, but others do; see --keys", Int(operation.span.line))

@@ -4,7 +4,7 @@ import DistCheckLogs
 extension HistoryBuilder {
   typealias Access = RecordedHistory.Access
 
-  /// An invocation may leave it to the completion to say what the transaction does.
+  /// Begins a transaction. The invocation may omit the reads and writes, in which case the completion lists them.
   mutating func beginTransaction(_ span: RecordedHistory.Span, _ event: Event, _ fields: EventFields) throws(LogError) {
     let range = try appendAccesses(event, fields.value)
     transactions.append(RecordedHistory.Transaction(span: span, accesses: range))

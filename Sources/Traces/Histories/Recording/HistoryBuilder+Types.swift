@@ -3,7 +3,7 @@ import DistCheckLogs
 /// Determines the function of each event, and infers the type of object from it.
 extension HistoryBuilder {
   mutating func function(_ event: Event, _ fields: EventFields) throws(LogError) -> Function {
-    // Only the user's type knows its functions.
+    // A user-defined type interprets its own function names, so any name is accepted here.
     if workload == .object, service != .echo {
       guard fields.f != nil else { throw error(Self.noFunction, event.line) }
       return .read

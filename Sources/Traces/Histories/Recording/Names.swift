@@ -22,7 +22,7 @@ public struct Names: Sendable {
   /// The first text that was written with both composed and decomposed accents.
   private(set) var respelled: String?
 
-  /// The text that shows ``none``, which stands for the initial value, whatever that is.
+  /// The display text for ``none``, which represents the initial value.
   var initialText = "nil"
 
   public init() {}

@@ -70,7 +70,7 @@ public struct RecordedHistory: Sendable {
     case increment(by: Int64)
   }
 
-  /// Several reads and writes that a store should treat as one.
+  /// A group of reads and writes that a store should execute atomically.
   public struct Transaction: Sendable {
     public var span: Span
     /// The transaction's range in ``RecordedHistory/accesses``.

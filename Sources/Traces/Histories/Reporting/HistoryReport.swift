@@ -91,7 +91,7 @@ public struct HistoryReport: Sendable {
 extension Violation {
   func isSame(as other: Violation) -> Bool { core == other.core && summary == other.summary }
 
-  /// The summary without the reasons of the edges, where these are listed beside it.
+  /// The summary without the edges' reasons, for reports that list the edges separately.
   var summaryBesideEdges: String {
     let reasons = edges.map(\.reason).joined(separator: "; ")
     return reasons.isEmpty ? summary : summary.replacing(": \(reasons)", with: "")

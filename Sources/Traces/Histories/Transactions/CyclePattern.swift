@@ -112,7 +112,7 @@ private struct PatternGraph: DirectedGraph {
     pattern.step(index / rows.elements.count, dependency(index).kind == .readWrite)
   }
 
-  /// A shortest cycle that begins with an edge, or nil if there is none or it visits a transaction twice.
+  /// A shortest cycle that begins with the edge `first`. Nil if there is none, or if it visits a transaction twice.
   func cycle(from first: Dependency, longest: Int, _ search: inout ShortestPathSearch<Self>) -> [Dependency]? {
     let path = search.path(
       from: [Int32(Self.states * first.target)], to: { $0 == Self.states * first.source + 2 }, shorterThan: longest,

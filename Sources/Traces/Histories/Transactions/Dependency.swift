@@ -1,11 +1,11 @@
 /// An edge between transactions, either from Adya's graph or from an order that a level respects.
 struct Dependency {
   enum Kind: UInt8 {
-    /// The second read what the first wrote.
+    /// The second transaction read a value that the first wrote.
     case writeRead
-    /// The second overwrote what the first wrote.
+    /// The second transaction overwrote a value that the first wrote.
     case writeWrite
-    /// The second overwrote what the first read: an anti-dependency.
+    /// The second transaction overwrote a value that the first read: an anti-dependency.
     case readWrite
     case session
     case realTime

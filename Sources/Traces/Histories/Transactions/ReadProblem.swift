@@ -3,7 +3,7 @@ struct ReadProblem {
   enum Kind: Int, CaseIterable {
     /// A transaction did not read what it had written itself.
     case ownWriteMissing
-    /// A transaction read what it wrote only later.
+    /// A transaction read a value that it did not write until later.
     case ownFuture
     /// A value that nobody wrote.
     case unwritten

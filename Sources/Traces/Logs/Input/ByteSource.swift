@@ -8,7 +8,7 @@ protocol ByteSource: AnyObject {
   func read(into buffer: UnsafeMutableRawBufferPointer) throws(LogError) -> Int?
 }
 
-/// A source whose first bytes can be looked at before they are read.
+/// A byte source whose first bytes can be inspected without consuming them.
 final class PeekedSource: ByteSource {
   private let source: any ByteSource
   private var beginning: [UInt8] = []
