@@ -58,6 +58,13 @@ import Testing
     #expect((200..<1_500).contains(values.count))
   }
 
+  @Test func aTrailingClosureComputesTheValuesOfAMap() {
+    let map = Member.Map { [$0.index] }
+    let table = Bounded<0, 2>.Map { $0.value == 1 }
+    #expect(map[2] == [2])
+    #expect(table[1])
+  }
+
   @Test func largeSetsHaveOneImage() { #expect(image(Set(0..<300)) == image(Set((0..<300).reversed()))) }
 
   @Test func otherStandardTypesAreRebuilt() {

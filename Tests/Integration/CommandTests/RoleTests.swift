@@ -180,7 +180,10 @@ import Testing
       2,
       of: [
         ("{ me in me.coin }", "{ s, me in me.coin }", "14: an unnamed condition can read only the locals"),
-        ("struct Locals: Variables", "struct Locals", "8: write struct Locals: Variables"),
+        (
+          "struct Locals: Variables", "struct Locals",
+          "5: Locals must conform to Variables; write struct Locals: Variables"
+        ),
         (
           "{ s, me in s.isLocked = false }", "{ s in s.isLocked = false }",
           "21: a closure in a program takes the state and"

@@ -17,7 +17,7 @@ struct ReferencePage {
   private static let sections = [
     ("Specification", "What a specification is made of"), ("Programs", "Programs"), ("Calls", "Calls"),
     ("Stores", "Stores"),
-    ("Types", "Types of states"),
+    ("Types", "Types of states"), ("Values", "Classes, closures and pointers in states"),
     ("Faults", "Faults"), ("Chance", "Chance"), ("Histories", "Histories of shared objects"),
     ("Mappings", "Logs of real systems"),
     ("DistCheck", "Checking in a test"), ("Lowering", "What can be wrong before a search"),

@@ -9,7 +9,7 @@ public struct Map<Key: Finite, let size: Int, Value> {
   @usableFromInline var storage: InlineArray<size, Value>
 
   /// Creates a map with the same value for every key.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload  // so that a trailing closure is not taken for the value
   public init(_ value: Value) {
     if size != Key.count { specificationFailure("the Map has size %, but its number of keys is %", size, Key.count) }
     storage = InlineArray(repeating: value)

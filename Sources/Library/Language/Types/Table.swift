@@ -12,7 +12,7 @@ public struct Table<Key: Finite, let room: Int, Value> {
   @usableFromInline var last: Value
 
   /// Creates a table with the same value for every key.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload  // so that a trailing closure is not taken for the value
   public init(_ value: Value) { self.init { (_: Key) in value } }
 
   /// A value computed for each key.
