@@ -65,6 +65,9 @@ import Testing
     ("On(a, n, M.b) { ^s in }", "contextual closure type '(inout S)' expects 2 arguments, but 1 was", 1, "the case"),
     ("s.net.^append(m)", "value of type 'Network<2, M>' has no member 'append'", 1, "send(message)"),
     ("Network(.^lossy)", "type 'Transport' has no member 'lossy'", 1, ".unordered.losing"),
+    ("s.m.^filter { f }", "type 'N.Map<P>' (aka 'Map<ID<K, 2>, 2, P>') has no member 'filter'", 1, ".values.filter"),
+    ("a ^< b", "requires that 'N' (aka 'ID<K, 2>') conform to 'Comparable'", 1, "a.index < b.index"),
+    ("(1, a) ^< (1, b)", "operator '<' cannot be applied to two '(Int, N)' (aka '(Int, ID<K, 2>)')", 1, "a.index"),
   ]
 
   @Test(arguments: advised + guesses)

@@ -4,7 +4,7 @@ extension CompilerAdvice {
   static func adviceForGuess(_ error: CompilerMessage) -> Advice? {
     let checks: [(CompilerMessage) -> Advice?] = [
       returnInList, guessedName, missingName, leadsToLabel, fairnessAsMethod, processesAsCollection, handlerWithoutCase,
-      guessedNetworkMember,
+      guessedNetworkMember, mapAsCollection,
     ]
     return checks.lazy.compactMap { $0(error) }.first
   }
@@ -98,16 +98,23 @@ extension CompilerAdvice {
         + "\(call)(…, fairness: \(fairness)) { … }")
   }
 
+  private static let collectionMembers: Set<String> = [
+    "allSatisfy", "compactMap", "contains", "filter", "first", "flatMap", "forEach", "map", "max", "min", "reduce",
+    "sorted", "values",
+  ]
+
+  private static func mapAsCollection(_ error: CompilerMessage) -> Advice? {
+    let member = error.code[error.index]
+    guard error.text.contains(/'Map<[^']*>'\)? has no member/), collectionMembers.contains(member) else { return nil }
+    return Advice("write .values.\(member) for the values of a Map, or .entries.\(member) for its (key, value) pairs")
+  }
+
   private static func processesAsCollection(_ error: CompilerMessage) -> Advice? {
     let code = error.code
-    let methods = [
-      "allSatisfy", "compactMap", "contains", "filter", "first", "flatMap", "forEach", "map", "max", "min", "reduce",
-      "sorted", "values",
-    ]
     let member = code[error.index]
 
     let field: Int
-    if error.text.contains(/Processes<.* has no member/), methods.contains(member) {
+    if error.text.contains(/Processes<.* has no member/), collectionMembers.contains(member) {
       field = error.index - 2
     } else if error.text.contains(/^for-in loop requires '.*Processes</) {
       field = error.index

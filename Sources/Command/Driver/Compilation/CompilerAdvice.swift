@@ -74,6 +74,8 @@ enum CompilerAdvice {
         + "`_ s: State`",
       /cannot assign value of type 'Int' to type 'Bounded</:
         "convert the Int with Bounded(number); a number that is out of range is then reported as an error on this line",
+      /'ID<[^']*>'\)? conform to 'Comparable'|operator '[<>]=?' cannot be applied to two .*'(?:\([^']*)?ID</:
+        "identities have no order; compare their numbers instead, as in a.index < b.index",
     ]
   }
 
