@@ -278,4 +278,10 @@ import Testing
     let replaced = Machine(Server { $0 }) { Action("replace") { s in s.next = { $0 + 7 } } }
     #expect(try check(replaced).fault?.fault.message.contains("declared as constant") == true)
   }
+
+  @Test func anUnmetExpectationNamesAnEvaluationError() throws {
+    let model = Model("broken", Machine(Holder(field: Member(3))) { Action("next") { s in s.field = Member(4) } })
+    let mismatches = model.expectation.mismatches(try check(model))
+    #expect(mismatches == ["expected the model to hold, but it has an evaluation error"])
+  }
 }

@@ -126,7 +126,7 @@ struct SymmetryCompiler {
     let touched = isSignature ? touchedBytes(of: layout) : []
     for (tag, alternative) in enumeration.cases.enumerated() {
       guard let payload = alternative.payload, payload.contains(anyOf: active) else { continue }
-      if let condition = conditions.byCase[tag] {
+      if let condition = conditions.byCase[tag], isSignature || keepsTag(tag, around: payload, conditions) {
         var operation = SymmetryOperation(code: .when, offset: Int32(offset + condition.offset))
         operation.mask = UInt64(condition.mask)
         operation.value = condition.value
@@ -141,6 +141,34 @@ struct SymmetryCompiler {
         operation.table = Int32(tables.enumerations.count)
         tables.enumerations.append((enumeration, layout.size))
         add(operation) { $0.emitPart(payload) }
+      }
+    }
+  }
+
+  /// Whether permuting the payload of a case in place leaves its tag intact. Swift may store the tag in the spare bits
+  /// of a map's element, and those bits would move with the element.
+  private func keepsTag(_ tag: Int, around payload: Layout, _ conditions: EnumerationConditions) -> Bool {
+    conditions.tagOffsets[tag]?.allSatisfy { keepsSpareBits(at: $0, of: payload) } ?? false
+  }
+
+  private func keepsSpareBits(at offset: Int, of layout: Layout) -> Bool {
+    guard 0..<layout.size ~= offset, layout.contains(anyOf: active) else { return true }
+
+    switch layout.kind {
+    case .integer, .ordinal, .subset: return false
+    case .record, .packet, .hidden:
+      return layout.storedFields.allSatisfy { keepsSpareBits(at: offset - $0.offset, of: $0.layout) }
+    case .map(_, let value):
+      let movesValues = layout.domain?.layout.contains(anyOf: active) ?? false
+      return !movesValues && keepsSpareBits(at: offset % value.stride, of: value)
+    case .list(let list):
+      return list.isOrdered
+        && keepsSpareBits(at: (offset - list.elementsOffset) % list.element.stride, of: list.element)
+    case .enumeration(let enumeration):
+      let conditions = EnumerationConditions(enumeration, size: layout.size)
+      return enumeration.cases.enumerated().allSatisfy { tag, alternative in
+        guard let payload = alternative.payload, payload.contains(anyOf: active) else { return true }
+        return keepsTag(tag, around: payload, conditions) && keepsSpareBits(at: offset, of: payload)
       }
     }
   }
@@ -225,6 +253,8 @@ struct SymmetryCompiler {
 /// its payload stays in place, and some byte has a value that is unique to the case in the bits that no payload uses.
 struct EnumerationConditions {
   private(set) var byCase: [Int: (offset: Int, mask: UInt8, value: UInt8)] = [:]
+  /// For each case that is recognised, the offsets of the bytes in which its tag sets bits.
+  private(set) var tagOffsets: [Int: [Int]] = [:]
   private let cases: [Layout.Enumeration.Case]
 
   init(_ enumeration: Layout.Enumeration, size: Int) {
@@ -258,6 +288,7 @@ struct EnumerationConditions {
         // Test no other bits, because an enclosing enum may keep its own tag in them.
         let mask = images.reduce(UInt8(0)) { $0 | $1[byte] } & ~used[byte]
         byCase[tag] = (byte, mask, images[tag][byte] & mask)
+        tagOffsets[tag] = (0..<size).filter { images[tag][$0] != 0 }
       }
     }
   }

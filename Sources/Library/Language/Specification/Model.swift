@@ -260,7 +260,8 @@ public struct Expectation: Equatable {
         case .deadlocks: "deadlock"
         case .fails: "fail"
         }
-      let actual = found.first.map { "it \($0)" } ?? "the search is inconclusive"
+      let actual =
+        found.first.map { $0 == .fails ? "it has an evaluation error" : "it \($0)" } ?? "the search is inconclusive"
       return ["expected the model to \(verb), but \(actual)"]
     }
 
