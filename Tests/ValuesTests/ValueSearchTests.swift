@@ -279,6 +279,15 @@ import Testing
     #expect(try check(replaced).fault?.fault.message.contains("declared as constant") == true)
   }
 
+  @Test func aFailingTestDoesNotCallItsViolationExpected() throws {
+    let machine = Machine(Holder(field: [1])) {
+      Action("clear") { s in s.field = [] }
+    } claims: {
+      Always("filled") { s in !s.field.isEmpty }
+    }
+    #expect(try check(machine).description.hasPrefix("check: violates \"filled\"\n"))
+  }
+
   @Test func anUnmetExpectationNamesAnEvaluationError() throws {
     let model = Model("broken", Machine(Holder(field: Member(3))) { Action("next") { s in s.field = Member(4) } })
     let mismatches = model.expectation.mismatches(try check(model))

@@ -17,7 +17,7 @@ extension Report {
       }
     let colored =
       if expectation.isMet {
-        style.green(found) + (verdict == .holds ? "" : style.dim(" (as expected)"))
+        style.green(found) + (verdict == .holds || expectation.outcome.isEmpty ? "" : style.dim(" (as expected)"))
       } else if verdict == .inconclusive {
         style.yellow(found)
       } else {
