@@ -89,6 +89,9 @@ public struct SearchOptions: Equatable, Sendable {
   /// best.
   package var comparedStates = 20_000
 
+  /// Whether to treat the networks as sets that only grow, so that any number of messages can be in flight.
+  package var anyMessages: Bool = false
+
   /// Whether the search may drop late requests that change nothing. That changes its counts, so only the command asks for it.
   package var dropsLateRequests: Bool = false
   package var sieve: ShortcutUse = .auto

@@ -6,6 +6,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
   case faultBudget, chance, laterStart, symmetry, erasure, pooledValues
 
   // How states are explored and stored.
+  case anyMessages
   case fewestFaults, distribution, depthFirst, threads, lossyStorage, spilling, checkpoints, fullStorage, compactStorage
   case selfCheck
 
@@ -30,6 +31,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .symmetry: "symmetry"
     case .erasure: "omission of ghosts and unused locals"
     case .pooledValues: "Swift collections in the state"
+    case .anyMessages: "any number of messages"
     case .fewestFaults: "search for the fewest faults"
     case .distribution: "distributed search"
     case .depthFirst: "depth-first search"
@@ -60,6 +62,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .faultBudget: "--faults"
     case .laterStart: "--from"
     case .symmetry: "--symmetry"
+    case .anyMessages: "--any-messages"
     case .fewestFaults: "--fewest-faults"
     case .distribution: "--distributed"
     case .depthFirst: "--strategy"

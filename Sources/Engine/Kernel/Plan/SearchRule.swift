@@ -46,7 +46,22 @@ package struct SearchRule: Sendable {
     self.reason = reason
   }
 
-  package static let all: [SearchRule] = strategies + storage + reductions + checks + shortcuts
+  package static let all: [SearchRule] = anyMessages + strategies + storage + reductions + checks + shortcuts
+
+  private static let anyMessages: [SearchRule] = [
+    SearchRule(
+      [.anyMessages], with: [.chance, .pooledValues], .refuses,
+      "code with random draws or Swift collections cannot be analysed for its use of the network"),
+    SearchRule(
+      [.fewestFaults, .distribution, .depthFirst, .selfCheck, .minimization, .sieve, .tables] + SearchFeature.reductions,
+      with: [.anyMessages], .refuses, "a search with any number of messages chooses and caches its own steps"),
+    SearchRule(
+      [.lossyStorage, .spilling, .checkpoints, .fullStorage, .compactStorage], with: [.anyMessages], .refuses,
+      "a search with any number of messages has its own store, which is in memory"),
+    SearchRule(
+      [.view, .temporalProperties, .quantities, .lateRequests], with: [.anyMessages], .turnsOff,
+      "a search with any number of messages only finds out which states are reachable"),
+  ]
 
   private static let strategies: [SearchRule] = [
     SearchRule(

@@ -12,6 +12,7 @@ package struct SearchWishes: Equatable, Sendable {
 
   /// The requested features that are known before a model is compiled.
   package init(_ options: SearchOptions) {
+    demand(.anyMessages, if: options.anyMessages)
     demand(.depthFirst, if: options.strategy != .breadthFirst)
     demand(.lossyStorage, if: options.lossy != nil)
     demand(.spilling, if: options.spillFolder != nil)
