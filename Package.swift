@@ -48,13 +48,15 @@ let package = Package(
     .module("Engine/Kernel", uses: ["CEngine", "Runtime", "System", "Temporal"]),
     .module("Engine/Symmetry", uses: ["CEngine", "Kernel", "Runtime"]),
     .module("Engine/Tables", uses: ["CEngine", "Kernel", "Runtime", "Symmetry", "System"]),
+    .module("Engine/Saturation", uses: ["CEngine", "Kernel", "Runtime", "Symmetry", "System"]),
     .module("Engine/StateSpace", uses: ["CEngine", "Graphs", "Kernel", "Runtime", "Temporal"]),
     .module("Engine/Scenarios", uses: ["CEngine", "Kernel"]),
     .module("Engine/Simulation", uses: ["CEngine", "Kernel", "Runtime", "System"]),
     .module(
       "Engine/Search",
       uses: [
-        "CEngine", "Cluster", "Graphs", "Kernel", "Runtime", "StateSpace", "Symmetry", "System", "Tables", "Temporal",
+        "CEngine", "Cluster", "Graphs", "Kernel", "Runtime", "Saturation", "StateSpace", "Symmetry", "System", "Tables",
+        "Temporal",
       ]),
     .module("Engine/Markov", uses: ["CEngine", "Kernel", "Runtime", "Search", "Symmetry", "System"]),
     // BigInt needs Foundation, so the solver runs in the command, and no specification links it.
@@ -184,8 +186,9 @@ let package = Package(
 
 /// The modules that a debug build compiles as a whole. In batches of files, the first build takes a fifth longer.
 let largeModules: Set<String> = [
-  "", "AnySize", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Search", "Symmetry",
-  "Tables",
+  "", "AnySize", "Driver", "Driving", "Formulas", "Histories", "Kernel", "Language", "Reporting", "Saturation",
+  "Search",
+  "Symmetry", "Tables",
 ]
 
 extension Target {
@@ -197,9 +200,9 @@ func swiftSettings(of target: Target, isWhole: Bool) -> [SwiftSetting] {
   let name = target.shortName
   var flags: [String] = []
   // The inner loops of a search are optimised in the build of `swift run`, too.
-  if name == "Symmetry" || name == "Tables" { flags.append("-O") }
-  // An evaluation error leaves the transition cache by a jump, which must not strand the record of an exclusive access.
-  if name == "Tables" { flags.append("-enforce-exclusivity=unchecked") }
+  if ["Saturation", "Symmetry", "Tables"].contains(name) { flags.append("-O") }
+  // An evaluation error leaves these modules by a jump, which must not strand the record of an exclusive access.
+  if name == "Saturation" || name == "Tables" { flags.append("-enforce-exclusivity=unchecked") }
   // These modules only parse options and write files.
   if name == "CommandLine" || name == "Exports" { flags.append("-Onone") }
 

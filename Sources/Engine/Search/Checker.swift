@@ -102,6 +102,7 @@ public struct Checker {
   func following(_ plan: SearchPlan) -> Checker {
     var checker = self
     checker.system = plan.restricting(system)
+    if plan.isOn(.anyMessages) { checker.options.checksLiveness = false }
     if !plan.isOn(.witnesses) { checker.wantedWitnesses = [] }
     return checker
   }
@@ -114,7 +115,7 @@ public struct Checker {
     var result = try search(checker)
 
     let hasHeld = result.verdict == .holds
-    checkPossibilities(&result)
+    if !plan.isOn(.anyMessages) { checkPossibilities(&result) }
     let isOpen = result.verdict == .holds ? leavesCheckpoint : hasHeld && result.verdict == .inconclusive
     if !isOpen { removeCheckpoint?() }
     // Dropping the closure releases the lock on the checkpoint folder.
@@ -127,6 +128,7 @@ public struct Checker {
   /// Runs the kind of search that the plan asks for, from the initial states.
   func explore(taking taken: CheckpointSchedule? = nil) -> CheckResult {
     let plan = plan
+    if options.anyMessages { return AnyMessagesCheck.result(setup, wantedWitnesses: wantedWitnesses) }
     if plan.isOn(.distribution), let world { return lead(world, resumes: false, taking: taken) }
     if plan.isOn(.depthFirst) { return searchDepthFirst() }
     if plan.isOn(.lossyStorage), let lossy = options.lossy { return searchLossily(lossy) }

@@ -106,6 +106,22 @@ package struct Canonicalizer {
     canonicalize(state, number: 0)
   }
 
+  /// Canonicalises a state, and returns the number of the permutation that does so. The identity has the number 0, and
+  /// the others follow in the order of `SmallGroup`.
+  package func permutationNumber(canonicalizing state: UnsafeMutablePointer<UInt64>) -> Int {
+    canonicalize(state)
+
+    var number = 0
+    for kind in kinds {
+      let images = permuter.images + kind.base
+      for identity in 0..<kind.count {
+        number *= kind.count - identity
+        for later in identity + 1..<kind.count where images[later] < images[identity] { number += 1 }
+      }
+    }
+    return number
+  }
+
   /// Canonicalises and packs the successors of a block.
   ///
   /// - Parameters:

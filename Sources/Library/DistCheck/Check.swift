@@ -30,7 +30,11 @@ public func check<S: ValueSpecification>(
 /// Checks a model of a specification, or runs a scenario. The model's expectation is ignored.
 public func check(_ model: Model, bounds: Bounds = Bounds()) throws(SpecificationError) -> CheckResult {
   let system = try model.lowered()
-  return model.script.map { ScriptRun($0, in: system).result } ?? Checker(system, bounds: bounds).check().withOpenClaims
+  if let script = model.script { return ScriptRun(script, in: system).result }
+
+  var checker = Checker(system, bounds: bounds)
+  checker.options.anyMessages = model.hasAnyMessages
+  return checker.check().withOpenClaims
 }
 
 extension CheckResult {

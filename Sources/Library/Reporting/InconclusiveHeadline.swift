@@ -10,10 +10,13 @@ struct InconclusiveHeadline {
     let reason =
       switch (report.isComplete, report.stopReason) {
       case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }: "a quantity is undecided"
+      case (_, nil) where report.hasAnyMessages: "not everything could be decided with any number of messages"
       case (true, nil): "not everything was checked"
       case (true, _): "\(stop) after all states had been explored"
       case (false, _): stop
       }
+    if report.hasAnyMessages && report.stopReason == nil { return "inconclusive: \(reason)" }
+
     let failure = report.diskFailure.map { " (\($0))" } ?? ""
     let wasNothingExplored = report.stopReason == .constraint
     return "inconclusive: \(reason)\(failure)\(wasNothingExplored ? "" : "; \(nothingWrong)")"
@@ -36,6 +39,7 @@ struct InconclusiveHeadline {
     case .interrupt: "interrupted"
     case .memory where report.facts.plan.contains { $0.feature == SearchFeature.pooledValues.title }:
       "stopped when the memory was used up (raise --memory; --spill helps with states, but not with their collections)"
+    case .memory where report.hasAnyMessages: "stopped when the memory was used up (raise --memory)"
     case .memory: "stopped when the memory was used up (raise --memory, or use the disk with --spill)"
     case .disk: "stopped because the disk failed"
     case .constraint: "nothing was checked, as no initial state is within the state constraint"

@@ -38,7 +38,9 @@ struct Remarks {
     enumerate(report.facts.ghosts.filter { !$0.isStored }.map(\.name), after: "ghost fields left out of the search")
     enumerate(report.facts.ghosts.filter(\.isStored).map(\.name), after: "ghost fields stored with each state")
     let someHold = report.properties.contains { $0.verdict == .holds }
-    if report.isComplete && report.verdict == .inconclusive && someHold { note("every other property holds") }
+    if report.isComplete && report.verdict == .inconclusive && someHold {
+      note(report.hasAnyMessages ? "every other property that was checked holds" : "every other property holds")
+    }
 
     if let unfinished = report.unfinished {
       warn("\(unfinished) was still running in some state when the search was stopped, so it was abandoned")

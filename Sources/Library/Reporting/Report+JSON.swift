@@ -30,6 +30,7 @@ extension Report: JSONRecord {
     .sparse("droppedRequests", \.facts.droppedRequests),
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
     .sparse("unselected", \.facts.unselected), .sparse("declared", \.declaredProperties),
+    .sparse("cores", \.facts.coreCount),
     .sparse("plan", \.facts.plan),
     .sparse("mayStopEverywhere", \.facts.mayStopEverywhere) { $0.facts.mayStopEverywhere },
   ]

@@ -8,7 +8,7 @@ extension Report {
       switch verdict {
       case .holds where scenario != nil: "happens as written"
       case .holds:
-        "holds" + fromStart + inEnvironment + leftOut + (facts.view.map { ", if the view \"\($0)\" is right" } ?? "")
+        holds + fromStart + inEnvironment + leftOut + (facts.view.map { ", if the view \"\($0)\" is right" } ?? "")
       case .violated: violation + lossy + fromStart + inEnvironment
       case .specificationError:
         // Without a trace, only the headline can say where the error happened.
@@ -32,6 +32,7 @@ extension Report {
     fault.trace == nil || fault.message.hasPrefix("it ") ? "\(fault.place): \(fault.message)" : fault.message
   }
 
+  private var holds: String { hasAnyMessages ? "holds for any number of messages" : "holds" }
   private var fromStart: String { facts.start.map { " starting from \"\($0)\"" } ?? "" }
 
   /// A phrase that says how many faults the verdict assumes.
@@ -158,7 +159,8 @@ extension Report {
       rows.append([name, grouped(action.coverage.enabled), grouped(action.coverage.taken), newStates])
     }
     return table(rows) + (facts.droppedRequests.isEmpty ? [] : ["steps that receive dropped requests are not counted"])
-      + (facts.deadMessages.isEmpty ? [] : ["steps that receive or lose dead messages are not counted"])
+      + (facts.deadMessages.isEmpty && !hasAnyMessages
+        ? [] : ["steps that receive or lose dead messages are not counted"])
   }
 }
 

@@ -264,6 +264,7 @@ extension Report {
     threads = result.threads
     sums = result.sums.map { $0.map { String($0, radix: 36) } }
     reductions = (result.isSymmetric ? ["symmetry"] : []) + (result.isReduced ? ["partial-order"] : [])
+    if hasAnyMessages { reductions.append("any-messages") }
     if !facts.deadFields.isEmpty { reductions.append("dead-fields") }
     if !facts.deadMessages.isEmpty { reductions.append("dead-messages") }
     loss = result.loss
@@ -332,7 +333,12 @@ extension Report {
   /// Whether the search was depth-first, in which case its traces need not be the shortest.
   public var isDepthFirst: Bool { strategy == .depthFirst }
 
-  var hasShortestPaths: Bool { !isDepthFirst && !reductions.contains("partial-order") && facts.deadMessages.isEmpty }
+  /// Whether the search allowed any number of messages in flight.
+  package var hasAnyMessages: Bool { facts.coreCount != nil }
+
+  var hasShortestPaths: Bool {
+    !isDepthFirst && !hasAnyMessages && !reductions.contains("partial-order") && facts.deadMessages.isEmpty
+  }
 
   /// The violated property that the report shows. This is the expected property if it was violated, and otherwise the
   /// one with the shortest counterexample.

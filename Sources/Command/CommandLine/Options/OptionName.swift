@@ -1,7 +1,8 @@
 /// The options that lists in the code refer to, as an enum so that the compiler checks those lists. Each case is the
 /// name of its option in camel case.
 enum OptionName: String, CaseIterable, CustomStringConvertible {
-  case analyzeFirst, changePoints, checkpoint, checkpointEvery, codeQuality, constants, `continue`, coverage, depth
+  case analyzeFirst, anyMessages
+  case changePoints, checkpoint, checkpointEvery, codeQuality, constants, `continue`, coverage, depth
   case distributed, exact, explain, explainGuards, faults, fewestFaults, from, full, html, json, junit, keepLateRequests
   case lanes, line, list, lossy, markdown, maxDepth, maxStates, memory, minimize, model, nightly, noSelfCheck, optimize,
     plot

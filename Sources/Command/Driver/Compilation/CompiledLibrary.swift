@@ -19,7 +19,8 @@ package struct CompiledLibrary: Sendable {
     [
       "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Formulas", "Graphs", "JSON", "Kernel",
       "Language", "Logs", "Mappings", "Markov", "Messages", "Proofs", "Prover", "Reductions", "Reporting", "Runtime",
-      "Scenarios", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Tables", "Temporal",
+      "Saturation", "Scenarios", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Tables",
+      "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
 
   /// The modules that a specification can import. `DistCheckSwift` has only type aliases, and so no code to link.

@@ -25,7 +25,7 @@ extension Report {
 
   /// Whether an option has left out temporal properties or quantities.
   var isOfSafetyOnly: Bool {
-    scenario == nil
+    scenario == nil && !hasAnyMessages
       && (properties.contains { $0.kind == .temporal && $0.verdict == .leftOut }
         || quantities.contains { $0.verdict == .leftOut })
   }
@@ -75,7 +75,22 @@ extension FileResults {
       + sentence("Symmetry is assumed", holding.filter { models[$0].report!.reductions.contains("symmetry") })
   }
 
-  var ignoredDeadlocks: [String] { sentence("Deadlocks were not looked for", holding.filter { models[$0].mayStop }) }
+  var ignoredDeadlocks: [String] {
+    sentence("Deadlocks were not looked for", holding.filter { models[$0].mayStop || withAnyMessages.contains($0) })
+  }
+
+  private var withAnyMessages: [Int] { holding.filter { models[$0].report?.hasAnyMessages ?? false } }
+
+  /// A sentence that names the guarantees that hold without a bound on messages, if there are any.
+  var anyMessages: [String] {
+    let guarantees = groupedProperties.filter {
+      $0.rank == .guarantee && $0.mark == .holds && $0.models(.holds).contains(where: withAnyMessages.contains)
+    }
+    guard !guarantees.isEmpty else { return [] }
+
+    let list = guarantees.map(\.name).joined(separator: ", ")
+    return ["Holds for any number of messages in flight, in \(names(withAnyMessages)): \(list)."]
+  }
 
   /// The indices of the searches in which all properties hold.
   var holding: [Int] {

@@ -26,7 +26,7 @@ extension FileResults {
       (isShortened || bounds.contains(where: \.isAbridged) ? ["--verbose shows each model."] : [])
       + (counts.map(Self.skippedModels) ?? [])
 
-    var remarks = bounds.flatMap { paragraph([$0.text]) }
+    var remarks = paragraph(anyMessages) + bounds.flatMap { paragraph([$0.text]) }
     remarks += paragraph(star + limits + (isShortened ? budgets + assumptions : []) + ignoredDeadlocks, style.yellow)
     remarks += paragraph(hiddenDeadlocks, style.yellow)
     remarks += paragraph((bounds.isEmpty ? [] : ["Nothing is known beyond these bounds."]) + options)

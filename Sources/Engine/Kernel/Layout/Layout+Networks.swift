@@ -11,6 +11,25 @@ extension Layout {
 
     /// A transport bit that no real state sets. While it is set, any access to the network fails; see `Transport`.
     package static var seal: UInt8 { 16 }
+    /// The message of that failure.
+    package static var brokenSeal: StaticString { "the messages of a sealed network are read" }
+
+    /// Whether a message can stay in flight when it is received, instead of always or never doing so.
+    package func duplicates(in state: UnsafeRawPointer) -> Bool {
+      !list.isSet(state + bytes.lowerBound)
+        && state.load(fromByteOffset: transport, as: UInt8.self) & Self.duplicating != 0
+    }
+
+    /// Lets the network duplicate messages and, if `reordering` is true, also lose and reorder them.
+    package func relaxTransport(in state: UnsafeMutableRawPointer, reordering: Bool) {
+      guard !list.isSet(state + bytes.lowerBound) else { return }
+      let kept = reordering ? Self.unorderedAndLosing : state.load(fromByteOffset: transport, as: UInt8.self)
+      state.storeBytes(of: kept | Self.duplicating, toByteOffset: transport, as: UInt8.self)
+    }
+
+    // The encoding is that of `Transport`.
+    private static var duplicating: UInt8 { 2 }
+    private static var unorderedAndLosing: UInt8 { 5 }
   }
 
   /// The networks that are not inside a list or an enum.
@@ -30,5 +49,13 @@ extension Layout {
       return [NetworkSite(name: name ?? "the state", bytes: bytes, list: list, transport: offset + hidden.offset)]
     default: return []
     }
+  }
+}
+
+extension TransitionSystem {
+  /// The index in `layout.networks` of the network whose messages an action receives, chooses or loses.
+  package func network(of action: ActionTable) -> Int? {
+    guard let offset = action.networkOffset ?? action.choiceOffset ?? action.lossOffset else { return nil }
+    return layout.networks.firstIndex { $0.bytes.lowerBound == offset }
   }
 }

@@ -33,6 +33,13 @@ package struct SearchThresholds: Equatable, Sendable {
   package var rendezvousPerCheckpoint: Int?
   package var rendezvousBeforeDeath: Int?
 
+  // MARK: Searches with any number of messages
+
+  /// The number of states that a worker takes at a time.
+  package var saturationChunk: Int = 32
+  /// For each expanded state, this many messages may be received to learn which messages are equivalent.
+  package var learningEffort: Int = 8
+
   // MARK: Distributed searches
 
   /// The size of a batch of states for another rank.

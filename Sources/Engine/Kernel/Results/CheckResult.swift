@@ -171,6 +171,8 @@ public struct CheckResult {
   package var scenarioTrace: Trace?
   /// Whether the search was abandoned, as if it had been killed.
   package var isAbandoned = false
+  /// Whether `fault` says why the model cannot be searched with any number of messages.
+  package var isRefused: Bool = false
   /// Whether `fault` is a bug in distcheck, and not an error in the specification.
   public var isEngineFault = false
 

@@ -9,6 +9,8 @@ package struct SearchFacts: Equatable, Sendable {
   package var mayStopEverywhere: Bool = false
   /// Nil if the search has not tried tables of transitions.
   package var tables: TableStatistics?
+  /// After a search with any number of messages, the number of states that differ in more than their messages.
+  package var coreCount: Int?
   /// The fields that the search has reset where they were dead.
   package var deadFields: [String] = []
   /// The networks whose dead messages it has received at once.

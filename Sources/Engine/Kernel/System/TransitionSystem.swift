@@ -217,6 +217,10 @@ public struct ActionTable {
   public var takesMessage: ((UnsafeRawPointer, Int) -> Bool)?
   /// The offset in the state of the `Network` from which the action receives.
   @usableFromInline package var networkOffset: Int?
+  /// The offset of the `Network` over whose messages the action's parameter ranges, with `each:`.
+  @usableFromInline package var choiceOffset: Int?
+  /// The offset of a `Network`, if the action does nothing but lose one of its messages.
+  @usableFromInline package var lossOffset: Int?
   /// Identifies the action's instances across states.
   public var identity: InstanceIdentity
   /// Returns the reason why the action cannot be explored, or nil if it can.

@@ -43,6 +43,8 @@ struct CheckTask: ModelTask {
     if let schedules = request.schedules { return quantities.show(schedules) }
 
     var checker = checker(of: system)
+    let overruled = conflictWithModel(in: unreduced)
+    if model.hasAnyMessages && overruled == nil { checker.options.anyMessages = true }
     let plan = checker.plan
     let markovFile = plan.isOn(.quantities) ? request.markovFile : nil
     try begin(&checker, sharesTime: markovFile != nil)
@@ -52,8 +54,9 @@ struct CheckTask: ModelTask {
       try quantities.writeMarkovModelFirst(to: file, plan)
     }
     var result = if let known = early?.result { known } else { try search(checker) }
-    analyzeSize(of: &result, checker)
-    if result.holds {
+    if let overruled { result.remarks.append((model.location, overruled)) }
+    if !plan.isOn(.anyMessages) || request.analyzesSize { analyzeSize(of: &result, checker) }
+    if result.holds && !plan.isOn(.anyMessages) {
       let budget = request.fewestFaults == nil ? model.faultBudget : target.budget ?? .unlimited
       let unused = UnusedBudget(budget: budget, system: system, result: result, isResumed: request.resumeFolder != nil)
       result.remarks += unused.remarks(on: model.name).map { (model.location, $0) }
@@ -74,14 +77,30 @@ struct CheckTask: ModelTask {
 
   private var wantsReduction: Bool { request.reductionCode != nil || request.reductionFile != nil }
 
-  /// Rejects options that conflict with the model, before any time is spent on an analysis.
-  private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
+  private func wishes(for system: TransitionSystem) -> SearchWishes {
     var wishes = checker(of: system).wishes
     for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction) }
-    guard let refusal = SearchPlan(wishes).refusal else { return }
+    return wishes
+  }
+
+  /// Rejects options that conflict with the model, before any time is spent on an analysis.
+  private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
+    guard let refusal = SearchPlan(wishes(for: system)).refusal else { return }
 
     if refusal.cause == .pooledValues { try system.requireBoundedTypes(for: refusal.feature.option ?? "") }
     throw .usage(refusal.message())
+  }
+
+  /// A remark if an option rules out the model's `.anyMessages()`. As with other settings, the option wins.
+  private func conflictWithModel(in system: TransitionSystem) -> String? {
+    guard model.hasAnyMessages, !request.options.anyMessages else { return nil }
+
+    var wishes = wishes(for: system)
+    wishes.demand(.anyMessages)
+    let refusal = SearchPlan(wishes).refusal
+    let option = refusal?.cause == .anyMessages ? refusal?.feature.option : nil
+    guard let reason = option ?? (request.options.sumsSteps ? "a comparison of versions" : nil) else { return nil }
+    return "\(reason) rules out .anyMessages(), so \"\(model.name)\" was checked only with its own bound on messages"
   }
 
   private func reduced(_ system: TransitionSystem) throws(Event.Failure) -> (TransitionSystem, notes: [String]) {
@@ -143,6 +162,14 @@ struct CheckTask: ModelTask {
     if let failure = result.diskFailure, failure.isRefusal {
       throw .usage("\(failure)")
     }
+    if result.isRefused, let fault = result.fault {
+      let context = "\(fault.place) cannot be checked with any number of messages"
+      var failure = Event.Failure.evaluation(fault.fault, in: context, model: model, status: .usage)
+      let location = fault.action.map { result.actions[$0].location } ?? model.location
+      failure.line = location.line
+      failure.file = location.companion(of: channel.request.path)
+      throw failure
+    }
     if result.isEngineFault, let message = result.fault?.fault.message {
       throw .specification(.internalError, message, model: model)
     }
@@ -170,7 +197,7 @@ struct CheckTask: ModelTask {
     let isChanged = target.subject.isChanged
     let keepsCounts =
       !isChanged && request.fewestFaults == nil && (!request.usesSymmetry || model.isSymmetric)
-      && request.reductionCode == nil
+      && request.reductionCode == nil && model.hasAnyMessages == (result.facts.coreCount != nil)
     var expectation = keepsCounts ? model.expectation : model.expectation.withoutCounts
     // Other constants drop the claims about a quantity, so it cannot be violated any more.
     if isChanged, let refuted = system.quantities.first(where: { expectation.outcome == .violates($0.question.name) }),

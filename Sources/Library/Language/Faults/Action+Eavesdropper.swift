@@ -15,7 +15,7 @@ extension Action {
     let memory = Part(heard)
     table = ActionTable(name, file, line, nil, eachMessageOf: messages) { source, buffer, first, limit in
       InstanceLoop<State>.explore(
-        source, buffer, first, limit, count: messages.of(source).pointee.count,
+        source, buffer, first, limit, count: messages.of(source).pointee.choiceCount,
         isEnabled: { s, k in
           let known = memory.of(s).pointee
           return !known.isFull && !known.contains(messages.of(s).pointee.elements[k])

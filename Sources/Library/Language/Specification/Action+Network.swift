@@ -129,10 +129,11 @@ extension Action {
     table = ActionTable(name, file, line, .overflow, eachMessageOf: network) { source, buffer, first, last in
       InstanceLoop<State>.explore(
         source, buffer, first, last,
-        count: network.of(source).pointee.count > limit ? network.of(source).pointee.count : 0,
+        count: network.of(source).pointee.choiceCount > limit ? network.of(source).pointee.choiceCount : 0,
         isEnabled: { s, k in network.of(s).pointee.isDeliverable(at: k) },
         effect: { s, _, k in network.of(s).pointee.elements.remove(at: k) })
     }
+    table.lossOffset = network.offset
   }
 
   /// The loss of a message, if the network's ``Transport`` loses messages. Any message that could be received can be
@@ -153,6 +154,7 @@ extension Action {
         isEnabled: { s, k in network.of(s).pointee.isDeliverable(at: k) },
         effect: { s, _, k in network.of(s).pointee.elements.remove(at: k) })
     }
+    table.lossOffset = network.offset
   }
 }
 
@@ -186,7 +188,7 @@ extension ActionTable {
   ) {
     self.init(
       name: name, location: SourceLocation(file: file, line: line), isOptional: true, expand: expand,
-      instanceCount: { network.of($0).pointee.count },
+      instanceCount: { network.of($0).pointee.choiceCount },
       arguments: { [Value(describing: network.of($0).pointee.elements[$1])] }, fault: fault)
   }
 }

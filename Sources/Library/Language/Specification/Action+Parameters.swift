@@ -147,6 +147,22 @@ public protocol Choosable {
   var choiceCount: Int { get }
   /// The element in a slot, or nil if the slot offers no choice.
   func choice(at index: Int) -> Choice?
+
+  // An action with `each:` uses these instead, so that a sealed network can tell it from code that reads the messages.
+  var _instanceCount: Int { get }
+  func _argument(of instance: Int) -> Choice?
+  static var _isNetwork: Bool { get }
+}
+
+extension Choosable {
+  @inlinable @inline(__always)
+  public var _instanceCount: Int { choiceCount }
+
+  @inlinable @inline(__always)
+  public func _argument(of instance: Int) -> Choice? { choice(at: instance) }
+
+  @inlinable
+  public static var _isNetwork: Bool { false }
 }
 
 /// A stored property of a state, accessed by its offset because a key path is too slow for the search.
@@ -191,18 +207,19 @@ extension Action {
       name: name, location: SourceLocation(file: file, line: line),
       expand: { source, buffer, first, limit in
         InstanceLoop<State>.explore(
-          source, buffer, first, limit, count: instances(1, part.of(source).pointee.choiceCount),
+          source, buffer, first, limit, count: instances(1, part.of(source).pointee._instanceCount),
           isEnabled: { s, k in
-            guard let choice = part.of(s).pointee.choice(at: k) else { return false }
+            guard let choice = part.of(s).pointee._argument(of: k) else { return false }
             return isEnabled(s.pointee, choice)
           },
-          effect: { s, old, k in effect(&s.pointee, part.of(old).pointee.choice(at: k)!) })
+          effect: { s, old, k in effect(&s.pointee, part.of(old).pointee._argument(of: k)!) })
       },
-      instanceCount: { part.of($0).pointee.choiceCount },
+      instanceCount: { part.of($0).pointee._instanceCount },
       arguments: { [Value(describing: part.of($0).pointee.choice(at: $1)!)] }, fairness: fairness, fault: fault,
       identity: .bytes(parameters: 1, limit: max(8, MemoryLayout<Elements.Choice>.size)) { source, k, _, bytes in
         choices.write(part.of(source).pointee.choice(at: k), to: bytes)
       }, parameterTypes: [Elements.Choice.self])
+    if Elements._isNetwork { table.choiceOffset = part.offset }
   }
 
   /// An action with two parameters. The first ranges over a finite type, and the second over the elements of a

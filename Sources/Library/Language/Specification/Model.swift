@@ -14,6 +14,8 @@ public struct Model {
   public private(set) var expectation = Expectation(outcome: .holds)
   /// Whether states that differ only by an exchange of interchangeable identities are explored once.
   public private(set) var isSymmetric = false
+  /// Whether the model is searched with any number of messages in flight.
+  package private(set) var hasAnyMessages: Bool = false
   /// Whether the model is too slow for everyday runs, and is checked only on request.
   public private(set) var isNightly = false
   package private(set) var isOnlyProved: Bool = false
@@ -95,6 +97,13 @@ public struct Model {
   /// ``Interchangeable``. Such a group of states is an orbit, and the expected counts are then numbers of orbits.
   public func symmetric() -> Model { with { $0.isSymmetric = true } }
 
+  /// Checks the model with any number of messages in flight, as `--any-messages` does.
+  ///
+  /// The search checks invariants, goals and step properties that do not read a ``Network``. It does not look for
+  /// deadlocks, and checks no temporal properties.
+  @_disfavoredOverload
+  public func anyMessages() -> Model { with { $0.hasAnyMessages = true } }
+
   /// Marks a model that is too slow for everyday runs. It is checked only with `--nightly`, or if you select it by
   /// name.
   public func nightly() -> Model { with { $0.isNightly = true } }
@@ -153,6 +162,7 @@ public struct Model {
     var model = self
     model.expectation = other.expectation.withoutCounts
     model.isSymmetric = other.isSymmetric
+    model.hasAnyMessages = other.hasAnyMessages
     model.fairness = other.fairness
     model.mayStop = other.mayStop
     model.faultBudget = other.faultBudget
@@ -243,6 +253,8 @@ public struct Expectation: Equatable {
     {
       return []
     }
+
+    if outcome == .deadlocks, result.holds, result.facts.coreCount != nil { return [] }
 
     // The command evaluates quantities after the search, so only the counts can be compared here.
     if case .violates(let name) = outcome, result.holds, result.questions.contains(where: { $0.name == name }) {

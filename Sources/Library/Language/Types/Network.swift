@@ -1,3 +1,4 @@
+import CDistCheckEngine
 import DistCheckKernel
 
 /// A message that a network can carry. It is usually your own enum with payloads, or a ``Packet``.
@@ -33,7 +34,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   /// The number of messages in flight.
   @inlinable @inline(__always)
   public var count: Int {
-    transport.allowLooking()
+    if _slowPath(transport.isSealed) { return elements.count &+ ce_query_network(transport.raw, nil) }
     return elements.count
   }
 
@@ -50,8 +51,10 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   /// Whether this message is in flight, even if it cannot be delivered yet.
   @inlinable @inline(__always)
   public func contains(_ message: Message) -> Bool {
-    transport.allowLooking()
     let message = UnusedBytes.cleared(message)
+    if _slowPath(transport.isSealed), withUnsafePointer(to: message, { ce_query_network(transport.raw, $0) }) != 0 {
+      return true
+    }
     return transport.isFIFO ? elements.firstIndex(of: message) != nil : elements.has(message)
   }
 
@@ -150,13 +153,29 @@ extension Network: Sequence {
 
 extension Network: Choosable {
   @inlinable @inline(__always)
-  public var choiceCount: Int { count }
+  public var choiceCount: Int {
+    transport.allowLooking()
+    return elements.count
+  }
+
   /// The messages that can be received next, each once.
   @inlinable @inline(__always)
   public func choice(at index: Int) -> Message? {
     transport.allowLooking()
     return deliverable(at: index)
   }
+
+  @inlinable @inline(__always)
+  public var _instanceCount: Int {
+    transport.allowChoosing()
+    return elements.count
+  }
+
+  @inlinable @inline(__always)
+  public func _argument(of instance: Int) -> Message? { deliverable(at: instance) }
+
+  @inlinable
+  public static var _isNetwork: Bool { true }
 }
 
 extension Network: LayoutDescribing {

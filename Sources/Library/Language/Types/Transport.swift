@@ -43,10 +43,21 @@ public struct Transport: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   public var duplicates: Bool { raw & 2 != 0 && !isGrowing }
 
-  /// Traps if the transport is sealed, which never happens in a real state. `--reduce` translates the specification
-  /// with a sealed transport, to find out whether any code inspects the contents of a network.
   @inlinable @inline(__always)
-  func allowLooking() { precondition(raw & 16 == 0) }
+  public static func == (left: Self, right: Self) -> Bool { left.raw & 15 == right.raw & 15 }
+
+  /// Whether the upper four bits hold a seal, which they never do in a real state. A seal shows which code inspects the
+  /// messages. `--reduce` uses the seal 1, and `--any-messages` uses 2 plus the number of the network.
+  @inlinable @inline(__always)
+  var isSealed: Bool { raw & 240 != 0 }
+
+  /// Fails with `NetworkSite.brokenSeal` if the transport is sealed.
+  @inlinable @inline(__always)
+  func allowLooking() { if isSealed { specificationFailure("the messages of a sealed network are read") } }
+
+  /// To `--reduce`, an action with `each:` inspects the messages. To `--any-messages`, it receives one.
+  @inlinable @inline(__always)
+  func allowChoosing() { precondition(raw & 240 != 16) }
 }
 
 extension Transport: LayoutDescribing {

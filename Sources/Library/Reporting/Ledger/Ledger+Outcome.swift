@@ -50,6 +50,7 @@ extension Ledger {
     case noModels
 
     case safetyOnly
+    case anyMessages
     case fewestFaults
     case startsLater
     case notSelected
@@ -69,7 +70,7 @@ extension Ledger {
       switch self {
       // The command line or the specification says that this work is not wanted here.
       case .nightly, .onlyProved, .notNamed, .firstModelOnly, .anotherShard, .anotherRank, .notSimulated: true
-      case .safetyOnly, .fewestFaults, .startsLater, .notSelected, .scenario: true
+      case .safetyOnly, .anyMessages, .fewestFaults, .startsLater, .notSelected, .scenario: true
       // A file can have a specification that is only a building block of others.
       case .noModels: true
       // An assertion that no process reaches is true, although it says nothing.
@@ -95,6 +96,8 @@ extension Ledger {
       case .notSimulated: "simulate does not follow scenarios"
       case .noModels: "it has no models"
       case .safetyOnly: "--safety checks only safety properties"
+      case .anyMessages:
+        "with any number of messages, only Always, Step and Sometimes properties that do not read the network are checked"
       case .fewestFaults: "--fewest-faults does not check Sometimes properties"
       case .startsLater: "--from does not check Sometimes properties"
       case .notSelected: "the model's .checking(…) names other properties"

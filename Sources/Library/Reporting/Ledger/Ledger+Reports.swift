@@ -37,7 +37,7 @@ extension Ledger.Entry {
     case .holds where report.isOpen:
       // An option has skipped the property that the model is expected to violate.
       let expected = parts.first { report.expectation.outcome == "violates \"\($0.name)\"" }
-      return .partlyChecked(expected?.outcome.skipReason ?? .safetyOnly)
+      return .partlyChecked(expected?.outcome.skipReason ?? (report.hasAnyMessages ? .anyMessages : .safetyOnly))
     case .holds: return Ledger.Outcome(status)
     }
   }
@@ -75,6 +75,7 @@ private struct PropertyOutcomes {
     case .violated: .violated(Status(of: report))
     case .inconclusive: .partlyChecked(reasonForEnding)
     case .leftOut where report.scenario != nil: .skipped(.scenario)
+    case .leftOut where report.hasAnyMessages: .skipped(.anyMessages)
     case .leftOut: .skipped(property.kind == .sometimes ? .fewestFaults : .safetyOnly)
     }
   }
@@ -86,6 +87,7 @@ private struct PropertyOutcomes {
     case .holds: .checked
     case .violated: .violated(Status(of: report))
     case .inconclusive: .partlyChecked(reasonForEnding)
+    case .leftOut where report.hasAnyMessages: .skipped(.anyMessages)
     case .leftOut: .skipped(report.verdict == .holds ? .safetyOnly : reasonForEnding)
     }
   }

@@ -64,6 +64,8 @@ extension Executor {
 
   /// The message of a function that reports an evaluation error; nil for all others.
   private func failure(_ call: Call, _ memory: Memory) throws(Untranslatable) -> String? {
+    if call.name == "ce_query_network" { return Layout.NetworkSite.brokenSeal.description }
+
     // Each prefix starts with a module name, so it cannot match a function of the specification.
     if ["$ss17_assertionFailure", "$ss18_fatalErrorMessage", "ce_begin_failure"].contains(where: call.name.hasPrefix) {
       return "a failed precondition"

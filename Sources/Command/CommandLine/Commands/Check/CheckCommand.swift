@@ -86,6 +86,13 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       """)
   var analyzeFirst = false
 
+  @Flag(
+    help: """
+      Allow any number of messages in flight, instead of the model's bound. This often needs far fewer states, but \
+      checks only invariants, goals and step properties that do not read the network.
+      """)
+  var anyMessages: Bool = false
+
   @Option(
     help: ArgumentHelp(
       """
@@ -238,7 +245,8 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     "REPORTS FOR CI": [.markdown, .junit, .sarif, .codeQuality, .problems],
     "LIMITS": [.maxStates, .maxDepth, .memory, .threads],
     "LARGE SEARCHES": [
-      .reduce, .analyzeFirst, .lossy, .strategy, .spill, .checkpoint, .checkpointEvery, .continue, .shard, .distributed,
+      .anyMessages, .reduce, .analyzeFirst, .lossy, .strategy, .spill, .checkpoint, .checkpointEvery, .continue, .shard,
+      .distributed,
     ],
     "THE ENGINE": [.optimize, .tables, .sieve, .storage, .selfCheck, .noSelfCheck, .keepLateRequests],
   ]
@@ -269,6 +277,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
       Setting(.witness, witness, .search, .saved, .free, .detailed),
       Setting(.fewestFaults, fewestFaults, .search, .shared, .detailed),
       Setting(.reduce, reduce, .search, .shared), Setting(.minimize, minimize, .search, .saved, .free),
+      Setting(.anyMessages, anyMessages, .search, .shared),
       Setting(.whyLarge, whyLarge, .search, .detailed), Setting(.sieve, sieve, .search),
       Setting(.keepLateRequests, keepLateRequests, .search, .shared, .saved),
       Setting(.tables, tables, .search), Setting(.distributed, distributed.isSet, .search, .detailed),
@@ -295,7 +304,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     try refuse(given[.selfCheck], with: given[.noSelfCheck])
     try refuse(bareTrace, with: given[.json], because: "both write to standard output")
     try refuse(given[.lanes], with: given[.full, .json])
-    try refuse(given[.safety], with: given[.explain, .exact, .precision, .scheduler])
+    try refuse(given[.safety, .anyMessages], with: given[.explain, .exact, .precision, .scheduler])
     try refuse(given[.replay], with: search)
     try refuse(given[.whyNot], with: report, search, given[.list, .explainGuards])
     try refuse(given[.explainGuards], with: report, search, given[.list, .replay])
@@ -367,6 +376,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     options.checksLiveness = !safety
     options.explains = explain
     options.minimizes = minimize
+    options.anyMessages = anyMessages
     options.dropsLateRequests = !keepLateRequests
     if lossy != nil, let shard = shard.value { options.hashSeed = UInt64(shard.number - 1) }
 

@@ -1,0 +1,243 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Learns the `MessageClasses` from the local graph, by partition refinement, and verifies them in every core.
+///
+/// `learn()` only guesses, because it tries the messages in a few *example* cores for each local state. `verify()` tries
+/// them in all cores, and turns the cores that disagree into further examples.
+final class ClassLearner {
+  /// Counts the calls of `learn()`.
+  private(set) var version: Int32 = 0
+
+  private let classes: MessageClasses
+  private let workers: [SaturationWorker]
+  private let pool: WorkerPool
+  private let control: UnsafeMutablePointer<SearchControl>
+  private var graph: LocalGraph { classes.graph }
+  private var messages: MessageTable { classes.messages }
+
+  /// A partition for each local state. Position 0 stands for no message, and position i + 1 for the ith in the inbox.
+  /// The label of a position is the first position in its class.
+  private let labels: FlatList<Int32> = FlatList()
+  private let starts: FlatList<Int> = FlatList()
+  /// For each local state, the last version that split one of its classes, or a class of a successor.
+  private let splitVersions: FlatList<Int32> = FlatList()
+  /// The examples of local states, other than their first cores.
+  private var examples: [Int: [Int]] = [:]
+  private var exampleCount: Int = 0
+  private var learnedFacts: Int = 0
+
+  /// For each core and receiver, whether the classes are known to be right there.
+  private let isVerified: FlatList<Bool> = FlatList()
+  private var verifiedMessages: Int = 0
+
+  init(
+    _ classes: MessageClasses, _ workers: [SaturationWorker], _ pool: WorkerPool,
+    _ control: UnsafeMutablePointer<SearchControl>
+  ) {
+    self.classes = classes
+    self.workers = workers
+    self.pool = pool
+    self.control = control
+  }
+
+  deinit {
+    labels.deallocate()
+    starts.deallocate()
+    splitVersions.deallocate()
+    isVerified.deallocate()
+  }
+
+  /// Each term only grows, so the sum changes whenever one of them does.
+  private var facts: Int { graph.localCount + graph.edgeCount + messages.count + exampleCount }
+  var isUpToDate: Bool { facts == learnedFacts }
+  /// About how many messages `learn()` has to receive.
+  var cost: Int { (graph.localCount + exampleCount) * messages.count / graph.receiverCount }
+  /// The memory for the labels and the classes after the next `learn()`.
+  var byteCount: Int { max(8 * cost, labels.byteCount + classes.byteCount) + isVerified.byteCount }
+
+  /// Whether the expansion of a state may have relied on an equivalence that has been withdrawn since.
+  func isOutdated(_ state: CoverStore.State) -> Bool {
+    (0..<graph.receiverCount).contains { receiver in
+      let local = graph.local(of: receiver, in: Int(state.core))
+      return local < splitVersions.count && splitVersions[local] > state.version
+    }
+  }
+
+  // MARK: Learning
+
+  func learn() {
+    labels.removeAll()
+    starts.removeAll()
+    for local in 0..<graph.localCount {
+      starts.append(labels.count)
+      _ = labels.extend(by: 1 + inbox(of: local).count)
+    }
+
+    groupByEffects()
+    refineAlongEdges()
+    if control.pointee.isStopped { return }
+
+    version += 1
+    learnedFacts = facts
+    noteSplits()
+    publish()
+  }
+
+  private func inbox(of local: Int) -> FlatList<Int32> { messages.inboxes[graph.receiver(of: local)] }
+  private func partition(of local: Int) -> UnsafeMutablePointer<Int32> { labels.base + starts[local] }
+
+  /// Labels each position with the first that has the same key.
+  @inline(never)
+  private static func group(_ keys: UnsafePointer<UInt64>, count: Int, into labels: UnsafeMutablePointer<Int32>) {
+    var slots = [Int32](repeating: -1, count: 3 * count)
+    for position in 0..<count {
+      var index = slot(hash: hash(keys[position]), of: 2 * count)
+      while slots[index] >= 0 && keys[Int(slots[index])] != keys[position] { index += 1 }
+      if slots[index] < 0 { slots[index] = Int32(position) }
+      labels[position] = slots[index]
+    }
+  }
+
+  private func groupByEffects() {
+    pool.forEachRange(of: graph.localCount, by: 16) { worker, locals in
+      let hashes = UnsafeMutablePointer<UInt64>.allocate(capacity: 1 + messages.count)
+      defer { hashes.deallocate() }
+
+      for local in locals where !control.pointee.isStopped {
+        let count = 1 + inbox(of: local).count
+        hashes.initialize(repeating: 0, count: count)
+        for core in [Int(graph.firstCores[local])] + (examples[local] ?? []) {
+          workers[worker].comparison.hashEffects(on: graph.receiver(of: local), in: core, into: hashes + 1)
+        }
+        Self.group(hashes, count: count, into: partition(of: local))
+      }
+      return !control.pointee.isStopped
+    }
+  }
+
+  /// Splits classes until messages that are equivalent before an edge are also equivalent after it.
+  private func refineAlongEdges() {
+    var keys = [UInt64](repeating: 0, count: 1 + messages.count)
+    var lastChanges = [Int](repeating: 0, count: graph.localCount)
+    var sweep = 0
+    var hasChanged = true
+    while hasChanged {
+      hasChanged = false
+      for index in (0..<graph.edgeCount).reversed() {
+        if control.pointee.isStopped { return }
+        let edge = graph.edge(index)
+        guard lastChanges[Int(edge.target)] >= sweep, refine(along: edge, keys: &keys) else { continue }
+        lastChanges[Int(edge.source)] = sweep + 1
+        hasChanged = true
+      }
+      sweep += 1
+    }
+  }
+
+  /// - Returns: Whether a class of the edge's source was split.
+  private func refine(along edge: LocalGraph.Edge, keys: UnsafeMutablePointer<UInt64>) -> Bool {
+    let messages = messages
+    let inbox = inbox(of: Int(edge.source))
+    let before = partition(of: Int(edge.source))
+    let after = partition(of: Int(edge.target))
+
+    var splits = false
+    for index in inbox.indices {
+      let image = messages.addresses[messages.image(of: Int(inbox[index]), under: edge.permutation)].index
+      let label = Int(before[index &+ 1])
+      keys[index &+ 1] = label.word << 32 | Int(after[image &+ 1]).word
+      if keys[index &+ 1] != keys[label] { splits = true }
+    }
+
+    if splits { Self.group(keys, count: 1 + inbox.count, into: before) }
+    return splits
+  }
+
+  /// Compares the new partitions with the published classes.
+  private func noteSplits() {
+    splitVersions.append(repeating: -1, count: graph.localCount - splitVersions.count)
+    var isSplit = [Bool](repeating: false, count: graph.localCount)
+    for local in 0..<graph.localCount {
+      let ring = classes.ring(in: local)
+      let labels = partition(of: local)
+      isSplit[local] = ring.indices.contains { index in
+        let next = ring[index] == MessageClasses.dead ? 0 : messages.addresses[Int(ring[index])].index + 1
+        return labels[index + 1] != labels[next]
+      }
+      if isSplit[local] { splitVersions[local] = version }
+    }
+
+    // The classes of a successor have decided whether that successor was covered.
+    for index in 0..<graph.edgeCount where isSplit[Int(graph.edge(index).target)] {
+      splitVersions[Int(graph.edge(index).source)] = version
+    }
+  }
+
+  private func publish() {
+    classes.starts.removeAll()
+    classes.nextMembers.removeAll()
+    classes.starts.append(0)
+    for local in 0..<graph.localCount {
+      let inbox = inbox(of: local)
+      let labels = partition(of: local)
+      let ring = classes.nextMembers.extend(by: inbox.count)
+      for index in inbox.indices {
+        let first = Int(labels[index + 1]) - 1
+        ring[index] = first < 0 ? Int32(MessageClasses.dead) : inbox[index]
+        if first >= 0 && first != index { swap(&ring[index], &ring[first]) }
+      }
+      classes.starts.append(classes.nextMembers.count)
+    }
+  }
+
+  // MARK: Verification
+
+  /// Checks the classes in all cores. They must be up to date, and are no longer so if a core disagrees.
+  ///
+  /// - Returns: False if a core disagrees although it is an example already, so that there is nothing more to learn.
+  func verify(onProgress: () -> Void) -> Bool {
+    // Without new messages, classes only get smaller, and so stay right.
+    if verifiedMessages != messages.count { isVerified.removeAll() }
+    verifiedMessages = messages.count
+    isVerified.append(repeating: false, count: graph.cores.count * graph.receiverCount - isVerified.count)
+
+    pool.forEachRange(of: isVerified.count, by: 128) { worker, pairs in
+      verify(pairs, by: workers[worker])
+      if worker == 0 { onProgress() }
+      return !control.pointee.isStopped
+    }
+    return control.pointee.isStopped || addExamples()
+  }
+
+  private func verify(_ pairs: Range<Int>, by worker: SaturationWorker) {
+    var pair = pairs.lowerBound
+    while pair < pairs.upperBound && !control.pointee.isStopped {
+      _ = worker.runner.guarded(isTrial: true) {
+        [isVerified, comparison = worker.comparison, count = graph.receiverCount] in
+        while pair < pairs.upperBound {
+          if !isVerified[pair] { isVerified[pair] = comparison.confirmsClasses(of: pair % count, in: pair / count) }
+          pair += 1
+        }
+      }
+      pair += 1
+    }
+  }
+
+  /// Doubles the examples of each local state that has cores which disagree.
+  private func addExamples() -> Bool {
+    var added = [Int](repeating: 0, count: graph.localCount)
+    for pair in isVerified.indices where !isVerified[pair] {
+      let core = pair / graph.receiverCount
+      let local = graph.local(of: pair % graph.receiverCount, in: core)
+      let known = examples[local] ?? []
+      guard 2 * added[local] <= known.count else { continue }
+      if core == graph.firstCores[local] || known.contains(core) { return false }
+
+      examples[local] = known + [core]
+      added[local] += 1
+      exampleCount += 1
+    }
+    return true
+  }
+}

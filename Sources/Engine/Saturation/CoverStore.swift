@@ -1,0 +1,92 @@
+/// Stores states as a core and a set of messages. A state is dropped if another with the same core covers its messages.
+///
+/// Every stored set holds only messages that were really sent on the way to its state. So equivalences that turn out to
+/// be wrong can make the store lack states for a while, but never make it hold an unreachable one.
+struct CoverStore {
+  struct State {
+    var core: Int32
+    /// The predecessor, or -1 for an initial state.
+    var parent: Int32
+    /// The permutation that made the core canonical after the step from the predecessor.
+    var permutation: Int32
+    var depth: Int32
+    /// The next uncovered state with the same core, or -1.
+    var next: Int32 = -1
+    /// The version of the message classes with which the state was last expanded, or -1.
+    var version: Int32 = -1
+    var isCovered: Bool = false
+  }
+
+  let classes: MessageClasses
+  let states: FlatList<State> = FlatList()
+  /// For each core, its first uncovered state.
+  private let heads: FlatList<Int32> = FlatList()
+  private let sets: FlatList<UInt64> = FlatList()
+
+  init(_ classes: MessageClasses) { self.classes = classes }
+
+  func deallocate() {
+    states.deallocate()
+    heads.deallocate()
+    sets.deallocate()
+  }
+
+  /// The number of words in a set of messages.
+  var setWidth: Int { classes.messages.count &>> 6 &+ 1 }
+  var byteCount: Int { states.byteCount + heads.byteCount + sets.byteCount }
+
+  func messages(of state: Int) -> MessageSet { MessageSet(words: sets.base + state &* setWidth, width: setWidth) }
+
+  /// Makes room in all sets, after messages have been added to the table.
+  func widenSets(from oldWidth: Int) {
+    guard setWidth > oldWidth else { return }
+    _ = sets.extend(by: states.count * (setWidth - oldWidth))
+    for state in states.indices.reversed() {
+      let words = messages(of: state).words
+      words.update(from: sets.base + state * oldWidth, count: oldWidth)
+      (words + oldWidth).update(repeating: 0, count: setWidth - oldWidth)
+    }
+  }
+
+  @inline(never)
+  func covers(_ set: MessageSet, in core: Int) -> Bool {
+    var state = Int(heads[core])
+    while state >= 0 {
+      if classes.set(messages(of: state), covers: set, in: core) { return true }
+      state = Int(states[state].next)
+    }
+    return false
+  }
+
+  /// Adds a state and returns its number, unless the state is covered.
+  func insert(_ state: State, _ set: MessageSet) -> Int? {
+    let core = Int(state.core)
+    if core == heads.count { heads.append(-1) }
+    if covers(set, in: core) { return nil }
+
+    let number = states.count
+    states.append(state)
+    sets.append(set.words, count: set.width)
+    states[number].next = heads[core]
+    heads[core] = Int32(number)
+    dropStates(coveredBy: number)
+    return number
+  }
+
+  @inline(never)
+  func dropStates(coveredBy state: Int) {
+    let core = Int(states[state].core)
+    var previous = -1
+    var other = Int(heads[core])
+    while other >= 0 {
+      let next = states[other].next
+      if other != state && classes.set(messages(of: state), covers: messages(of: other), in: core) {
+        states[other].isCovered = true
+        if previous < 0 { heads[core] = next } else { states[previous].next = next }
+      } else {
+        previous = other
+      }
+      other = Int(next)
+    }
+  }
+}

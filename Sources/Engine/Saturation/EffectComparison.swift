@@ -1,0 +1,83 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Compares the effects of receiving different messages in one core. Each thread has its own comparison.
+///
+/// It also tries messages that are never in flight in that core. An evaluation error is therefore not reported. It only
+/// makes a message differ from all others, so that the search will receive the message if it really is in flight.
+struct EffectComparison {
+  private let runner: StepRunner
+  private let classes: MessageClasses
+  private let expected: FlatList<UInt64> = FlatList()
+  private let actual: FlatList<UInt64> = FlatList()
+
+  init(_ runner: StepRunner, _ classes: MessageClasses) {
+    self.runner = runner
+    self.classes = classes
+  }
+
+  func deallocate() {
+    expected.deallocate()
+    actual.deallocate()
+  }
+
+  /// Mixes the effect of each message in a receiver's inbox into its hash. A message without effect keeps its hash.
+  func hashEffects(on receiver: Int, in core: Int, into hashes: UnsafeMutablePointer<UInt64>) {
+    let inbox = classes.messages.inboxes[receiver]
+    classes.graph.unpack(core, into: runner.core)
+
+    var index = 0
+    while index < inbox.count {
+      let error = runner.guarded(isTrial: true) {
+        while index < inbox.count {
+          writeEffect(of: Int(inbox[index]), to: actual)
+          if actual.count > 0 { hashes[index] &+= mix(hash(actual.base, width: actual.count), core.word) }
+          index += 1
+        }
+      }
+      guard let error, !error.isEndless else { return }
+      hashes[index] &+= hash(index.word)
+      index += 1
+    }
+  }
+
+  /// Whether all equivalent messages to a receiver have exactly the same effect in a core, and dead ones have none.
+  ///
+  /// Call it inside `StepRunner.guarded`.
+  func confirmsClasses(of receiver: Int, in core: Int) -> Bool {
+    let inbox = classes.messages.inboxes[receiver]
+    let ring = classes.ring(in: classes.graph.local(of: receiver, in: core))
+    classes.graph.unpack(core, into: runner.core)
+
+    // A ring descends, so only its smallest member is followed by a larger one.
+    for index in ring.indices where ring[index] == MessageClasses.dead || ring[index] > inbox[index] {
+      writeEffect(of: Int(inbox[index]), to: expected)
+      if ring[index] == MessageClasses.dead && expected.count == 0 { continue }
+
+      let areSame = classes.forEachEquivalent(of: Int(inbox[index]), in: core) { member in
+        writeEffect(of: member, to: actual)
+        return actual.count == expected.count
+          && (actual.count == 0 || equal(actual.base, expected.base, width: actual.count))
+      }
+      if !areSame { return false }
+    }
+    return true
+  }
+
+  /// Encodes the successor cores and the sent messages of all steps that receive a message.
+  @inline(never)
+  private func writeEffect(of message: Int, to effect: FlatList<UInt64>) {
+    runner.removeSteps()
+    runner.addSteps(receiving: classes.messages.records[message])
+
+    effect.removeAll()
+    for index in runner.steps.indices where !runner.steps[index].isIdle {
+      let step = runner.steps[index]
+      let targetWords = step.changesCore ? runner.networks.stateWords : 0
+      effect.append(targetWords.word)
+      effect.append(runner.target(of: index), count: targetWords)
+      effect.append(step.sentCount.word)
+      effect.append(runner.record(step.firstSent), count: step.sentCount &* runner.networks.recordWords)
+    }
+  }
+}

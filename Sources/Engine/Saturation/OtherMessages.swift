@@ -1,0 +1,97 @@
+internal import CDistCheckEngine
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Answers a specification's queries about the messages that a sealed network does not show.
+///
+/// A step runs with at most one message in flight. If it calls `count` or `contains`, the first answer is that there
+/// are no other messages. `advance()` then goes through all other answers, as a depth-first walk over a decision tree.
+struct OtherMessages {
+  struct Query {
+    var network: Int
+    var isCount: Bool
+    /// The number of other messages, or 1 if the message in question is among them.
+    var answer: Int = 0
+  }
+
+  /// Stands for all counts beyond the capacity of a network.
+  private static var hugeCount: Int { 1 << 20 }
+
+  let queries: FlatList<Query> = FlatList()
+  /// The record of the message that each query is about.
+  private let subjects: FlatList<UInt64> = FlatList()
+  /// The number of queries that are answered. A further one is an evaluation error, which has the line of the query.
+  private let limit: UnsafeMutablePointer<Int> = .filled(with: 0)
+  private let networks: Networks
+
+  init(_ networks: Networks) { self.networks = networks }
+
+  func deallocate() {
+    queries.deallocate()
+    subjects.deallocate()
+    limit.deallocate()
+  }
+
+  /// Answers the queries of this thread while the body runs.
+  func answering(_ body: () -> Void) {
+    withUnsafePointer(to: self) { context in
+      ce_answer_network_queries(context) { context, transport, message in
+        context!.assumingMemoryBound(to: OtherMessages.self).pointee.answer(transport, message)
+      }
+      body()
+      ce_answer_network_queries(nil, nil)
+    }
+  }
+
+  func reset(limit: Int) {
+    truncate(to: 0)
+    self.limit.pointee = limit
+  }
+
+  func subject(of query: Int) -> UnsafePointer<UInt64> { UnsafePointer(subjects.base + query &* networks.recordWords) }
+
+  /// Moves on to the next combination of answers, and returns false if there is none.
+  func advance() -> Bool {
+    while queries.count > 0 {
+      let last = queries.count - 1
+      let query = queries[last]
+      if query.answer < (query.isCount ? Self.hugeCount : 1) {
+        queries[last].answer = query.answer < networks.sites[query.network].capacity ? query.answer + 1 : Self.hugeCount
+        return true
+      }
+      truncate(to: last)
+    }
+    return false
+  }
+
+  /// Makes the next evaluation fail at the last query that was told of other messages.
+  func failAtDecidingQuery() {
+    var index = max(0, queries.count - 1)
+    while index > 0 && queries[index].answer == 0 { index -= 1 }
+    truncate(to: index)
+    limit.pointee = index
+  }
+
+  private func truncate(to count: Int) {
+    queries.truncate(to: count)
+    subjects.truncate(to: count &* networks.recordWords)
+  }
+
+  /// - Parameter message: The argument of `contains`, or nil for `count`.
+  private func answer(_ transport: UInt8, _ message: UnsafeRawPointer?) -> Int {
+    let query = Query(network: Networks.network(sealedAs: transport), isCount: message == nil)
+    let record = subjects.extend(by: networks.recordWords)
+    if let message { networks.writeRecord(of: message, in: query.network, to: record) }
+
+    for index in queries.indices
+    where queries[index].network == query.network && queries[index].isCount == query.isCount {
+      guard query.isCount || equal(subject(of: index), record, width: networks.recordWords) else { continue }
+      truncate(to: queries.count)
+      return queries[index].answer
+    }
+
+    if queries.count == limit.pointee { specificationFailure(Layout.NetworkSite.brokenSeal) }
+    queries.append(query)
+    return 0
+  }
+}

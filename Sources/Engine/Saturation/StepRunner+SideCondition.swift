@@ -1,0 +1,97 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+// The search relies on this side condition: other messages in flight never enable a step, and never change its effect.
+// The seal stops all reads of a network except `count` and `contains`. An evaluation that uses these two is repeated
+// with every possible answer, so the condition is checked on every step, and not just on a sample.
+extension StepRunner {
+  /// The number of combinations of answers doubles with each query of one evaluation.
+  private static var queryLimit: Int { 12 }
+
+  /// Whether the target of `look(at:)` is within the state constraint. More messages must not bring it back inside.
+  @inline(never)
+  func isWithinConstraint() -> Bool {
+    position.pointee = Position(part: .constraint)
+    others.reset(limit: Self.queryLimit)
+    if evaluate(constraint) { return true }
+
+    position.pointee.isHypothetical = true
+    while others.advance() {
+      if evaluate(constraint) { refuse { _ = evaluate(constraint) } }
+    }
+    return false
+  }
+
+  /// Checks the side condition for each instance of an action that has queried a network.
+  @inline(never)
+  func checkQueries(of action: Action, receiving message: UnsafePointer<UInt64>?) {
+    position.pointee.isHypothetical = true
+    others.reset(limit: 0)
+    let count = Int(truncatingIfNeeded: evaluating { action.instanceCount.call(UnsafeRawPointer(source).word) })
+
+    if message != nil {
+      check(0..<count, of: action, receiving: message)
+    } else {
+      for ordinal in 0..<count { check(ordinal..<ordinal + 1, of: action, receiving: nil) }
+    }
+    others.reset(limit: .max)
+  }
+
+  /// - Parameter instances: One instance, or all receipts of one message. The search takes only the first of them.
+  private func check(_ instances: Range<Int>, of action: Action, receiving message: UnsafePointer<UInt64>?) {
+    let first = steps.count
+    others.reset(limit: Self.queryLimit)
+    addSteps(of: action, instances, receiving: message)
+    let taken = steps.count > first && steps[first].ordinal == instances.lowerBound ? first : nil
+    let end = steps.count
+
+    var isHarmless = areSubsumed(from: taken == nil ? first : first + 1, by: taken)
+    while isHarmless && others.advance() {
+      removeSteps(from: end)
+      addSteps(of: action, instances, receiving: message)
+      isHarmless = areSubsumed(from: end, by: taken)
+
+      if let taken, !steps[taken].isIdle, steps.count == end || !subsumes(end, taken) {
+        isHarmless = isHarmless && onlyLimitsSending(taken)
+      }
+    }
+
+    if !isHarmless { refuse { addSteps(of: action, instances, receiving: message) } }
+    removeSteps(from: first)
+  }
+
+  private func areSubsumed(from first: Int, by taken: Int?) -> Bool {
+    guard let taken else { return steps.count == first }
+    return (first..<steps.count).allSatisfy { subsumes(taken, $0) }
+  }
+
+  /// Whether a step has the same effect on the core as another, and sends all that the other sends.
+  private func subsumes(_ step: Int, _ other: Int) -> Bool {
+    equal(target(of: step), target(of: other), width: ownWords)
+      && steps[other].sent.allSatisfy { sends(step, record($0)) }
+  }
+
+  private func sends(_ step: Int, _ message: UnsafePointer<UInt64>) -> Bool {
+    steps[step].sent.contains { equal(record($0), message, width: networks.recordWords) }
+  }
+
+  /// Whether the current answers hold a step back because its own message is in flight, or because too many are.
+  ///
+  /// A step that waits for some other message to be gone could not be followed by a receipt of that message. The search
+  /// would take both, and so reach states that the specification cannot.
+  private func onlyLimitsSending(_ step: Int) -> Bool {
+    others.queries.indices.contains { index in
+      let query = others.queries[index]
+      guard query.answer > 0 else { return false }
+      guard query.isCount else { return sends(step, others.subject(of: index)) }
+      return steps[step].sent.contains { record($0)[0] == query.network.word }
+    }
+  }
+
+  /// Repeats an evaluation so that it fails inside the deciding query, whose line the error then has.
+  private func refuse(_ evaluation: () -> Void) -> Never {
+    others.failAtDecidingQuery()
+    evaluation()
+    specificationFailure(Layout.NetworkSite.brokenSeal)
+  }
+}

@@ -1,0 +1,66 @@
+import DistCheckKernel
+import DistCheckSaturation
+
+/// Turns the findings of a saturated search into traces of the specification, or says why that is not possible.
+struct Confirmation {
+  private let search: SaturatedSearch
+  private let interpreter: MoveInterpreter
+  private let control: UnsafeMutablePointer<SearchControl>
+  private var system: TransitionSystem { interpreter.system }
+
+  init(_ system: TransitionSystem, _ search: SaturatedSearch, _ control: UnsafeMutablePointer<SearchControl>) {
+    self.search = search
+    self.control = control
+    interpreter = MoveInterpreter(system, search.networks)
+  }
+
+  func trace(to finding: SaturationFinding) -> Trace? {
+    guard let path = execution(to: finding, by: interpreter)?.path, let last = try? path.states(in: system).last else {
+      return nil
+    }
+    return try? Trace(path, of: system, failing: interpreter.failingChoice(finding, in: last))
+  }
+
+  /// Explains why a finding has no trace, in a clause that is about "the execution".
+  func obstacle(to finding: SaturationFinding) -> String {
+    if control.pointee.isLeft { return "the search was stopped before the execution had been replayed" }
+
+    let sites = system.layout.networks
+    if let duplicate = moves(to: finding, reordering: false)?.first(where: \.duplicates), let record = duplicate.message
+    {
+      let site = sites[Int(record[0])]
+      let message = site.list.element.value(at: Array(record.dropFirst()))
+      return "the execution needs a duplicate of \(message), which the transport of `\(site.name)` cannot produce; "
+        + "add .duplicating to see it"
+    }
+    if moves(to: finding, reordering: true) != nil {
+      return "the execution needs messages to be lost or reordered in a way that the transport does not allow; "
+        + "use .unordered.losing.duplicating to see it"
+    }
+
+    let isBudgeted = [FaultKind.loss, .duplication].contains { system.faultLimits?.allowsAnyNumber(of: $0) == false }
+    return "the execution could not be replayed; it may need "
+      + (isBudgeted ? "more duplicates or losses than the fault budget allows, or " : "")
+      + "more messages in flight than the network's capacity or a guard allows"
+  }
+
+  /// An execution over transports that duplicate messages, and perhaps lose and reorder them.
+  private func moves(to finding: SaturationFinding, reordering: Bool) -> [NetworkMove]? {
+    var relaxed = system
+    for site in system.layout.networks {
+      for index in relaxed.initialStates.indices {
+        site.relaxTransport(in: &relaxed.initialStates[index], reordering: reordering)
+      }
+    }
+    guard relaxed.initialStates != system.initialStates else { return nil }
+    return execution(to: finding, by: MoveInterpreter(relaxed, search.networks))?.moves
+  }
+
+  private func execution(to finding: SaturationFinding, by interpreter: MoveInterpreter) -> (
+    moves: [NetworkMove], path: Path
+  )? {
+    guard let outline = Outline(to: finding, of: search, in: system) else { return nil }
+    let concretization = Concretization(outline: outline, finding: finding, interpreter: interpreter, control: control)
+    return concretization.execution().flatMap(concretization.shortened)
+  }
+}

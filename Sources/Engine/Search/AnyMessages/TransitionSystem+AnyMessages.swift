@@ -1,0 +1,39 @@
+import DistCheckKernel
+import DistCheckSaturation
+import DistCheckSymmetry
+
+extension TransitionSystem {
+  /// Why the system cannot be searched with any number of messages, as far as its types show that.
+  package var obstacleToAnyMessages: String? {
+    let networks = layout.networks
+    if layout.has({ $0 == .processes || $0 == .service }) { return "it has roles or services; try --reduce instead" }
+    if layout.hasNetwork(isNested: false) { return "it has a Network inside a container or an enum" }
+    if networks.isEmpty { return "its state has no Network" }
+    if networks.count > Networks.limit { return "its state has more than \(Networks.limit) networks" }
+
+    // Counters are renumbered after each step, which would not reach the messages that are kept outside the state.
+    if let network = networks.first(where: { $0.list.element.has(\.isCounter) }) {
+      return "the messages of `\(network.name)` contain a Counter; use a Bounded number instead"
+    }
+    if symmetry?.permutationCount ?? 1 > Double(SaturatedSearch.permutationLimit) {
+      return "its symmetry has more than 5,040 permutations; check it without symmetry"
+    }
+    if !properties.contains(where: { [.always, .step, .sometimes].contains($0.kind) }) {
+      return "it has no Always, Step or Sometimes property, and nothing else could be checked"
+    }
+    return nil
+  }
+}
+
+extension Layout {
+  /// Whether there is a network that `networks` does not list.
+  fileprivate func hasNetwork(isNested: Bool) -> Bool {
+    switch kind {
+    case .integer, .ordinal, .subset: false
+    case .record, .packet, .hidden: storedFields.contains { $0.layout.hasNetwork(isNested: isNested) }
+    case .map(_, let value): value.hasNetwork(isNested: isNested)
+    case .list(let list): isNested && list.links != nil || list.element.hasNetwork(isNested: true)
+    case .enumeration(let enumeration): enumeration.cases.contains { $0.payload?.hasNetwork(isNested: true) ?? false }
+    }
+  }
+}
