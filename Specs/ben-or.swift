@@ -106,8 +106,10 @@ struct BenOr<let n: Int>: Specification {
       !s.running.isEmpty && s.running.allSatisfy { p in s.round[p] == 1 }
     } then: { s in
       s.round = Process.Map(0)
-      (s.reports[0], s.reports[1]) = (s.reports[1], Messages())
-      (s.proposals[0], s.proposals[1]) = (s.proposals[1], Messages())
+      s.reports[0] = s.reports[1]
+      s.reports[1] = Messages()
+      s.proposals[0] = s.proposals[1]
+      s.proposals[1] = Messages()
     }
   }
 

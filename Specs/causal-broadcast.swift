@@ -91,7 +91,8 @@ struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
     }
     Always("a message waits only for its past") { s in
       s.network.allSatisfy { m in
-        let (delivered, message) = (s.delivered[m.to], m.body.message)
+        let delivered = s.delivered[m.to]
+        let message = m.body.message
         return delivered.contains(message) || !s.past[message].isSubset(of: delivered) || s.isNext(m) && s.hasPast(m)
       }
     }

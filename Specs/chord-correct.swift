@@ -79,7 +79,8 @@ struct CorrectChord<let nodes: Int>: Specification {
     Action("StabilizeFromSuccessor", for: Node.self, fairness: .weak.each) { s, n in
       s.members.contains(n) && s.saved[n] == nil && (searchesCircle || s.pointers.bestSucc(n) != nil)
     } then: { s, n in
-      let (first, second) = (s.succ[n][0], s.succ[n][1])
+      let first = s.succ[n][0]
+      let second = s.succ[n][1]
       if s.members.contains(first) {
         s.setSuccessors(of: n, first, s.succ[first][0])
         // The successor's predecessor may be closer.

@@ -44,7 +44,8 @@ struct CircuitBreakerSavings: Specification {
   }
 
   static var models: Models {
-    let (wasted, refused) = ("calls that wait for a dead service", "calls that are refused in vain")
+    let wasted = "calls that wait for a dead service"
+    let refused = "calls that are refused in vain"
     // The steady state of this chain was also solved by a separate program.
     Model("a short pause", CircuitBreakerSavings()).expects(wasted, is: 1_376_341 / 42_010_441).expects(
       refused, is: 557_210 / 42_010_441)

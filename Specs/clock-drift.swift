@@ -225,7 +225,8 @@ struct BerkeleyDrift: Specification {
         Line("correct") { s, me in
           let average = Machine.all.reduce(0) { $0 + me.ahead[$1] } / Machine.all.count
           for m in Machine.all { s.clock[m] += average - me.ahead[m] }
-          (s.age, me.ahead) = (0, Machine.Map(0))
+          s.age = 0
+          me.ahead = Machine.Map(0)
         }
       }
     }

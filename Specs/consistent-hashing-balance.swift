@@ -36,7 +36,8 @@ struct RingBalance<let nodes: Int>: Specification {
     Action("NextSlot") { s in
       s.slotsLeft > 0
     } then: { s in
-      let (unplaced, left) = (s.unplaced, s.slotsLeft.value)
+      let unplaced = s.unplaced
+      let left = s.slotsLeft.value
       let empty = Node.all.reduce(left) { rest, node in rest - unplaced[node].value }
       let token = s.chance.draw(from: Node?.allValues) { node in
         Fraction(node.map { unplaced[$0].value } ?? empty, left)

@@ -49,8 +49,10 @@ struct DiningPhilosophers<let count: Int>: Specification {
   }
 
   func canEat(_ s: State, _ p: Philosopher) -> Bool {
-    let (left, right) = (s.left(p), s.right(p))
-    let (hasLeft, hasRight) = (s.holder[left] == p, s.holder[right] == p)
+    let left = s.left(p)
+    let right = s.right(p)
+    let hasLeft = s.holder[left] == p
+    let hasRight = s.holder[right] == p
     return (needsBoth ? hasLeft && hasRight : hasLeft || hasRight) && s.clean[left] && s.clean[right]
   }
 

@@ -67,7 +67,8 @@ struct FastLeaderElection<let servers: Int>: Specification {
 
   /// The better of two candidates: `totalOrderPredicate`.
   func better(_ s: State, _ a: Server, _ b: Server) -> Server {
-    let (x, y) = (s.history[a], s.history[b])
+    let x = s.history[a]
+    let y = s.history[b]
     if comparesEpochs && x.epoch != y.epoch { return x.epoch > y.epoch ? a : b }
     return (x.zxid, a.index) > (y.zxid, b.index) ? a : b
   }
@@ -176,14 +177,16 @@ struct FastLeaderElection<let servers: Int>: Specification {
     // A crash resets the round, and a server that joins a leader takes over the round that it is told.
     Step("rounds never fall, and in one round a vote only improves") { s, t in
       Server.all.allSatisfy { i in
-        let (old, new) = (s.peer[i], t.peer[i])
+        let old = s.peer[i]
+        let new = t.peer[i]
         return new.status != .looking || new.round > old.round
           || new.round == old.round && !old.hasDecided && better(s, new.vote, old.vote) == new.vote
       }
     }
     Step("a vote counts only in the round in which it was cast") { s, t in
       Server.all.allSatisfy { i in
-        let (old, new) = (s.peer[i], t.peer[i])
+        let old = s.peer[i]
+        let new = t.peer[i]
         return new.received.keys { $0 != nil }.allSatisfy { j in
           new.round == old.round && new.received[j] == old.received[j]
             || new.round == s.peer[j].round && new.received[j] == s.peer[j].vote
@@ -199,7 +202,8 @@ struct FastLeaderElection<let servers: Int>: Specification {
     }
     Step("a server decides with a majority, and joins only a leader that has spoken") { s, t in
       Server.all.allSatisfy { i in
-        let (old, leader) = (s.peer[i], t.peer[i].vote)
+        let old = s.peer[i]
+        let leader = t.peer[i].vote
         guard old.status == .looking && t.peer[i].hasDecided else { return true }
         let voters = Server.Set { j in
           s.peer[j].vote == leader || old.received[j] == leader || old.outOfElection[j]?.vote == leader
@@ -210,7 +214,8 @@ struct FastLeaderElection<let servers: Int>: Specification {
     }
     Step("only a looking server listens, and only to others that are up") { s, t in
       Server.all.allSatisfy { i in
-        let (old, new) = (s.peer[i], t.peer[i])
+        let old = s.peer[i]
+        let new = t.peer[i]
         return new.received[i] == nil && !new.outOfElection.contains { $0?.status == .down }
           && (!old.hasDecided || !new.hasDecided || old == new)
       }

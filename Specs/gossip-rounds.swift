@@ -47,7 +47,8 @@ struct GossipRounds: Specification {
       s.calls == nodes
     } then: { s in
       s.knowing += s.learned.value
-      (s.learned, s.calls) = (0, 0)
+      s.learned = 0
+      s.calls = 0
     }
   }
 

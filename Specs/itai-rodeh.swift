@@ -35,7 +35,9 @@ struct ItaiRodeh<let processes: Int>: Specification {
       s.stepsLeft == 0 && s.unique.isEmpty
     } then: { s in
       s.own = Process.Map { _ in Number(s.chance.pick(from: 1...range)) }
-      (s.passing, s.unique, s.stepsLeft) = (s.own, .all, Bounded(processes - 1))
+      s.passing = s.own
+      s.unique = .all
+      s.stepsLeft = Bounded(processes - 1)
     }
     Action("Pass") { s in
       s.stepsLeft > 0

@@ -153,7 +153,8 @@ struct KafkaIdempotentProducer: Specification {
       if resendsAfterRestart { s.unsent.formUnion(s.pendingRecords) } else { s.givenUp.formUnion(s.pendingRecords) }
       s.pending = Record.Map(nil)
       s.producer = s.producer.next
-      (s.epoch, s.nextSequence) = (0, 0)
+      s.epoch = 0
+      s.nextSequence = 0
     }.by("producer")
   }
 

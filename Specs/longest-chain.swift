@@ -58,7 +58,8 @@ struct LongestChain<let miners: Int>: Specification {
 
     /// A block and its ancestors, without the genesis block.
     func chain(_ tip: Hash) -> Subset<Hash> {
-      var (chain, b) = (Subset<Hash>(), tip)
+      var chain = Subset<Hash>()
+      var b = tip
       while b != 0 {
         chain.insert(b)
         b = block[b].parent
@@ -125,7 +126,8 @@ struct LongestChain<let miners: Int>: Specification {
   /// The miner undoes its blocks back to the fork, if there is one, and applies those of the new chain.
   func adopt(_ s: inout State, _ i: Miner, _ tip: Hash) {
     var me = s.miner[i]
-    let (old, new) = (s.chain(me.tip), s.chain(tip))
+    let old = s.chain(me.tip)
+    let new = s.chain(tip)
     for b in old.subtracting(new) where s.block[b].transaction != nil {
       me.isPending = true
       me.paidAt = nil

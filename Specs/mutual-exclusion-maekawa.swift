@@ -86,7 +86,8 @@ struct Maekawa<let nodes: Int>: Specification {
       for m in quorum[i] { s.network.send(.request(s.highest[i]), from: i, to: m) }
     }
     On("ReceiveRequest", \.network, Message.request, fairness: .weak.each) { s, p, number in
-      let (i, m) = (p.from, p.to)
+      let i = p.from
+      let m = p.to
       let before = s.first(m)
       s.highest[m] = max(s.highest[m], number)
       s.requests[m][i] = number

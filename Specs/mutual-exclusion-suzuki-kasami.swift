@@ -62,7 +62,8 @@ struct SuzukiKasami<let nodes: Int>: Specification {
     }
     // A node that has the token, and does not need it, hands it over at once.
     On("ReceiveRequest", \.network, Message.request, fairness: .weak.each) { s, m, number in
-      let (i, j) = (m.to, m.from)
+      let i = m.to
+      let j = m.from
       s.rn[i][j] = max(s.rn[i][j], number)
       if s.havePrivilege.contains(i) && !s.requesting.contains(i) && isWaiting(s, j, knownTo: i) {
         s.sendPrivilege(from: i, to: j)

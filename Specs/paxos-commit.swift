@@ -170,7 +170,8 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
       }
       Step("one proposal a ballot") { before, after in
         RM.all.allSatisfy { rm in
-          let (old, new) = (before.instance[rm].phase2a, after.instance[rm].phase2a)
+          let old = before.instance[rm].phase2a
+          let new = after.instance[rm].phase2a
           return Ballot.all.allSatisfy { b in old[b] == nil || new[b] == old[b] }
         }
       }
@@ -185,7 +186,8 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
       if acceptors > 1 {
         Step("an acceptor that is down takes no part") { before, after in
           RM.all.allSatisfy { rm in
-            let (old, new) = (before.instance[rm], after.instance[rm])
+            let old = before.instance[rm]
+            let new = after.instance[rm]
             return Ballot.all.allSatisfy { b in
               new.phase1b[b].subtracting(old.phase1b[b]).isSubset(of: before.up)
                 && new.phase2b[b].subtracting(old.phase2b[b]).isSubset(of: before.up)

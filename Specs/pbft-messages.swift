@@ -146,7 +146,8 @@ struct PBFTMessages: Specification {
   /// With 2f view-change messages besides its own, the primary begins the view.
   func collect(_ s: inout State, _ i: Replica, _ p: Certificates, from j: Replica) {
     s.replica[i].viewChanges.add(p, from: j)
-    let (v, viewChanges) = (s.replica[i].view, s.replica[i].viewChanges)
+    let v = s.replica[i].view
+    let viewChanges = s.replica[i].viewChanges
     if viewChanges.signers.count < 2 * f + 1 { return }
     let o = prePrepares(for: viewChanges)
     s.network.send(.newView(v: v, V: viewChanges, O: o))
@@ -242,7 +243,8 @@ struct PBFTMessages: Specification {
       Action("\(name).ViewChange", fairness: .weak) { s in
         s.replica[i].view < lastView
       } then: { s in
-        let (v, p) = (View(s.replica[i].view + 1), s.replica[i].prepared)
+        let v = View(s.replica[i].view + 1)
+        let p = s.replica[i].prepared
         s.replica[i] = Memory(view: v, isActive: false, prepared: p, executed: s.replica[i].executed)
         s.network.send(.viewChange(v: v, P: p, i: i))
         if i == primary(v) { collect(&s, i, p, from: i) }
@@ -353,7 +355,8 @@ struct PBFTMessages: Specification {
       }
       Step("a replica never goes back on its view, or on what it has accepted there") { s, t in
         Replica.all.allSatisfy { i in
-          let (old, new) = (s.replica[i], t.replica[i])
+          let old = s.replica[i]
+          let new = t.replica[i]
           if old.view != new.view { return old.view < new.view }
           return Number.allValues.allSatisfy { n in
             old.prePrepared[n] == nil || old.prePrepared[n] == new.prePrepared[n]

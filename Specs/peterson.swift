@@ -80,7 +80,8 @@ struct Peterson: Specification {
     }
     Inductive("whoever waits has given way to the one inside") { s in
       Process.all.allSatisfy { p in
-        let (isInside, otherLabel) = (s.pc[p] == .cs || s.pc[p] == .a4, s.pc[other(p)])
+        let isInside = s.pc[p] == .cs || s.pc[p] == .a4
+        let otherLabel = s.pc[other(p)]
         return !isInside || otherLabel == .a0 || otherLabel == .a1 || otherLabel == .a2 || s.turn == p
       }
     }

@@ -81,7 +81,8 @@ struct PhiAccrualWindow<let samples: Int>: Specification {
 
   // The numbers are those of phi-accrual-window.py, an independent calculation.
   static var models: Models {
-    let (mistakes, time) = ("false suspicions per heartbeat", "detection time")
+    let mistakes = "false suspicions per heartbeat"
+    let time = "detection time"
     Model("φ = 8", PhiAccrualWindow<3>()).expects(mistakes, is: 70_173 / 16_000_000)
       .expects(time, is: 4_317_817 / 200_000).expects("detection time of an idle sender", is: 70_039_769 / 4_320_000)
     Model("φ = 3", PhiAccrualWindow<3>(threshold: 3)).expects(mistakes, is: 746_317 / 45_000_000)

@@ -45,7 +45,8 @@ struct PhiAccrual: Specification {
       if let ticks = s.arrivesIn { s.arrivesIn = Ticks(ticks - 1) }
       if s.sinceSent == 0 && !s.chance.flip(loss) { s.arrivesIn = Ticks(s.chance.pick(from: 0...jitter)) }
       if s.arrivesIn == 0 {
-        (s.arrivesIn, s.silence) = (nil, 0)
+        s.arrivesIn = nil
+        s.silence = 0
       } else if !suspects(s) {
         s.silence += 1
       }

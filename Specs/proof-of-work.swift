@@ -82,7 +82,8 @@ struct SelfishMining: Specification {
 
   var actions: Actions<State> {
     Action("Mine") { s in
-      (s.own, s.others) = (0, 0)
+      s.own = 0
+      s.others = 0
       let isOwn = s.chance.flip(pool)
       if s.isTie {
         (s.own, s.others) = isOwn ? (2, 0) : s.chance.flip(ties) ? (1, 1) : (0, 2)
@@ -92,9 +93,15 @@ struct SelfishMining: Specification {
       } else {
         switch s.lead.value {
         case 0: s.others = 1
-        case 1: (s.lead, s.isTie) = (0, true)
-        case 2: (s.lead, s.own) = (0, 2)
-        default: (s.lead, s.own) = (s.lead.previous, 1)
+        case 1:
+          s.lead = 0
+          s.isTie = true
+        case 2:
+          s.lead = 0
+          s.own = 2
+        default:
+          s.lead = s.lead.previous
+          s.own = 1
         }
       }
     }

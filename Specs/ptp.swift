@@ -102,7 +102,10 @@ struct PrecisionTimeProtocol: Specification {
       s.slaveClock -= offsetFromMaster
       s.meanPathDelay = meanPathDelay
       // What was read from the clock before the step does not fit what is read after it.
-      (s.t2, s.t3, s.masterToSlave, s.slaveToMaster) = (nil, nil, nil, nil)
+      s.t2 = nil
+      s.t3 = nil
+      s.masterToSlave = nil
+      s.slaveToMaster = nil
     }.by("slave")
   }
 

@@ -100,7 +100,10 @@ struct QuorumRace: Specification {
       for i in Replica.all {
         let asked = s.chance.pick(from: 1...2)
         let answered = asked + s.chance.pick(from: 1...2)
-        if answered < first { (first, s.isStale) = (answered, lag[i] > pause + asked) }
+        if answered < first {
+          first = answered
+          s.isStale = lag[i] > pause + asked
+        }
       }
     }
   }

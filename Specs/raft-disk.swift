@@ -315,7 +315,8 @@ struct RaftDisk<let servers: Int>: Specification {
       }
       Step("terms and votes on disk stand") { before, after in
         Server.all.allSatisfy { i in
-          let (old, new) = (before.disk[i].synced, after.disk[i].synced)
+          let old = before.disk[i].synced
+          let new = after.disk[i].synced
           if old.currentTerm != new.currentTerm { return old.currentTerm < new.currentTerm }
           return old.votedFor == nil || old.votedFor == new.votedFor
         }

@@ -86,7 +86,13 @@ struct RaftReads<let servers: Int>: Specification {
     mutating func follow(_ i: Server, in term: Term) {
       currentTerm[i] = term
       leaders.remove(i)
-      if i == reader { (round, acknowledged, offered, lease, readIndex) = (Counter(), [], 0, 0, nil) }
+      if i == reader {
+        round = Counter()
+        acknowledged = []
+        offered = 0
+        lease = 0
+        readIndex = nil
+      }
     }
   }
 

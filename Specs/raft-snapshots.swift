@@ -77,7 +77,8 @@ struct RaftSnapshots<let servers: Int>: Specification {
       if term(at: last) == new.lastIncludedTerm {
         for index in last..<lastIndex { rest.append(entries[index + 1 - offset]) }
       }
-      (snapshot, entries) = (new, rest)
+      snapshot = new
+      entries = rest
     }
   }
 
@@ -141,7 +142,8 @@ struct RaftSnapshots<let servers: Int>: Specification {
     Action("TakeSnapshot", for: Server.self) { s, i in
       s.commitIndex[i] > s.log[i].offset
     } then: { s, i in
-      let (last, log) = (s.commitIndex[i], s.log[i])
+      let last = s.commitIndex[i]
+      let log = s.log[i]
       s.log[i].save(
         Snapshot(lastIncludedIndex: last, lastIncludedTerm: log.term(at: last.value)!, machine: log.machine))
     }

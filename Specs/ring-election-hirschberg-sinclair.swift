@@ -127,7 +127,8 @@ struct HirschbergSinclair<let processors: Int>: Specification {
   /// A candidate causes at most 4 messages for each step of `maxnum`, and only one in `maxnum / 2 + 1` processors is
   /// still a candidate. The winner's last messages go around the ring, and are not answered.
   var mostMessages: Int {
-    var (sum, maxnum) = (2 * processors, 1)
+    var sum = 2 * processors
+    var maxnum = 1
     while maxnum < processors {
       sum += 4 * maxnum * (processors / (maxnum / 2 + 1))
       maxnum *= 2

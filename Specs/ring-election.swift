@@ -94,7 +94,8 @@ struct RingElection<let nodes: Int>: Specification {
     }
     Inductive("a name has passed only those who have lost") { s in
       Node.all.allSatisfy { origin in
-        var (n, allHaveLost) = (origin.next, true)
+        var n = origin.next
+        var allHaveLost = true
         for _ in 0..<nodes {
           if s.msgs[n].contains(name(origin)) && !allHaveLost { return false }
           allHaveLost = allHaveLost && s.state[n] == .lost

@@ -80,7 +80,8 @@ struct RollingUpgrade<let nodes: Int>: Specification {
     Action("RollBack", for: Node.self, fault: .version) { s, n in
       s.node[n].program == .new && !s.node[n].isPinned
     } then: { s, n in
-      (s.node[n].program, s.node[n].writes) = (.old, .old)
+      s.node[n].program = .old
+      s.node[n].writes = .old
     }
   }
 

@@ -42,7 +42,8 @@ struct SpanningTree<let nodes: Int, let infinity: Int>: Specification {
       State(
         nbrs: Node.Map { n in
           Node.Set { m in
-            let (low, high) = (min(m.index, n.index), max(m.index, n.index))
+            let low = min(m.index, n.index)
+            let high = max(m.index, n.index)
             return low < high && graph >> (high * (high - 1) / 2 + low) & 1 == 1
           }
         })

@@ -64,7 +64,8 @@ struct SWIMRejoin<let members: Int>: Specification {
   }
 
   func pushPull(_ s: inout State, _ i: Member, _ j: Member) {
-    let (pushed, pulled) = (s.known[i], s.known[j])
+    let pushed = s.known[i]
+    let pulled = s.known[j]
     hear(&s, j, pushed)
     hear(&s, i, pulled)
   }

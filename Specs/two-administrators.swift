@@ -70,7 +70,8 @@ struct TwoAdministrators<let sites: Int>: Specification {
     Action("Load", fairness: .weak) { s in
       s.listed != (reconciles ? s.routes : s.loaded)
     } then: { s in
-      (s.loaded, s.routes) = (s.listed, s.listed)
+      s.loaded = s.listed
+      s.routes = s.listed
     }
     Action("EditByHand", for: Site.self, fault: .misconfiguration) { s, site in
       s.routes = s.routes.contains(site) ? s.routes.subtracting([site]) : s.routes.union([site])

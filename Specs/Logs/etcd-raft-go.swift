@@ -41,7 +41,8 @@ struct EtcdRaftLog<
 
   mutating func begin(_ log: LogPreview) throws {
     let survey = try EtcdLogSurvey(log)
-    let (names, founders) = (survey.servers, survey.founders)
+    let names = survey.servers
+    let founders = survey.founders
     try log.names(Server.self, are: names)
     let voters = Server.Set { i in i.index < names.count && founders.contains(names[i.index]) }
     // A rejection can be replayed only from an initial state of the specification, so keep that one where it is right.
@@ -79,7 +80,8 @@ struct EtcdRaftLog<
 
   private func readProposal(_ changes: LogValue, _ i: Server, _ event: inout LogEvent<Spec>) throws {
     guard try changes.elements.count == 1 else { throw changes.error("it is not one change") }
-    let (action, j) = (changes[0]["action"], try changes[0]["nid"].as(Server.self))
+    let action = changes[0]["action"]
+    let j = try changes[0]["nid"].as(Server.self)
     switch action {
     case "AddNewServer": event.is("AddNewServer", i, j)
     case "RemoveServer": event.is("DeleteServer", i, j)
@@ -92,7 +94,8 @@ struct EtcdRaftLog<
   /// The message that a line shows is the last one in the outbox.
   private func readSending(_ entry: LogValue, _ i: Server, _ event: inout LogEvent<Spec>) throws {
     let m = entry["msg"]
-    let (to, kind) = (try m["to"].as(Server.self), try type(m))
+    let to = try m["to"].as(Server.self)
+    let kind = try type(m)
     switch kind {
     case .vote: event.is("RequestVote", i, to)
     case .voteResp where to == i: event.is("RequestVote", i, i)
@@ -115,7 +118,8 @@ struct EtcdRaftLog<
 
   private func readReceiving(_ entry: LogValue, _ i: Server, _ event: inout LogEvent<Spec>) throws {
     let m = entry["msg"]
-    let (from, to) = (try m["from"].as(Server.self), try m["to"].as(Server.self))
+    let from = try m["from"].as(Server.self)
+    let to = try m["to"].as(Server.self)
     require("nid", i, toBe: to, &event)
     require("name", try entry["name"].string, toBe: "Receive" + eventName(of: try type(m)), &event)
     if from == i {
@@ -277,7 +281,8 @@ struct EtcdLogSurvey {
   }
 
   private mutating func note(_ entry: LogValue) throws {
-    let (i, length) = (try entry["nid"].name, try entry["log"].integer)
+    let i = try entry["nid"].name
+    let length = try entry["log"].integer
     names.insert(i)
     longestLog = max(longestLog, length)
     switch entry["name"] {

@@ -31,7 +31,8 @@ struct SafraLog<let nodes: Int>: LogMapping {
     if try line.fields.contains(where: { $0.name == "failure" }) {
       throw line["failure"].error("the program reports a failure")
     }
-    let (node, packet) = (try line["node"].as(Node.self), line["pkt"])
+    let node = try line["node"].as(Node.self)
+    let packet = line["pkt"]
     event.actor(node)
     event.process = try line["node"].name
     event.clock = try Dictionary(packet["vc"].fields.map { ($0.name, try $0.value.integer) }, uniquingKeysWith: max)
@@ -45,7 +46,8 @@ struct SafraLog<let nodes: Int>: LogMapping {
   }
 
   private func sends(_ node: Node, _ packet: LogValue, _ event: inout LogEvent<Spec>) throws {
-    let (receiver, type) = (try packet["rcv"].as(Node.self), packet["msg"]["type"])
+    let receiver = try packet["rcv"].as(Node.self)
+    let type = packet["msg"]["type"]
     try expect("snd", of: packet, is: node, &event)
     switch type {
     case "pl": event.is("Send", node, receiver)

@@ -36,12 +36,14 @@ struct KeyValueStoreLog<let transactions: Int, let keys: Int, let values: Int>: 
   }
 
   private func read(_ variable: String, _ update: LogValue, _ event: inout LogEvent<Spec>) throws {
-    let (operation, argument) = (update["op"], update["args"][0])
+    let operation = update["op"]
+    let argument = update["args"][0]
     switch (variable, try operation.string) {
     case ("tx", "AddElement"): event.adds(try argument.as(TxId.self), to: "tx") { s in s.tx }
     case ("tx", "RemoveElement"): event.removes(try argument.as(TxId.self), from: "tx") { s in s.tx }
     case ("written", "AddElement"):
-      let (tx, key) = (try update["path"][0].as(TxId.self), try argument.as(Key.self))
+      let tx = try update["path"][0].as(TxId.self)
+      let key = try argument.as(Key.self)
       event.change("written gains it") { before, after in
         var written = before.written
         written[tx].insert(key)
@@ -56,7 +58,8 @@ struct KeyValueStoreLog<let transactions: Int, let keys: Int, let values: Int>: 
       }
     case ("snapshotStore", "SetKey"):
       let tx = try update["path"][0].as(TxId.self)
-      let (key, value) = (try argument.as(Key.self), try update["args"][1].as(Val.self))
+      let key = try argument.as(Key.self)
+      let value = try update["args"][1].as(Val.self)
       event.change("snapshotStore gets it") { before, after in
         var snapshots = before.snapshotStore
         snapshots[tx][key] = value
