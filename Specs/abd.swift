@@ -1,6 +1,6 @@
 import DistCheck
 
-/// A register that processors share by sending messages. It works as long as a majority of them does.
+/// A register that processors share by sending messages. It works as long as a majority of the processors are up.
 ///
 /// The algorithm of Attiya, Bar-Noy and Dolev (1995) for a single writer, and that of Lynch and Shvartsman (1997) for
 /// several writers, where a write begins with a query as well. This file follows the description of both algorithms in
@@ -12,18 +12,19 @@ import DistCheck
 /// 2. Record: keep this copy, unless yours is newer. A write records its value, and a read records what it is about to
 ///    return.
 ///
-/// Two majorities have a processor in common. So a query finds every copy whose record phase was over before. If reads
-/// did not record what they return, the next read could miss it and return an older value: reads would go back in time.
+/// Two majorities have a processor in common. So a query finds every copy whose record phase ended before the query
+/// began. If reads did not record what they return, the next read could miss it and return an older value: reads would
+/// go back in time.
 ///
-/// Assumed: messages are slow and reordered, and processors stop when they crash. A query and its answer are one step,
-/// as a slow answer is no different from a slow processor. Records are messages, because they may arrive long after
-/// their operation is over. Each writer writes once; reads have no bound.
+/// Assumptions: messages are slow and reordered, and processors stop when they crash. A query and its answer are one
+/// step, as a slow answer is no different from a slow processor. Records are messages, because they may arrive long
+/// after their operation is over. Each writer writes once; reads have no bound.
 struct ABD<let processors: Int>: Specification {
-  /// How many processors write: the first ones.
+  /// The number of writers. They are the lowest-numbered processors.
   var writers = 1
-  /// How many processors read: the last ones.
+  /// The number of readers. They are the highest-numbered processors.
   var readers = 1
-  /// How many processors have to answer, the asking one included.
+  /// How many processors have to answer, including the one that asks.
   var quorumSize = processors / 2 + 1
   /// Whether a read has a record phase.
   var writesBack = true
@@ -36,7 +37,7 @@ struct ABD<let processors: Int>: Specification {
     var timestamp: Bounded<0, processors> = 0
     var value: Processor? = nil
 
-    /// Of two writes with one timestamp, the writer decides.
+    /// If two writes have the same timestamp, the writer's number breaks the tie.
     func isNewer(than other: Copy) -> Bool {
       timestamp > other.timestamp || timestamp == other.timestamp && value.ordinal > other.value.ordinal
     }
@@ -49,9 +50,9 @@ struct ABD<let processors: Int>: Specification {
 
     var phase = Processor.Map<Phase>(.idle)
     var writing = Processor.Set()
-    /// The newest copy that its query has found; then the copy that it records.
+    /// The newest copy that each processor's query has found. In the record phase, this is the copy being recorded.
     var newest = Processor.Map<Copy>(Copy())
-    /// Who has answered in this phase.
+    /// The processors that have answered in the current phase.
     var answered = Processor.Map<Processor.Set>([])
 
     var network = Network<12, Packet<Processor, Copy>>(.unordered)
@@ -107,7 +108,7 @@ struct ABD<let processors: Int>: Specification {
       }
       s.keep(p, s.newest[p])
       s.answered[p] = [p]
-      // What is still on its way from an earlier read need not be sent again.
+      // A message that is still in flight from an earlier read need not be sent again.
       for q in Processor.all where q != p && !s.network.contains(Packet(from: p, to: q, s.newest[p])) {
         s.network.send(s.newest[p], from: p, to: q)
       }
@@ -145,7 +146,8 @@ struct ABD<let processors: Int>: Specification {
     } then: { s, p in
       s.phase[p] == .idle || s.crashed.contains(p)
     }
-    // Why a majority of answers is worth waiting for. An answer to an earlier operation would not do.
+    // This is why a processor waits for a majority of answers. An answer to an earlier operation would not guarantee
+    // it.
     if writesBack {
       Always("who has answered has the copy") { s in
         Processor.all.allSatisfy { p in
@@ -176,7 +178,7 @@ struct ABD<let processors: Int>: Specification {
     Model("no majority needed", ABD<2>(quorumSize: 1)).expects(.violates("linearizable"))
     Model("a majority crashes", ABD<3>(maxCrashes: 2)).expects(.violates("every operation returns"))
 
-    // To the others, a processor that has crashed is only slow. So crashes matter for liveness alone.
+    // To the others, a processor that has crashed just looks slow. So crashes matter for liveness alone.
     Model("two readers", ABD<3>(readers: 2, maxCrashes: 0))
       .expects(.holds, distinctStates: 55_310, generatedStates: 331_510, depth: 31)
     Model("two writers", ABD<3>(writers: 2, maxCrashes: 0))

@@ -1,15 +1,15 @@
 import DistCheck
 
-/// The alternating bit protocol: values go over a channel that loses messages, one after another; a bit tells a new one
-/// from a repeated one.
+/// The alternating bit protocol sends values one at a time over a lossy channel. One bit distinguishes a new value from
+/// a retransmission.
 ///
-/// The protocol of Bartlett, Scantlebury and Wilkinson (1969), as specified in Lamport's TLA+ module `AlternatingBit`;
-/// actions and names as there.
+/// The protocol of Bartlett, Scantlebury and Wilkinson (1969), as specified in Lamport's TLA+ module `AlternatingBit`.
+/// We use the same actions and names.
 ///
-/// Assumed: messages and acknowledgements are lost, but not duplicated, altered or reordered. A channel from which one
-/// tries to receive again and again does not lose everything. How much is under way is bounded by a constraint.
+/// Assumptions: messages and acknowledgements can be lost, but not duplicated, altered or reordered. A channel does not
+/// lose everything if the receiver keeps trying. A state constraint bounds the number of messages in flight.
 ///
-/// - `limit`: how many messages, or acknowledgements, under way are too many.
+/// - `limit`: the number of messages, or acknowledgements, in flight at which the constraint cuts off the search.
 struct AlternatingBit<let values: Int, let limit: Int>: Specification {
   enum Data {}
   typealias Datum = ID<Data, values>
@@ -21,7 +21,7 @@ struct AlternatingBit<let values: Int, let limit: Int>: Specification {
     var bit: Bit
     var value: Datum
   }
-  /// Where in a channel something is.
+  /// A position in a channel.
   typealias Place = Bounded<0, limit>
 
   /// Whether messages arrive in the order in which they were sent.

@@ -1,28 +1,29 @@
 import DistCheck
 
 /// Atomic commitment: participants vote, and a coordinator broadcasts the decision. With a reliable broadcast, nobody
-/// waits for ever if the coordinator dies.
+/// waits forever if the coordinator dies.
 ///
 /// The protocols of Babaoglu and Toueg (1993), as specified in the TLA+ modules `ACP_SB` (simple broadcast) and
-/// `ACP_NB` (non-blocking) of https://github.com/tlaplus/Examples; actions and names as there.
+/// `ACP_NB` (non-blocking) of https://github.com/tlaplus/Examples. We use the same actions and names.
 ///
 /// With a simple broadcast this is two-phase commit. The coordinator sends its decision to one participant after the
 /// other, and can die in between. A participant that has voted yes and hears nothing is then blocked. Another one may
 /// have received the decision, acted on it, and died.
 ///
 /// With a reliable broadcast, a participant first forwards the decision to all others, and only then acts on it. So if
-/// nobody who lives has heard of a decision, nobody has acted on one, and it is safe to abort.
+/// no live participant has heard of a decision, then no participant has acted on one, and it is safe to abort.
 ///
-/// Two-phase commit also ends if the dead restart, and recover from their logs. The modules have no such actions. A
-/// participant logs its yes before it sends it, and the coordinator its commit. Whoever finds no record presumes abort.
+/// Two-phase commit also terminates if crashed nodes restart and recover from their logs. The modules have no such
+/// actions. A participant logs its yes before it sends it, and the coordinator its commit. A node that finds no record
+/// presumes abort.
 ///
-/// Assumed: a crash is noticed, and nobody who lives is taken for dead. Only a restart loses messages. A participant's
-/// decision is durable, and no record is ever deleted. Only the number of restarts has to be bounded.
+/// Assumptions: every crash is detected, and no live node is mistaken for a crashed one. Only a restart loses messages.
+/// A participant's decision is durable, and no record is ever deleted. Only the number of restarts has to be bounded.
 struct AtomicCommitment<let participants: Int>: Specification {
   /// Whether participants forward the decision that they receive: the reliable broadcast.
   var forwards = true
   var forwardsFirst = true
-  /// Whether the dead restart. Only the simple broadcast has rules for that.
+  /// Whether crashed nodes restart. Only the simple broadcast has rules for that.
   var restarts = false
 
   typealias Participant = ID<Participants, participants>
@@ -31,12 +32,12 @@ struct AtomicCommitment<let participants: Int>: Specification {
 
   struct Coordinator: Equatable {
     var alive = true
-    /// Whom it has asked for a vote.
+    /// The participants that the coordinator has asked to vote.
     var request = Participant.Set()
-    /// The votes that it has received.
+    /// The votes that the coordinator has received.
     var vote = Participant.Map<Vote?>(nil)
     var decision: Decision?
-    /// The decision, where it has been sent.
+    /// The decision that has been sent to each participant, if any.
     var broadcast = Participant.Map<Decision?>(nil)
   }
 
@@ -53,7 +54,7 @@ struct AtomicCommitment<let participants: Int>: Specification {
 
     func isUndecided(_ i: Participant) -> Bool { alive.contains(i) && decision[i] == nil }
 
-    /// Whether neither the coordinator nor a dead participant has sent a decision to anybody who lives.
+    /// Whether neither the coordinator nor a dead participant has sent a decision to any live participant.
     var nobodyHasHeard: Bool {
       alive.allSatisfy { i in
         coordinator.broadcast[i] == nil && alive.complement.allSatisfy { j in forward[j][i] == nil }
@@ -65,7 +66,7 @@ struct AtomicCommitment<let participants: Int>: Specification {
     for vote in Participant.Map<Vote>.allValues { State(vote: vote) }
   }
 
-  // Whoever lives and can do something does something in the end.
+  // A live node that can take a step eventually does.
   var coordinatorMoves: Fairness { .weak.together("coordinator") }
   var participantMoves: Fairness { .weak.each(0).together("participant") }
 
@@ -111,13 +112,13 @@ struct AtomicCommitment<let participants: Int>: Specification {
       if s.vote[i] == .yes { s.loggedYes.insert(i) }
       s.voteSent.insert(i)
     }
-    // Whoever has voted no need not wait for the decision.
+    // A participant that has voted no need not wait for the decision.
     Action("abortOnVote", for: Participant.self, fairness: participantMoves) { s, i in
       s.isUndecided(i) && s.voteSent.contains(i) && s.vote[i] == .no
     } then: { s, i in
       s.decision[i] = .abort
     }
-    // Nor need anybody who was never asked.
+    // A participant that was never asked to vote need not wait either.
     Action("abortOnTimeoutRequest", for: Participant.self, fairness: participantMoves) { s, i in
       s.isUndecided(i) && !s.coordinator.alive && !s.coordinator.request.contains(i)
     } then: { s, i in
@@ -168,7 +169,7 @@ struct AtomicCommitment<let participants: Int>: Specification {
         } then: { s in
           s.coordinator = Coordinator(request: s.coordinator.request, decision: s.loggedCommit ? .commit : .abort)
         }
-        // A participant that has logged no yes has lost its work. Any other one has to wait for the decision.
+        // A participant that has not logged a yes vote has lost its work. Otherwise it must wait for the decision.
         Action("parRecover", for: Participant.self, fairness: participantMoves) { s, i in
           !s.alive.contains(i)
         } then: { s, i in
@@ -214,7 +215,7 @@ struct AtomicCommitment<let participants: Int>: Specification {
     }
   }
 
-  /// That somebody waits for ever is not a deadlock here, but violates "whoever lives decides".
+  /// Waiting forever is reported as a violation of "whoever lives decides", not as a deadlock.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {

@@ -1,33 +1,34 @@
 import DistCheck
 
-/// Lamport's bakery: whoever wants to enter the critical section takes a number, and the lowest number is served first.
+/// Lamport's bakery: a process that wants to enter the critical section takes a number, and the lowest number is served
+/// first.
 ///
 /// Lamport, "A New Solution of Dijkstra's Concurrent Programming Problem", 1974; labels and variables as in his PlusCal
 /// module `Bakery`. There, `flag` is what the paper calls "choosing".
 ///
-/// Nobody hands out the numbers. A process reads those of all others, one after the other, and takes a higher one. Two
-/// processes that do so at the same time can get the same number; then the number of the process decides. While a
+/// Nobody hands out the numbers. A process reads the other processes' numbers one at a time, and takes a higher one.
+/// Two processes that do so concurrently can get the same number, and then the process ID breaks the tie. While a
 /// process is choosing, its flag is up, and the others wait to see which number it takes.
 ///
 /// Each variable has one writer. It need not even be atomic: a process that reads it while it is written may see any
 /// value.
 ///
-/// Assumed: a process may stay outside for ever, but is fair in all else. Only numbers are bounded: they can rise for
-/// ever while the bakery is never empty. Mutual exclusion is proved for any number of steps, also with higher numbers
-/// and with reads that overlap writes:
+/// Assumptions: a process may stay in its noncritical section forever, but all its other steps are fair. Only numbers
+/// are bounded: they can rise forever while the bakery is never empty. Mutual exclusion is proved for any number of
+/// steps, also with higher numbers and with reads that overlap writes:
 ///
 ///     distcheck prove Specs/bakery.swift -D highestNumber=100
 ///     distcheck prove Specs/bakery.swift --model "reads that overlap writes" -D processes=3
 struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
   var looksAtFlag = true
-  /// Whether the number of the process decides where two have the same number.
+  /// Whether the process ID breaks a tie between equal numbers.
   var breaksTies = true
   /// Whether a read sees the old or the new value of a variable that is being written, and nothing else.
   var isAtomic = true
 
   enum Processes {}
   typealias Process = ID<Processes, processes>
-  /// 0 stands for no number.
+  /// 0 means no number.
   typealias Number = Bounded<0, highestNumber>
   /// `ncs` is the noncritical section, `cs` the critical section. Between them, a process chooses (e) and waits (w).
   enum Label: Enumeration { case ncs, e1, e2, e3, e4, w1, w2, cs, exit }
@@ -38,9 +39,9 @@ struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
 
     var pc = Process.Map<Label>(.ncs)
     var unchecked = Process.Map<Process.Set>([])
-    /// The highest number that it has seen.
+    /// The highest number that each process has seen.
     var max = Process.Map<Number>(0)
-    /// For whom it waits.
+    /// The process that each process is waiting for.
     var nxt = Process.Map<Process?>(nil)
 
     func others(_ p: Process) -> Process.Set { Process.Set(p).complement }
@@ -137,12 +138,12 @@ struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
     }
   }
 
-  /// Nobody goes on once somebody has the highest number.
+  /// The search stops exploring once a process has the highest number.
   func constraint(_ s: State) -> Bool { !s.num.contains(.max) }
 
   var properties: Properties<State> {
     Always("mutual exclusion") { s in s.pc.count { $0 == .cs } <= 1 }
-    // What it takes to prove that.
+    // The lemmas that the proof of this property needs.
     Inductive("whoever waits or is inside has a number") { s in
       Process.all.allSatisfy { p in !hasNumber(s.pc[p]) || s.num[p] > 0 }
     }
@@ -182,7 +183,7 @@ struct Bakery<let processes: Int, let highestNumber: Int>: Specification {
     Model("three processes", Bakery<3, 5>())
     Model("reads that overlap writes", Bakery<2, 5>(isAtomic: false))
     Model("three processes, reads that overlap writes", Bakery<3, 5>(isAtomic: false)).nightly()
-    // Both choose 1. Process 1 looks at process 0 before that has taken its number.
+    // Both processes choose 1, because process 1 checks process 0 before process 0 has taken its number.
     Model("nobody waits for those who choose", Bakery<2, 5>(looksAtFlag: false)).expects(.violates("mutual exclusion"))
     Model("nothing decides between equal numbers", Bakery<2, 5>(breaksTies: false)).expects(.deadlocks)
     Model("three processes, without the lemmas", Bakery<3, 3>())

@@ -1,22 +1,23 @@
 import DistCheck
 
-/// Consensus with coins. Nobody decides wrongly, and a decision always stays possible, but unlucky coins can put it off
-/// for ever.
+/// Randomised consensus. No process decides wrongly, and a decision always remains possible, but unlucky coin tosses
+/// can delay it forever.
 ///
 /// Ben-Or's protocol (1983), as described in Abraham, Ben-David and Yandamuri, "Asynchronous Agreement Part Two:
-/// Ben-Or's protocol", 2022. They have n = 2t + 1 processes, of which t may crash; here t < n/2. Each process has a
-/// coin of its own. No process knows who has crashed, and none waits for more than n - t messages. ``FLP`` shows that
-/// no fixed rule can take the place of the coin.
+/// Ben-Or's protocol", 2022. They have n = 2t + 1 processes, of which t may crash; here t < n/2. Each process has its
+/// own coin. No process knows who has crashed, and none waits for more than n - t messages. ``FLP`` shows that no fixed
+/// rule can take the place of the coin.
 ///
-/// Safety and liveness try every sequence of tosses, and so find runs without a decision. Those runs have probability 0,
-/// even if the order of steps and the crashes are chosen by somebody who sees every coin that has fallen.
+/// The safety and liveness checks try every sequence of tosses, and so find runs without a decision. Those runs have
+/// probability 0, even if the order of steps and the crashes are chosen by an adversary who sees every past toss.
 ///
-/// Assumed: no message is lost, but a message can take any time. A process sends to all in one step, and receives any
-/// n - t messages in one step. Added here: a process that has decided sends its messages of the next round, and stops.
+/// Assumptions: no message is lost, but a message can take any time. A process sends to all in one step, and receives
+/// any n - t messages in one step. In our version, a process that has decided sends its messages of the next round, and
+/// stops.
 ///
 /// Rounds have no bound, because they are counted from the round of the slowest process. Nobody is more than one round
-/// ahead of it. That leaves no outcome out: messages count only in their own round, so a slow process could as well have
-/// taken its steps earlier.
+/// ahead of it. This loses no outcomes: a message only matters in its own round, so a slow process could just as well
+/// have taken its steps earlier.
 struct BenOr<let n: Int>: Specification {
   /// How many processes may crash.
   var t = (n - 1) / 2
@@ -82,7 +83,8 @@ struct BenOr<let n: Int>: Specification {
           let majority = Value.all.first { v in 2 * s.reports[r].count(v, from: heard) > n }
           s.proposals[r].send(majority, from: me.id)
         }
-        // Nobody can miss all of t + 1 proposals. So after a decision, everybody favours the decided value.
+        // Every process receives at least one of any t + 1 proposals. So after a decision, they all favour the decided
+        // value.
         Line("count", for: Process.Set.self) { s, me, heard in
           s.round[me.id] < .max && canHear(heard, in: s.proposals[s.round[me.id]])
         } then: { s, me, heard in
@@ -101,7 +103,8 @@ struct BenOr<let n: Int>: Specification {
       }
     }
 
-    // No step of the protocol: the round that everybody has left is forgotten, and the next one takes its number.
+    // This is bookkeeping, not a protocol step. It drops the round that all processes have left, and renumbers the next
+    // one.
     Action("Renumber", fairness: .weak) { s in
       !s.running.isEmpty && s.running.allSatisfy { p in s.round[p] == 1 }
     } then: { s in
@@ -117,7 +120,7 @@ struct BenOr<let n: Int>: Specification {
     Process.all.allSatisfy { p in s.process[p].decision != nil || s.process[p].hasCrashed }
   }
 
-  /// Everybody who still takes part has reported in the oldest round, and all reports have the same value.
+  /// Whether every running process has reported in the oldest round, and all reports have the same value.
   func isLucky(_ s: State) -> Bool {
     s.running.isSubset(of: s.reports[0].senders) && !(s.reports[0].value.contains(0) && s.reports[0].value.contains(1))
   }
@@ -132,7 +135,7 @@ struct BenOr<let n: Int>: Specification {
     AlmostSurely("termination with probability 1") { s in allDecide(s) }
     AlwaysPossible("a decision stays possible") { s in allDecide(s) }
 
-    // Without a proposal, all toss. Whichever value is needed, their coins can all show it.
+    // If there is no proposal, every process tosses a coin, and the coins can all land on either value.
     for v in Value.allValues {
       Sometimes("coins alone bring all to \(v.value)") { s in
         s.proposals[0].value.allSatisfy { $0 == nil } && s.reports[1].value.allSatisfy { $0 == v }
@@ -165,7 +168,8 @@ struct BenOr<let n: Int>: Specification {
     // In every round some process sees no proposal, and its coin shows the other value.
     Model("unlucky coins", BenOr<3>()).faults(.none).refutes("termination")
     Model("fair coins", BenOr<3>()).faults([.crash: 1]).checking("termination with probability 1")
-    // Half of the processes are no majority. To the others a crashed process is only slow, so safety needs no crashes.
+    // Half of the processes are not a majority. A crashed process just looks slow, so safety is checked without
+    // crashes.
     Model("four processes", BenOr<4>()).faults(.none).symmetric()
       .checking("agreement", "validity", "one value is proposed in a round")
     Model("five processes", BenOr<5>()).faults(.none).symmetric()

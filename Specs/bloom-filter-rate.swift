@@ -6,8 +6,8 @@ import DistCheck
 /// higher for k > 1. That matters in small filters. See the abstract of Christensen, Roginsky and Jimeno, "A New Analysis of
 /// the False-Positive Rate of a Bloom Filter", 2010.
 ///
-/// Assumed: all hash values are independent and uniform, so two of one element can be equal. Bits are alike, so the state
-/// only counts those that are set.
+/// Assumptions: all hash values are independent and uniform, so two hashes of one element can collide. The bits are
+/// symmetric, so the state only counts how many are set.
 ///
 ///     distcheck Specs/bloom-filter-rate.swift -D bits=64 -D elements=8 -D hashes=1...12 --plot rate.svg
 struct BloomFilterRate: Specification {
@@ -20,7 +20,7 @@ struct BloomFilterRate: Specification {
   struct State: Variables {
     var chance = Chance()
     var ones: Count = 0
-    /// The hash values that were inserted, and those of the query that have found a bit set.
+    /// The number of hash values inserted, and the number of the query's hash values that have hit a set bit.
     var inserted: Count = 0, found: Count = 0
     var isRefused = false
   }
@@ -36,7 +36,7 @@ struct BloomFilterRate: Specification {
       if !s.chance.flip(Fraction(s.ones.value, bits)) { s.ones += 1 }
       s.inserted += 1
     }
-    // For an element that was not inserted.
+    // Looks up an element that was never inserted.
     Action("Query") { s in
       s.inserted == elements * hashes && !mayStop(s)
     } then: { s in

@@ -1,15 +1,14 @@
 import DistCheck
 
-/// Bloom filters: a few bits that stand for a set of keys. They may say that a key is in the set when it is not, but
-/// never that it is not when it is.
+/// A Bloom filter represents a set of keys in a few bits. It can give false positives, but never false negatives.
 ///
 /// Bloom's filter (1970), and the counting filter of Fan, Cao, Almeida and Broder for deletion. Both are as described
 /// in Fan, Andersen, Kaminsky and Mitzenmacher, "Cuckoo Filter: Practically Better Than Bloom", 2014.
 ///
 /// Hash functions give each key a few cells. Inserting a key sets its cells; a key may be in the set if all of its
-/// cells are set. To delete a key by clearing its cells is wrong, as other keys can have the same ones. If cells are
-/// counters instead of bits, deletion takes one off each. But counters are small. One that is full misses further
-/// insertions, and comes down to zero too early.
+/// cells are set. Deleting a key by clearing its cells is wrong, because other keys can share them. If the cells are
+/// counters instead of bits, a deletion decrements them. But counters are small: a full counter misses further
+/// insertions, and then drops to zero too early.
 ///
 /// Checked for all hash functions that give each key one or two cells.
 struct BloomFilter<let keys: Int, let cells: Int>: Specification {
@@ -18,7 +17,7 @@ struct BloomFilter<let keys: Int, let cells: Int>: Specification {
   var deletes = true
   /// Whether keys are deleted only if they are in the set. Otherwise it is enough that the filter says so.
   var deletesOnlyMembers = true
-  /// Whether a full counter stays full for ever.
+  /// Whether a full counter stays full forever.
   var fullStaysFull = false
 
   typealias Key = ID<Keys, keys>
@@ -32,7 +31,7 @@ struct BloomFilter<let keys: Int, let cells: Int>: Specification {
     /// The set that the filter stands for.
     var members = Key.Set()
 
-    /// What the filter says.
+    /// Whether the filter reports that the key may be in the set.
     func mayContain(_ key: Key) -> Bool { hash[key].allSatisfy { cell in count[cell] > 0 } }
   }
 

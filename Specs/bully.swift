@@ -1,47 +1,47 @@
 import DistCheck
 
 /// The bully algorithm: the highest node that is up makes itself the coordinator, whatever the others are doing. There
-/// is never more than one, as long as every node answers in time or is down.
+/// is never more than one coordinator, as long as every node answers in time or is down.
 ///
 /// Garcia-Molina's algorithm (1982), as described in the notes on Stoller's version of it at
 /// https://github.com/chlin501/bully.
 ///
-/// A node that misses its coordinator asks all higher nodes whether they are there. If one answers, that one will see
-/// to it. Otherwise the node halts all lower ones, makes itself the coordinator, and then tells them. A node that
-/// recovers from a crash does the same.
+/// A node that has lost its coordinator asks all higher nodes whether they are up. If one answers, that node takes over
+/// the election. Otherwise the node halts all lower ones, makes itself the coordinator, and then tells them. A node
+/// that recovers from a crash does the same.
 ///
 /// The algorithm promises two things. At any time, all nodes that have a coordinator have the same one. And when nodes
 /// have neither crashed nor recovered for long enough, all that are up have a coordinator. Before that, some can still
 /// follow a node that has crashed.
 ///
-/// Many textbooks leave out that the lower nodes are halted. Then a node that recovers can become the coordinator
-/// beside the one that was elected while it was down.
+/// Many textbooks omit the step that halts the lower nodes. A node that recovers can then become a second coordinator,
+/// alongside the one that was elected while it was down.
 ///
-/// Assumed: a node that is up answers at once, and the caller waits long enough for the answer. So a call is one step,
-/// and a node that does not answer is down. The tasks that a new coordinator hands out are left out. Nothing has to be
-/// bounded.
+/// Assumptions: a node that is up answers at once, and the caller waits long enough for the answer. So a call is one
+/// step, and a node that does not answer is down. The tasks that a new coordinator hands out are left out. No bounds
+/// are needed.
 struct Bully<let nodes: Int>: Specification {
   var halts = true
   /// Whether a node calls others from the highest to the lowest. Otherwise it calls them in any order.
   var highestFirst = true
-  /// Whether it is claimed that some node coordinates in the end. That takes one node that is up.
+  /// Whether to check that some node eventually becomes the coordinator. At least one node must be up for that.
   var claimsCoordinator = false
 
   /// A higher number is a higher priority.
   typealias Node = ID<Nodes, nodes>
-  /// Which procedure a node calls at others.
+  /// The procedure that a node is currently calling on other nodes.
   enum Stage: Enumeration { case idle, areYouThere, halt, newCoordinator }
 
   struct State: Variables, Equatable {
     var up = Node.Set.all
-    /// Whom a node follows, itself included. Without a coordinator, it takes part in an election.
+    /// The coordinator that each node follows, which may be itself. A node without one is taking part in an election.
     var coordinator = Node.Map<Node?>(nil)
-    /// Who has halted a node. It accepts nobody else as its new coordinator.
+    /// For each node, the node that halted it. It accepts only that node as its new coordinator.
     var haltedBy = Node.Map<Node?>(nil)
     var stage = Node.Map<Stage>(.idle)
     var toCall = Node.Map<Node.Set>([])
 
-    /// What node i was doing is over, as when it crashes or another node halts it.
+    /// Abandons whatever node i was doing, for example because it crashes or another node halts it.
     mutating func stop(_ i: Node, haltedBy halter: Node?) {
       coordinator[i] = nil
       haltedBy[i] = halter
@@ -53,7 +53,7 @@ struct Bully<let nodes: Int>: Specification {
   func higher(_ i: Node) -> Node.Set { Node.Set { j in j.index > i.index } }
   func lower(_ i: Node) -> Node.Set { Node.Set { j in j.index < i.index } }
 
-  /// Whether node i has no coordinator that is up, or is the coordinator and somebody does not follow.
+  /// Whether node i has no coordinator that is up, or is the coordinator and some live node does not follow it.
   func missesSomething(_ s: State, _ i: Node) -> Bool {
     guard let c = s.coordinator[i] else { return true }
     return !s.up.contains(c) || c == i && s.up.contains { j in s.coordinator[j] != i }
@@ -173,11 +173,11 @@ struct Bully<let nodes: Int>: Specification {
     Model("a timeout is too short", Bully<3>()).faults([.delay: 1]).expects(.violates("one coordinator"))
     Model("lower nodes are not halted", Bully<3>(halts: false)).faults([.crash: 1])
       .expects(.violates("one coordinator"))
-    // The loser of two elections wins back a node that the winner has halted already.
+    // In two concurrent elections, the loser wins back a node that the winner has halted already.
     Model("lower nodes are halted in any order", Bully<3>(highestFirst: false)).faults([.crash: 3])
       .expects(.violates("one coordinator"))
 
-    // Recovery is not fair, so a node may stay down for ever.
+    // Recovery is not fair, so a node may stay down forever.
     Model("two of three stop", Bully<3>(claimsCoordinator: true)).faults([.crash: 2])
     Model("all three stop", Bully<3>(claimsCoordinator: true)).faults([.crash: 3]).expects(
       .violates("somebody coordinates"))

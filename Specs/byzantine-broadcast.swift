@@ -1,30 +1,30 @@
 import DistCheck
 
-/// Reliable broadcast among processes of which some are Byzantine: what a correct process accepts, all correct ones do,
-/// and nobody is made to accept what was never sent.
+/// Reliable broadcast with Byzantine processes. If one correct process accepts a message, they all do, and none accepts
+/// a message that was never sent.
 ///
 /// One round of the broadcast of Srikanth and Toueg (1987), as specified in the TLA+ module `bcastByz` by Konnov, Tran
-/// and Widder, 2016; rules and names as there.
+/// and Widder, 2016. We use the same rules and names.
 ///
-/// Assumed: more than three times as many processes as are tolerated to be faulty (N > 3T), and no more faulty ones
-/// than are tolerated (F <= T). Messages between correct processes arrive in the end, and nobody can send in the name
-/// of another. Faulty processes send what they like, to whom they like; who they are is open. Nothing has to be
-/// bounded.
+/// Assumptions: N > 3T and F <= T, where N processes are meant to tolerate T faults, and F of them are actually faulty.
+/// Messages between correct processes eventually arrive, and no process can impersonate another. Any of the processes
+/// may be the faulty ones, and they can send anything to anyone. No bounds are needed.
 struct ByzantineBroadcast<let n: Int>: Specification {
   typealias Process = ID<Participants, n>
-  /// v0 and v1: has not heard from the broadcaster, has; se: has sent echo; ac: has accepted, and sent echo.
+  /// In `v0`, a process has not heard from the broadcaster, and in `v1` it has. In `se`, it has sent its echo. In `ac`,
+  /// it has also accepted.
   enum Label: Enumeration { case v0, v1, se, ac }
   enum Rule: Enumeration { case uponV1, uponNonFaulty, uponAcceptNotSentBefore, uponAcceptSentBefore }
 
   /// How many faulty processes are tolerated.
   var t = 1
-  /// How many there are.
+  /// How many processes are actually faulty.
   var f = 1
 
   struct State: BitwiseCopyable {
     var corr: Process.Set
     var pc: Process.Map<Label>
-    /// From whom each has received echo.
+    /// For each process, the processes whose echo it has received.
     var rcvd = Process.Map<Process.Set>([])
     /// The correct processes that have sent echo.
     var sent = Process.Set()
@@ -45,7 +45,7 @@ struct ByzantineBroadcast<let n: Int>: Specification {
     }
   }
 
-  /// Whether a correct process can follow a rule once it has received messages besides those that it had.
+  /// Whether a correct process can apply a rule after it receives these additional messages.
   func follows(_ s: State, _ p: Process, _ rule: Rule, _ messages: Process.Set) -> Bool {
     guard s.corr.contains(p) && messages.isSubset(of: s.sent.union(s.faulty)) else { return false }
     let echoes = s.rcvd[p].union(messages).count
@@ -65,7 +65,7 @@ struct ByzantineBroadcast<let n: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    // The module's Step, in two: only what correct processes have sent has to arrive.
+    // The TLA+ module's Step is split in two, because only messages from correct processes have to arrive.
     Action("Step", for: Process.self, Rule.self, Process.Set.self, fairness: .weak) { s, p, rule, messages in
       messages.isSubset(of: s.sent) && follows(s, p, rule, messages)
     } then: { s, p, rule, messages in
@@ -77,7 +77,7 @@ struct ByzantineBroadcast<let n: Int>: Specification {
     } then: { s, p, rule, messages in
       follow(&s, p, rule, messages)
     }
-    // As in the module, so that counts agree.
+    // The TLA+ module has this step too. We keep it so that the counts agree.
     Action("Stutter") { _ in }
   }
 
@@ -116,7 +116,7 @@ struct ByzantineBroadcast<let n: Int>: Specification {
     Model("messages that never arrive", ByzantineBroadcast<4>()).fairness(.none).expects(.violates("correctness"))
     // N = 3T: the echo of one faulty process is believed.
     Model("one of three is faulty", ByzantineBroadcast<3>()).expects(.violates("unforgeability"))
-    // F > T, and N < 3F: correct processes are too few for anybody to accept without faulty ones.
+    // With F > T and N < 3F, there are too few correct processes to accept without help from faulty ones.
     Model("two of four are faulty", ByzantineBroadcast<4>(f: 2)).expects(.violates("correctness"))
     Model("two of four are faulty, and help only one", ByzantineBroadcast<4>(f: 2)).expects(.violates("relay"))
     Model("one of four is silent", ByzantineBroadcast<4>()).faults(.none).checking("correctness", "relay")

@@ -4,12 +4,12 @@ import DistCheck
 /// The CAP theorem: if the network can lose messages, a service cannot be both consistent and available.
 ///
 /// Gilbert and Lynch, "Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web
-/// Services", 2002. Consistent means linearizable. Available means that every request to a node is answered in the end,
-/// even if a partition lasts for ever. ``CutOff``, at the end of this file, is their proof.
+/// Services", 2002. Consistent means linearizable. Available means that every request to a node is answered eventually,
+/// even if a partition lasts forever. ``CutOff``, at the end of this file, is their proof.
 ///
-/// This specification is their centralised algorithm, of sections 3.2.1, 4.3 and 4.4. Node 0 keeps a register. Each node
-/// has a client, and forwards its reads and writes to node 0. A node sees only the messages that it receives, so it
-/// cannot tell a lost reply from a slow one. It can wait, or answer alone from its copy:
+/// This specification is their centralised algorithm, of sections 3.2.1, 4.3 and 4.4. Node 0 keeps a register. Each
+/// node has a client, and forwards its reads and writes to node 0. A node sees only the messages that it receives, so
+/// it cannot tell a lost reply from a slow one. It can either wait, or answer alone from its local copy:
 ///
 /// | a node answers alone | delays        | no message is lost             | partition                  |
 /// |----------------------|---------------|--------------------------------|----------------------------|
@@ -18,13 +18,14 @@ import DistCheck
 /// | after a time-out     | have a bound  | consistent and available       | not consistent (theorem 2) |
 /// | at once              | any           | not consistent                 | not consistent             |
 ///
-/// So time-outs do not refute the theorem. With a known bound on delays they confine the damage to executions that lose
-/// a message. The last line gives up consistency for speed: the "else" of PACELC (Abadi, "Consistency Tradeoffs in
-/// Modern Distributed Database System Design", 2012).
+/// So timeouts do not refute the theorem. With a known bound on delays they confine the damage to executions that lose
+/// a message. The last row gives up consistency for speed. This is the "else" of PACELC (Abadi, "Consistency Tradeoffs
+/// in Modern Distributed Database System Design", 2012).
 ///
-/// Added to the paper: requests have numbers, so that a node can repeat them until a partition is over. Of several
-/// writes that it has confirmed alone, a node repeats only the last. Left out: how soon consistency returns after a
-/// partition; we check only that it does. Assumed: nodes do not crash, and take no time. The operations are bounded.
+/// Unlike the paper, we number the requests, so that a node can retry them until a partition is over. If a node has
+/// confirmed several writes alone, it retries only the last. We check that consistency returns after a partition, but
+/// not how soon. We assume that nodes do not crash, and that their steps take no time. The number of operations is
+/// bounded.
 ///
 /// The models are in `Companions/cap-models.swift`.
 struct ReplicatedRegister<let nodes: Int>: Specification {
@@ -34,12 +35,12 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
   /// Whether a node answers alone without waiting.
   var answersAtOnce = false
   /// Whether nodes have timers, and a message arrives within `maxDelay` ticks unless it is lost. The paper calls this
-  /// partially synchronous. Otherwise the network is asynchronous, and a time-out can come at any moment.
+  /// partially synchronous. Otherwise the network is asynchronous, and a timeout can come at any moment.
   var hasClocks = false
   var maxDelay = 1
-  /// How many operations the clients ask for, all together.
+  /// The total number of operations that the clients request.
   var operations = 3
-  /// What is claimed of the answers.
+  /// The consistency model to check.
   var consistency = Consistency.linearizable
 
   enum Consistency: Enumeration { case linearizable, linearizableUntilLoss, eventual }
@@ -57,7 +58,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
 
   struct State: Variables {
     var copy = Node.Map(Copy())
-    /// What the client of each node waits for, and for how many ticks it has waited.
+    /// Each node's pending client request, and the number of ticks that the client has waited.
     var request = Node.Map<Request?>(nil)
     var waited = Node.Map<Number>(0)
     var lastNumber = Node.Map<Number>(0)
@@ -66,7 +67,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
     /// The number of the last write that node 0 has applied for each node.
     var applied = Node.Map<Number>(0)
 
-    // The clients and the network. No node reads these.
+    // The remaining variables belong to the clients and the network. No node reads them.
     var begun: Number = 0
     var written: Value = 0
     var network = Network<16, Packet<Node, Envelope>>(.unordered)
@@ -75,7 +76,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
     @Ghost var hasLost = false
     @Ghost var lastWrite = Node.Map<Value>(0)
 
-    /// The network merges equal messages, so that repetitions do not fill it.
+    /// The network merges equal messages, so that retries do not fill it.
     mutating func send(_ message: Message, from: Node, to: Node) {
       if network.contains(where: { m in (m.from, m.to, m.body.message) == (from, to, message) }) { return }
       network.send(Envelope(message: message), from: from, to: to)
@@ -101,7 +102,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
     }
   }
 
-  /// The first tick at which a reply cannot be on its way any more.
+  /// The number of ticks after which a reply can no longer be in flight.
   var timeout: Int { 2 * maxDelay + 1 }
   var answersAlone: Bool { timesOut || answersAtOnce }
 
@@ -163,7 +164,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
       }
     }
     if answersAlone {
-      // Node 0 cannot know which updates arrive, so it sends its copy again and again.
+      // Node 0 cannot know which updates arrive, so it sends its copy repeatedly.
       Action("Publish", for: Node.self, fairness: .weak.each) { s, n in
         n != 0 && s.copy[0].version > 0
       } then: { s, n in
@@ -177,7 +178,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
     }
 
     if hasClocks {
-      // Time does not pass a message or a time-out that is due.
+      // Time cannot advance while a message or a timeout is due.
       Action("Tick", fairness: .weak) { s in
         s.network.allSatisfy { m in m.body.age < maxDelay } && s.waited.allSatisfy { ticks in ticks < timeout }
       } then: { s in
@@ -190,7 +191,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
       }
     }
     if canPartition {
-      // During a partition the network can lose any message, or all of them. Nothing says that it heals.
+      // During a partition the network can lose any message, or all of them. The partition may never heal.
       Action("Partition", fault: .partition) { s in s.isPartitioned = true }
       Action("Heal") { s in s.isPartitioned = false }
       Action("Lose", receiving: \.network, fault: .loss) { s, _ in
@@ -205,7 +206,7 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
   var answersAll: Formula<State> {
     forAll(Node.self) { n in now { s in s.request[n] != nil } ~> now { s in s.request[n] == nil } }
   }
-  /// All copies hold one write, which its client has not overwritten.
+  /// Eventually all copies hold the same value, which is the latest write of some client.
   var converges: Formula<State> {
     eventually(
       always { s in
@@ -244,12 +245,13 @@ struct ReplicatedRegister<let nodes: Int>: Specification {
 /// The proof of the CAP theorem and of its corollary. A client of node 0 writes 1, and a client of node 1 reads. Each
 /// node tells the other one, and answers its client when the reply arrives.
 ///
-/// What does a node do as long as it hears nothing? Node 1 cannot know whether there was a write, so its answer does not
-/// depend on it: 0, or 1, or none. Node 0 cannot know whether anybody reads: it confirms the write, or it does not.
-/// Whatever the algorithm, it comes down to one of these six.
+/// What can a node do while it hears nothing? Node 1 cannot know whether there was a write, so its answer does not
+/// depend on that: it answers 0, answers 1, or does not answer. Node 0 cannot know whether anybody reads: it confirms
+/// the write, or it does not. Every algorithm behaves like one of these six combinations.
 ///
-/// Theorem 1: if all messages are lost, each of the six is not consistent, or not available. Corollary 1.1: the two that
-/// are available are not consistent even if every message arrives, because a message can come after both answers.
+/// Theorem 1: if all messages are lost, each of the six combinations is either inconsistent or unavailable. Corollary
+/// 1.1: the two that are available are not consistent even if every message arrives, because a message can come after
+/// both answers.
 struct CutOff: Specification {
   enum Answer: Enumeration { case zero, one, none }
 
@@ -257,7 +259,7 @@ struct CutOff: Specification {
   var confirms = true
   /// What node 1 answers to a read if it has heard nothing.
   var answer = Answer.zero
-  /// Whether every message arrives in the end. Otherwise none does.
+  /// Whether every message arrives eventually. Otherwise none does.
   var delivers = false
 
   typealias Node = ID<Nodes, 2>
@@ -265,7 +267,7 @@ struct CutOff: Specification {
   enum Message: NetworkMessage, Equatable { case written, acknowledged, query, value(Value) }
 
   struct State: Variables {
-    /// Whose clients have asked for something, and who has answered.
+    /// The nodes that have received a client request, and the nodes that have answered it.
     var asked = Node.Set()
     var answered = Node.Set()
     /// Whether node 1 has heard of the write.

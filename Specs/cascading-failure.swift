@@ -7,35 +7,36 @@ import DistCheck
 /// worker waits while it calls the next service. So the caller of a service that hangs runs out of workers. Then its
 /// own caller waits too, even for requests that do not need the broken service.
 ///
-/// Time-outs alone do not help, because the next request takes the worker that a time-out has freed. A breaker opens
-/// after some time-outs in a row. Then the service answers with a fallback, and risks only one worker on trial calls.
+/// Timeouts alone do not help, because the next request takes the worker that a timeout has freed. A breaker opens
+/// after some timeouts in a row. Then the service answers with a fallback, and risks only one worker on trial calls.
 ///
-/// Assumed: healthy services are much faster than arrivals and time-outs. Of nested calls, the innermost times out first.
-/// Requests of each depth keep coming, at any rate. Only the last service hangs, perhaps for ever.
-/// Nothing has to be bounded.
+/// Assumptions: healthy services are much faster than arrivals and timeouts. Of nested calls, the innermost times out
+/// first. Requests of each depth keep coming, at any rate. Only the last service hangs, perhaps forever. No bounds are
+/// needed.
 struct CascadingFailure<let services: Int>: Specification {
   var hasBreakers = true
-  /// After how many failures in a row a breaker opens.
+  /// The number of consecutive failures after which a breaker opens.
   var threshold = 2
-  /// How many calls a half-open breaker lets be under way.
+  /// The number of concurrent calls that a half-open breaker allows.
   var trials = 1
-  /// Whether a service answers without the next one if it must. Otherwise it passes the error on.
+  /// Whether a service answers with a fallback when the next service fails. Otherwise it passes the error on.
   var hasFallback = true
 
   typealias Service = ID<Servers, services>
 
   struct Request {
-    /// The last service that it needs.
+    /// The last service that the request needs.
     var needs: Service
-    /// It occupies a worker of each service up to this one.
+    /// The request occupies one worker in each service up to this one.
     var at: Service = 0
   }
 
   struct State: Variables {
     var isLastHung = false
-    /// The requests whose call of the next service is not yet accepted, the oldest first.
+    /// The requests that are waiting for the next service to accept their call, oldest first.
     var waiting = Queue<services, Request>()
-    /// The breaker of each service for its calls of the next. At the threshold, it is half-open unless it is open.
+    /// The failure count of each service's breaker, which guards its calls to the next service. At the threshold, the
+    /// breaker is either open or half-open.
     var failures = Service.Map<Bounded<0, 7>>(0)
     var open = Service.Set()
 
@@ -125,7 +126,7 @@ struct CascadingFailure<let services: Int>: Specification {
               return !hasFailed || before.failures[i] < threshold || after.open.contains(i)
             }
           }))
-    // A breaker learns only from time-outs, so it cannot prevent the first wave.
+    // A breaker learns only from timeouts, so it cannot prevent the first wave.
     Sometimes("the whole chain is blocked") { s in !Service.all.contains(where: s.accepts) }
     Sometimes("a breaker is open though the service is back") { s in !s.isLastHung && !s.open.isEmpty }
   }

@@ -3,18 +3,18 @@ import DistCheck
 /// Causal broadcast: nobody sees an answer before its question.
 ///
 /// The protocol CBCAST of Birman, Schiper and Stephenson (1991), as described in Birman, "A History of the Virtual
-/// Synchrony Replication Model". Here the members of the group stay. VT stands for vector timestamp.
+/// Synchrony Replication Model". Here the group's membership is fixed. VT stands for vector timestamp.
 ///
 /// Everything that a process has delivered when it sends a message may have led to that message. The message carries
-/// the process's vector, which says how many messages of each sender these are. A receiver delays the message until it
-/// has delivered as many.
+/// the process's vector, which counts those messages by sender. A receiver delays the message until it has delivered at
+/// least as many from each sender.
 ///
 /// A channel that keeps its order (FIFO), such as TCP, is not enough. Process 0 asks, 1 answers, and 2 hears from 1
 /// first: each channel has carried a single message.
 ///
-/// Assumed: no message is lost. Messages are reordered at will, and in one model they arrive twice. A message that is
-/// delayed stays in the network here. Left out: processes that fail, see ``VirtualSynchrony``. Only the number of
-/// messages is bounded.
+/// Assumptions: no message is lost. Messages are reordered at will, and in one model they arrive twice. A message that
+/// is delayed stays in the network here. Process failures are not modelled here; see ``VirtualSynchrony``. Only the
+/// number of messages is bounded.
 struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
   /// Whether a receiver waits for the messages of others that the sender had delivered. Otherwise it waits only for
   /// earlier ones of the same sender, as on FIFO channels.
@@ -38,16 +38,16 @@ struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
     var VT = Process.Map<VectorTime>(VectorTime())
     var network: Network<6, Packet<Process, Timestamped>>
 
-    // For the properties only.
+    // Only the properties read this.
     var delivered = Process.Map<Message.Set>([])
-    /// What the sender of a message had delivered before.
+    /// For each message, the messages that its sender had delivered before sending it.
     var past = Message.Map<Message.Set>([])
     var sent: Bounded<0, messages> = 0
     @Ghost var deliveries = Process.Map<Int>(0)
 
     /// Whether no earlier message of the same sender is missing.
     func isNext(_ m: Packet<Process, Timestamped>) -> Bool { m.body.VT[m.from] == VT[m.to][m.from] + 1 }
-    /// Whether no message of another sender is missing that the sender had delivered.
+    /// Whether the receiver has delivered all messages from other processes that the sender had delivered.
     func hasPast(_ m: Packet<Process, Timestamped>) -> Bool {
       Process.all.allSatisfy { k in k == m.from || m.body.VT[k] <= VT[m.to][k] }
     }
@@ -76,7 +76,7 @@ struct CausalBroadcast<let processes: Int, let messages: Int>: Specification {
       s.deliveries[m.to] += 1
     }
     if transport.duplicates {
-      // The vector also tells a copy from a new message.
+      // The vector also identifies duplicates.
       Action("Discard", receiving: \.network, fairness: .weak.each) { s, m in
         m.body.VT[m.from] <= s.VT[m.to][m.from]
       } then: { _, _ in

@@ -7,28 +7,28 @@ import DistCheck
 ///
 /// No server has an update that its predecessor lacks. So all servers have what the tail has, and the tail alone can
 /// answer queries. When a server fails, a master takes it out of the chain:
-/// - If the head fails, its successor is the new head. Clients send again what only the old head had.
+/// - If the head fails, its successor is the new head. Clients resend the updates that only the old head had.
 /// - If the tail fails, its predecessor is the new tail.
 /// - If a server in the middle fails, its predecessor sends its successor the updates that the successor lacks.
 ///
-/// In CRAQ every server answers queries. One that has updates which the tail may lack is dirty, and first asks the tail
-/// how far it is. (Terrace and Freedman, "Object Storage on CRAQ", 2009.)
+/// In CRAQ every server answers queries. A server that has updates which the tail may lack is dirty, and first asks the
+/// tail for its latest version. (Terrace and Freedman, "Object Storage on CRAQ", 2009.)
 ///
-/// Assumed: servers are fail-stop. They halt when they fail, and the master notices that without mistakes. The master
-/// itself does not fail. Links lose nothing and keep the order, so that sending and receiving are one step. A query is
-/// one step as well: if it is linearizable then, it is when it takes longer.
+/// Assumptions: servers are fail-stop. They halt when they fail, and the master notices that without mistakes. The
+/// master itself does not fail. Links lose nothing and keep the order, so that sending and receiving are one step. A
+/// query is one step as well: if an instantaneous query is linearizable, so is a slower one.
 ///
-/// Left out: servers that join the chain, and acknowledgements, which let a server forget what the tail has. Each
+/// Not modelled: servers that join the chain, and acknowledgements, which let a server forget what the tail has. Each
 /// client sends one update.
 struct ChainReplication<let servers: Int, let clients: Int>: Specification {
-  /// Whether a server sends again the updates that were lost with its successor.
+  /// Whether a server resends the updates that were lost with its successor.
   var sendsAgain = true
   var queries = Queries.tail
 
   /// Who answers queries.
   enum Queries: Enumeration {
     case tail, anyServer
-    /// Any server, but with what the tail has: CRAQ.
+    /// Any server answers, but with the tail's version, as in CRAQ.
     case apportioned
   }
 
@@ -65,7 +65,7 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
     func predecessor(_ i: Server) -> Server? { Server.allValues.last { j in j.index < i.index && chain.contains(j) } }
     func successor(_ i: Server) -> Server? { chain.first { j in j.index > i.index } }
 
-    // A live server that was taken out still takes itself for what it was.
+    // A live server that was removed from the chain still believes that it has its old role.
     func isHead(_ i: Server) -> Bool { !failed.contains(i) && predecessor(i) == nil }
     func isTail(_ i: Server) -> Bool { !failed.contains(i) && successor(i) == nil }
     func isClean(_ i: Server) -> Bool { !failed.contains(i) && chain.allSatisfy { j in hist[i].isPrefix(of: hist[j]) } }
@@ -78,13 +78,13 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
     }
   }
 
-  /// What a server answers to a query; nil if it does not.
+  /// A server's answer to a query, or nil if it cannot answer.
   func answer(_ s: State, _ i: Server) -> Updates? {
     switch queries {
     case .tail: return s.isTail(i) ? s.hist[i] : nil
     case .anyServer: return s.failed.contains(i) ? nil : s.hist[i]
     case .apportioned:
-      // If both have the same, the server knows that, and need not ask.
+      // A server that has the same updates as the tail knows this, and need not ask.
       guard !s.failed.contains(i), let tail = s.chain.first(where: { j in s.successor(j) == nil }) else { return nil }
       return s.hist[tail] == s.hist[i] || !s.failed.contains(tail) ? s.hist[tail] : nil
     }
@@ -129,7 +129,7 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
     } then: { s, i in
       takeOut(i, &s)
     }
-    // A server is slow, and the master takes it for dead. The server does not hear of that, and goes on.
+    // A server is slow, and the master wrongly declares it dead. The server is not told, and keeps running.
     Action("TakeOutAlive", for: Server.self, fault: .pause) { s, i in
       s.chain.contains(i) && !s.failed.contains(i)
     } then: { s, i in
@@ -173,7 +173,7 @@ struct ChainReplication<let servers: Int, let clients: Int>: Specification {
       .expects(.holds, distinctStates: 4_225, generatedStates: 10_183, depth: 14)
     Model("all fail", ChainReplication<3, 2>()).faults([.crash: 3]).expects(.violates("every update is answered"))
 
-    // What the middle had and the tail lacks is missing at the tail, but not at the head.
+    // The head has updates that were lost with the middle server, and that never reach the tail.
     Model("lost updates are not sent again", ChainReplication<3, 2>(sendsAgain: false)).faults([.crash: 2])
       .refutes("linearizable")
     // The old tail answers queries, and does not hear of new updates.

@@ -6,24 +6,25 @@ import DistCheck
 /// Zave's correction, as specified in her "Model in Alloy of a Correct Version of the Chord Ring-Maintenance Protocol",
 /// 2016; actions and properties as there. ``Chord`` is the protocol as it was published. It explains the ring, and
 /// has its invariants. The main differences are:
-/// - A node takes over whole lists of successors. So its own list is always full, and in order.
+/// - A node copies whole successor lists. So its own list is always full, and in order.
 /// - It asks a new successor for its list before it uses it. So it notices if that node is dead.
 /// - The ring begins with more members than a list holds. It always keeps that many principals, which are the members
 ///   that no list skips.
 ///
-/// Assumed: a node can tell whether another is alive. No failure leaves a member without any live successor. In one
+/// Assumptions: a node can tell whether another is alive. No failure leaves a member without any live successor. In one
 /// step a node asks one other node for its pointers. Messages are left out, and a node that is notified rectifies its
 /// predecessor at once.
 struct CorrectChord<let nodes: Int>: Specification {
   /// How many members the ring has at first, and how many principals it keeps.
   var base = 3
-  /// Whether it keeps principals. Otherwise it keeps that many members of any kind.
+  /// Whether failures must leave `base` principals. Otherwise they must leave `base` members of any kind.
   var keepsPrincipals = true
   /// Whether a node asks a new successor for its list before it uses it.
   var asksSuccessor = true
   /// Whether every failure leaves each member a live successor. Otherwise both nodes of a list can fail.
   var keepsSuccessor = true
-  /// Whether a member whose whole list is dead tries one place after the other. A real circle is too large for that.
+  /// Whether a member whose successors are all dead tries each position in turn. A real identifier circle is too large
+  /// for that.
   var searchesCircle = true
 
   typealias Node = ID<Nodes, nodes>
@@ -31,7 +32,7 @@ struct CorrectChord<let nodes: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var members: Node.Set
-    /// The successors that a member knows, the next one first.
+    /// The successors that a member knows, nearest first.
     var succ = Node.Map(Successors())
     var prdc = Node.Map<Node?>(nil)
     /// A closer successor that a member has heard of, and is going to ask.
@@ -89,7 +90,7 @@ struct CorrectChord<let nodes: Int>: Specification {
           return
         }
       } else {
-        // The next place fills the list, whether there is a member or not.
+        // Pad the list with the next position on the circle, whether or not a member is there.
         s.setSuccessors(of: n, second, second.next)
       }
       rectifySuccessor(of: n, &s)
@@ -147,13 +148,13 @@ struct CorrectChord<let nodes: Int>: Specification {
     // The lists skip the members that are left.
     Model("three members stay, but not three principals", CorrectChord<5>(keepsPrincipals: false))
       .expects(.violates("at most one ring"))
-    // In the end two are left. Each has a list of a dead node and itself.
+    // Eventually two members are left, and each one's list holds only a dead node and itself.
     Model("a ring of two", CorrectChord<5>(base: 2, keepsPrincipals: false)).expects(.violates("at most one ring"))
     // A member's whole list is dead.
     Model("new successors can be dead", CorrectChord<5>(asksSuccessor: false)).expects(.violates("at least one ring"))
 
     Model("one node of a list fails", CorrectChord<5>(keepsSuccessor: false, searchesCircle: false)).faults([.crash: 1])
-    // The ring breaks. It heals here only because a member tries one place after the other, and the circle is small.
+    // The ring breaks. It heals here only because a member tries each position in turn, and the circle is small.
     Model("both nodes of a list fail", CorrectChord<5>(keepsSuccessor: false)).faults([.crash: 2])
       .refutes("at least one ring")
     Model("both fail, and the ring never heals", CorrectChord<5>(keepsSuccessor: false, searchesCircle: false))

@@ -4,15 +4,15 @@ import DistCheck
 ///
 /// Stoica et al., "Chord: A Scalable Peer-to-peer Lookup Service for Internet Applications", 2001; `Flush` is from
 /// later versions. Zave found out that it breaks (2012). This file follows her Alloy model of the published protocol;
-/// actions and properties as there. ``CorrectChord`` is the protocol as she mended it.
+/// actions and properties as there. ``CorrectChord`` is her corrected protocol.
 ///
 /// Nodes have places on a circle, as in ``ConsistentHashing``. But each knows only a few others: the next two after it,
 /// which are its successors, and its predecessor. A new member begins with one successor. The others learn of it one
 /// after the other, when they stabilize.
 ///
-/// Assumed: a node can tell whether another is alive. No failure leaves a member without any live successor. Messages
-/// are left out: a node reads the pointers of others, and notifies them, at once. Lookups are left out, as they find
-/// every key once the ring is right.
+/// Assumptions: a node can tell whether another is alive. No failure leaves a member without any live successor.
+/// Messages are left out: a node reads the pointers of others, and notifies them, at once. Lookups are left out, as
+/// they find every key once the ring is right.
 struct Chord<let nodes: Int>: Specification {
   /// How many members the ring has at first. It never has fewer.
   var minMembers = 2
@@ -24,7 +24,7 @@ struct Chord<let nodes: Int>: Specification {
 
   struct State: BitwiseCopyable, Equatable {
     var members: Node.Set
-    /// The successors that a member knows, the next one first.
+    /// The successors that a member knows, nearest first.
     var succ = Node.Map(Successors())
     var prdc = Node.Map<Node?>(nil)
 
@@ -52,7 +52,7 @@ struct Chord<let nodes: Int>: Specification {
     return n != c
   }
 
-  /// Node m, and then as many of the others as there is room for.
+  /// A list of node m, followed by as many of the others as fit.
   func list(_ m: Node, _ others: Successors) -> Successors {
     var list = Successors()
     list.enqueue(m)
@@ -150,7 +150,7 @@ struct Chord<let nodes: Int>: Specification {
   var properties: Properties<State> {
     invariants { s in s }
     Sometimes("a member is not on the ring yet") { s in s.ring != s.members }
-    // Nodes cannot join for ever, as long as only so many fail.
+    // With a bounded number of failures, nodes cannot keep joining forever.
     EventuallyAlways("in the end the ring is ideal") { s in s == ideal(s.members) }
   }
 
@@ -159,8 +159,8 @@ struct Chord<let nodes: Int>: Specification {
       .expects(.holds, distinctStates: 503, generatedStates: 3_963, depth: 11)
     Model("one member fails", Chord<4>()).faults([.crash: 1])
       .expects(.holds, distinctStates: 46_042, generatedStates: 363_622, depth: 20)
-    // Two new members fail before the old ones have read their lists. Each of these then has only itself for a
-    // successor.
+    // Two new members fail before the old ones have read their lists. Each old member is then left with only itself as
+    // a successor.
     Model("two members fail", Chord<4>()).faults([.crash: 2]).expects(.violates("at most one ring"))
     Model("three members always stay", Chord<4>(minMembers: 3)).expects(.violates("at most one ring"))
     Model("new successors can be dead", Chord<4>(asksSuccessor: false)).expects(.violates("connected appendages"))

@@ -1,17 +1,17 @@
 import DistCheck
 
-/// What a circuit breaker saves, and what it refuses. It spares a dead service most calls. In return it turns away calls for
-/// a while after the service is back.
+/// The benefits and the costs of a circuit breaker. It spares a dead service most calls. In return it turns away calls
+/// for a while after the service is back.
 ///
 /// The breaker opens after some failures in a row, and refuses calls for a pause. Then it lets one call through, and opens
 /// again if that fails. ``CircuitBreaker`` checks such a state machine against concurrent calls.
 ///
-/// Assumed: there is one call in each tick. The service goes down and comes back at random, whatever its load is.
+/// Assumptions: there is one call in each tick. The service goes down and comes back at random, whatever its load is.
 ///
 ///     distcheck Specs/circuit-breaker-savings.swift -D pause=0...20 --plot breaker.svg
 struct CircuitBreakerSavings: Specification {
   var threshold = 2
-  /// In ticks.
+  /// How long the breaker stays open, in ticks.
   var pause = 3
   /// The probabilities of going down, and of coming back, in a tick.
   var outage: Fraction = 1 / 100
@@ -50,7 +50,7 @@ struct CircuitBreakerSavings: Specification {
     Model("a short pause", CircuitBreakerSavings()).expects(wasted, is: 1_376_341 / 42_010_441).expects(
       refused, is: 557_210 / 42_010_441)
     Model("no breaker", CircuitBreakerSavings(pause: 0)).expects(wasted, is: 1 / 11).expects(refused, is: 0)
-    // With a pause of twice the mean outage, it refuses more calls than the outages themselves would cost.
+    // With a pause of twice the mean outage, the breaker refuses more calls than the outages themselves would cost.
     Model("a breaker costs nothing", CircuitBreakerSavings(pause: 20)).expects(refused, atMost: 0.01).expects(
       .violates(refused))
   }

@@ -1,26 +1,27 @@
 import DistCheck
 
-/// A circuit breaker stands between callers and a service. After some failures in a row it opens: calls then fail at
+/// A circuit breaker sits between callers and a service. After some failures in a row it opens: calls then fail at
 /// once, and the service is left alone until it has recovered.
 ///
 /// Nygard's pattern, as implemented in https://github.com/sony/gobreaker. After a timeout the breaker is half-open: it
 /// lets a trial call through. If the trial succeeds the breaker closes, and if it fails the breaker opens again.
 ///
 /// A service that has just restarted is weak, because its caches are empty. Here it goes down again if it gets a second
-/// call before it has answered the first. So callers that try again and again can keep it down for ever. The breaker
-/// prevents that if it lets a single trial call through at a time.
+/// call before it has answered the first. So callers that try repeatedly can keep it down forever. The breaker prevents
+/// that if it lets a single trial call through at a time.
 ///
-/// A slow reply can come when the breaker has opened since. It says nothing about the service of today, so the breaker
-/// has to ignore it. For that, gobreaker numbers the states of a breaker, and calls the number its generation.
+/// A slow reply can arrive after the breaker has opened. It says nothing about the service's current health, so the
+/// breaker must ignore it. To recognise such replies, gobreaker increments a generation number at each change of state.
 ///
-/// Assumed: the service restarts whenever it is down. A call can hang for ever; any other trial ends before its deadline.
-/// Callers call again and again. A call that an open breaker refuses is no step. Only faults have to be bounded.
+/// Assumptions: the service restarts whenever it is down. A call can hang forever; any other trial ends before its
+/// deadline. Callers call repeatedly. A call that an open breaker refuses is not modelled as a step. Only faults have
+/// to be bounded.
 ///
 /// ``CascadingFailure`` shows what breakers do for a chain of services.
 struct CircuitBreaker<let callers: Int>: Specification {
-  /// After how many failures in a row the breaker opens; nil if it never does.
+  /// The number of consecutive failures after which the breaker opens, or nil if it never opens.
   var threshold: Int? = 2
-  /// How many trial calls can be under way at once.
+  /// How many trial calls can be in progress at once.
   var trials = 1
   var ignoresLateReplies = true
   var hasTrialDeadline = true
@@ -34,7 +35,7 @@ struct CircuitBreaker<let callers: Int>: Specification {
     var breaker = Breaker.closed
     var failures: Bounded<0, 2> = 0
     var service = Service.up
-    /// What has become of each caller's call. Its reply can still be on its way.
+    /// The status of each caller's call. Its reply can still be in flight.
     var call = Caller.Map<Call>(.none)
     /// The calls that began before the breaker changed its state.
     var late = Caller.Set()

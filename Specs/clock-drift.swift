@@ -20,19 +20,20 @@ import DistCheck
 ///
 /// Each bound is tight: some behaviour reaches it just before the next synchronization.
 ///
-/// Assumed: the server has the true time, and no message is lost. The client steps its clock, and does not adjust its
-/// frequency. The error is linear in each delay and each rate, so the model tries only their extremes. It runs for ever.
+/// Assumptions: the server has the true time, and no message is lost. The client steps its clock, and does not adjust
+/// its frequency. The error is linear in each delay and each rate, so the model tries only their extremes. It runs
+/// forever.
 struct ClockDrift: Specification {
   enum Exchange: Enumeration { case cristian, ntp, ptp }
 
   var exchange = Exchange.ntp
-  /// ρ in per cent. Clocks count hundredths of a tick.
+  /// The drift rate ρ, in per cent. Clocks count hundredths of a tick.
   var drift = 2
-  /// m, M and h, in ticks.
+  /// The minimum delay m, the maximum delay M and the hold time h, in ticks.
   var leastDelay = 1
   var mostDelay = 2
   var hold = 1
-  /// The ticks from a synchronization to the beginning of the next exchange.
+  /// The number of ticks from a synchronization to the beginning of the next exchange.
   var pause = 20
   var assumesEqualRates = false
 
@@ -43,7 +44,8 @@ struct ClockDrift: Specification {
   struct Timestamps: Variables { var t1 = 0, t2 = 0, t3 = 0, t4 = 0 }
 
   struct State: Variables {
-    /// t, in ticks. Both clocks count from the true time of the last synchronization.
+    /// The time t since the last synchronization, in ticks. Both clocks count from the true time of the last
+    /// synchronization.
     var age = 0
     var client = 0
     /// One program takes the steps of both sides.
@@ -145,12 +147,13 @@ struct ClockDrift: Specification {
     }
     Model("PTP, symmetric paths", ClockDrift(exchange: .ptp, leastDelay: 2)).faults(.none)
     Model("NTP, equal rates", ClockDrift(drift: 0, assumesEqualRates: true)).faults(.none)
-    // One hundredth of a tick is too much.
+    // Even one extra hundredth of a tick breaks the bound.
     Model("NTP, a clock drifts more than ρ", ClockDrift()).faults([.drift: 1]).refutes("the error is within the bound")
   }
 }
 
-/// How far three machines can be apart between two rounds of ``BerkeleyClocks`` (Gusella and Zatti, 1989).
+/// How far apart the clocks of three machines can drift between two rounds of ``BerkeleyClocks`` (Gusella and Zatti,
+/// 1989).
 ///
 /// The master reads the other two clocks in turn, by Cristian's method. Its two readings can be wrong in opposite
 /// directions, and two clocks can drift in opposite directions. So the first and the last term are twice those of ``ClockDrift``.
@@ -158,7 +161,7 @@ struct ClockDrift: Specification {
 /// In the worst round, the first clock drifts for 3 M + m between its reading and its correction, and the second for
 /// M + m. The master's clock drifts for M + m between the two readings. That makes ρ (5 M + 3 m).
 ///
-/// Assumed: each clock keeps its rate, none is left out of the average, and all corrections take effect together.
+/// Assumptions: each clock keeps its rate, none is left out of the average, and all corrections take effect together.
 struct BerkeleyDrift: Specification {
   /// The constants are those of ``ClockDrift``.
   var drift = 2

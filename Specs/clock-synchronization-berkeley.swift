@@ -6,13 +6,13 @@ import DistCheck
 ///
 /// A master compares all clocks with its own and takes the average. A clock that is far from the others would spoil it.
 /// So only the largest group of clocks that are close to each other counts. Then the master tells each machine by how
-/// much to correct its clock. It does not tell the time, which would be old when the message arrives.
+/// much to correct its clock. It does not send the time itself, which would be out of date on arrival.
 ///
-/// Assumed: the master knows how far the clocks are apart. It measures that as in ``CristianClock``. All clocks go
-/// equally fast. One of them is wrong by far, and the others are close. There is one round, and messages take up to two
-/// ticks.
+/// Assumptions: the master knows how far the clocks are apart. It measures that as in ``CristianClock``. All clocks run
+/// at the same rate. One clock is far off, and the others are close together. There is one round, and messages take up
+/// to two ticks.
 ///
-/// The right clocks have to outnumber the wrong ones, which may agree with each other. ``BerkeleyDrift``, in
+/// The correct clocks have to outnumber the wrong ones, which may agree with each other. ``BerkeleyDrift``, in
 /// `clock-drift.swift`, bounds the distance between the clocks from one round to the next if the rates differ.
 struct BerkeleyClocks<let machines: Int>: Specification {
   var leavesOutFar = true
@@ -33,7 +33,7 @@ struct BerkeleyClocks<let machines: Int>: Specification {
     var message = Machine.Map<Number?>(nil)
     var corrected = Machine.Set()
     var ticks: Bounded<0, 2> = 0
-    /// For the properties: the sum of the right clocks before the round.
+    /// The sum of the correct clocks before the round. Only the properties read it.
     var rightSum: Int
 
     /// Whether no two clocks of a group are further apart than 2.
@@ -106,7 +106,7 @@ struct BerkeleyClocks<let machines: Int>: Specification {
 
   static var models: Models {
     Model("corrections", BerkeleyClocks<4>())
-    // The time is old when it arrives, and sets a clock back.
+    // The time is out of date when it arrives, and sets a clock back.
     Model("the time instead of corrections", BerkeleyClocks<4>(tellsTime: true)).refutes("the right clocks stay close")
     Model("the average of all", BerkeleyClocks<4>(leavesOutFar: false)).refutes("the right clocks stay close")
     Model("one of three is wrong", BerkeleyClocks<3>(isFair: true))

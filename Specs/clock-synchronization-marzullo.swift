@@ -5,16 +5,16 @@ import DistCheck
 /// Marzullo's algorithm (1984), in the variant for a known number of wrong clocks that Wikipedia's article "Marzullo's
 /// algorithm" describes. The Network Time Protocol finds its falsetickers in a similar way.
 ///
-/// A clock that is right gives an interval in which the true time lies. If at most f of n clocks are wrong, the true
-/// time lies in n - f intervals or more. So the client keeps the times that lie in so many, and takes the interval from
-/// the first to the last of them. The true time is in there, whatever the wrong clocks say. If less than a third of the
-/// clocks are wrong, the result is also no wider than the interval of some clock that is right.
+/// A correct clock gives an interval that contains the true time. If at most f of n clocks are wrong, at least n - f
+/// intervals contain the true time. So the client finds the times that are in that many intervals, and returns the
+/// interval from the earliest to the latest. The result contains the true time, whatever the wrong clocks say. If fewer
+/// than a third of the clocks are wrong, it is also no wider than some correct clock's interval.
 ///
 /// The model tries all intervals on a scale of five ticks. The true time is the third tick.
 struct MarzulloIntersection<let clocks: Int>: Specification {
-  /// How many wrong clocks the client reckons with.
+  /// How many wrong clocks the client allows for.
   var f = 1
-  /// How many can be wrong: the first ones.
+  /// The number of clocks that can actually be wrong. They are the lowest-numbered ones.
   var wrong = 1
   /// Whether the client keeps the times on which the most clocks agree, instead of n - f.
   var takesMostAgreed = false

@@ -1,22 +1,22 @@
 import DistCheck
 
-/// A client sets its clock by the clock of a server. It does not know how long the answer has been on its way.
+/// A client sets its clock by the clock of a server. It does not know how long the answer has been in flight.
 ///
 /// Cristian's method (1989), as described in Wikipedia's article "Cristian's algorithm".
 ///
 /// The server answers with its time. The client measures the round trip, and guesses that the answer took half of it.
-/// This is exact if both directions are equally slow. If not, the guess is wrong by up to half the round trip, less the
-/// least time that a message takes. So a client that needs a smaller error asks again until a round trip is short.
+/// This is exact if both directions are equally slow. If not, the guess is wrong by up to half the round trip, minus
+/// the minimum message delay. So a client that needs a smaller error asks again until a round trip is short.
 ///
-/// Assumed: the server answers at once, and the two clocks go equally fast during a round trip. There is one round
-/// trip, and a message takes 1 to 4 ticks.
+/// Assumptions: the server answers at once, and the two clocks run at the same rate during a round trip. There is one
+/// round trip, and a message takes 1 to 4 ticks.
 ///
 /// ``ClockDrift`` bounds the error between two synchronizations if the rates differ.
 struct CristianClock: Specification {
   /// Whether both directions are equally slow.
   var isSymmetric = false
   var assumesSymmetry = false
-  /// The least delay that the client reckons with.
+  /// The minimum message delay that the client assumes.
   var leastDelay = 1
 
   typealias Time = Bounded<0, 12>
@@ -29,7 +29,7 @@ struct CristianClock: Specification {
     var asked: Time?
     /// The server's time in the answer.
     var answer: Time?
-    /// How far the client's clock can be wrong, as the client knows. Before the answer it knows nothing.
+    /// The client's bound on the error of its clock, or nil before the answer arrives.
     var error: Time?
 
     mutating func pass(_ delay: Delay) {
@@ -54,7 +54,7 @@ struct CristianClock: Specification {
       s.pass(delay)
       s.answer = s.server
     }
-    // Where delays are equal, the answer takes as long as the question.
+    // With symmetric delays, the answer takes as long as the request.
     Action("SetClock", for: Delay.self) { s, delay in
       s.answer != nil && s.error == nil && (!isSymmetric || delay == s.client - s.asked!)
     } then: { s, delay in

@@ -1,7 +1,7 @@
 import DistCheck
 
-/// Consensus with a failure detector that makes mistakes. However wrong the detector is, nobody decides differently.
-/// Once it is right about a single correct process, all decide.
+/// Consensus with a failure detector that makes mistakes. However wrong the detector is, no two processes decide
+/// differently. Once it is right about a single correct process, all decide.
 ///
 /// Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996. The detector is
 /// of class ◇S, which ``FailureDetector`` explains. Without one, consensus is impossible if a process may crash: see
@@ -15,18 +15,18 @@ import DistCheck
 ///
 /// A decision has been adopted by a majority, so every later coordinator hears of it, and proposes the same value.
 ///
-/// Assumed: no message is lost, but a message can take any time. All correct processes receive a decision that has been
-/// broadcast. Phase 1 is no step of its own.
+/// Assumptions: no message is lost, but a message can take any time. All correct processes receive a decision that has
+/// been broadcast. Phase 1 is not a separate step.
 ///
-/// Nothing is bounded. One round is over before the next begins, which leaves no outcome out: messages count only in
-/// their own round, so steps of different rounds can be exchanged. Of timestamps only the order counts, so they are
-/// numbered anew after each round.
+/// Nothing is bounded. Each round ends before the next begins. This loses no outcomes, because a message only matters
+/// in its own round, so steps of different rounds commute. Only the order of timestamps matters, so they are renumbered
+/// after each round.
 struct ChandraTouegConsensus<let n: Int>: Specification {
   /// How many processes a coordinator waits for, itself included.
   var quorumSize = n / 2 + 1
   /// Whether a coordinator proposes the estimate that was adopted last. Otherwise it proposes any that it has received.
   var heedsTimestamps = true
-  /// Whether there is a correct process that is not suspected any more from some time on.
+  /// Whether some correct process is eventually never suspected again.
   var isAccurate = true
 
   typealias Process = ID<Participants, n>
@@ -95,7 +95,7 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
     } then: { s, _, p in
       s.nacks.insert(p)
     }
-    /// The same, although c is only slow.
+    /// The detector tells p that c has crashed, although c is only slow.
     Action("SuspectWrongly", for: Process.self, Process.self, fault: .delay) { s, c, p in
       s.waiting.contains(p) && c == s.coordinator && !s.crashed.contains(c)
     } then: { s, _, p in
@@ -110,7 +110,7 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
       if q.isSubset(of: s.acks) { s.broadcast.insert(s.proposal!) }
       s.beginNextRound()
     }
-    // The round of a coordinator that has crashed, or has decided and left.
+    // Ends the round of a coordinator that has crashed, or has decided and left.
     Action("SkipPhase4", fairness: .weak) { s in
       !s.active.isEmpty && !s.active.contains(s.coordinator) && s.waiting.isEmpty
     } then: { s in
@@ -131,14 +131,15 @@ struct ChandraTouegConsensus<let n: Int>: Specification {
     }
   }
 
-  /// Process c does not crash, and nobody suspects it any more from some time on.
+  /// Process c never crashes, and eventually no process suspects it again.
   func isTrusted(_ c: Process) -> Formula<State> {
     always { s in !s.crashed.contains(c) } && eventually(always(!taken("SuspectWrongly", c)))
   }
 
   var properties: Properties<State> {
     Always("agreement") { s in Value.all.count { v in s.isDecided(v) } <= 1 }
-    // The lemmas behind agreement. Without their premises the search goes on until two values are decided.
+    // The lemmas that imply agreement. Models that break their premises skip them, so that the search continues until
+    // two values are decided.
     if heedsTimestamps && 2 * quorumSize > n {
       Always("a decision is locked") { s in s.broadcast.allSatisfy { v in (s.proposal ?? v) == v } }
       Always("an ack stands for an adopted proposal") { s in

@@ -1,10 +1,10 @@
 import DistCheck
 
-/// Consensus: of several values at most one is chosen, and that is never taken back. What there is to say of it before there
-/// are any participants.
+/// Consensus: at most one of several values is chosen, and the choice is final. This is the most abstract description
+/// of the problem, with no participants.
 ///
-/// The module of the same name that goes with Lamport's lectures "The Paxos Algorithm, or How to Win a Turing Award", 2019.
-/// ``Voting`` and ``Synod`` are shown to implement it.
+/// This follows the TLA+ module of the same name from Lamport's lectures "The Paxos Algorithm, or How to Win a Turing
+/// Award", 2019. ``Voting`` and ``Synod`` are shown to implement it.
 struct Consensus<let values: Int>: Specification {
   typealias Value = ID<Values, values>
 

@@ -1,9 +1,9 @@
 import DistCheck
 
-/// What clients see of a store without a leader: writes wait for W nodes, and reads ask R nodes.
+/// The consistency guarantees of a leaderless store, in which writes wait for W nodes, and reads ask R nodes.
 ///
-/// DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007. N nodes keep copies, and the newest one
-/// counts. If R + W > N, a read asks a node that has the latest acknowledged write. (Gifford, "Weighted Voting for
+/// DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007. N nodes keep copies, and the newest copy
+/// wins. If R + W > N, a read asks a node that has the latest acknowledged write. (Gifford, "Weighted Voting for
 /// Replicated Data", 1979.)
 ///
 /// | R + W          | copies are repaired     | clients see          | but not          |
@@ -13,26 +13,28 @@ import DistCheck
 /// | at most N      | later                   | eventual consistency | their own writes |
 /// | sloppy quorums | by hinted handoff       | eventual consistency | their own writes |
 ///
-/// ``QuorumReplication`` has the same store with fewer clients, and what becomes of its copies.
+/// ``QuorumReplication`` has the same store with fewer clients, and checks what happens to its copies.
 ///
-/// Assumed: a node that crashes keeps its copy and comes back. What has not arrived when a write is acknowledged is lost.
-/// Writes are numbered by a perfect clock. A read is one step. The number of operations is bounded.
+/// Assumptions: a node that crashes keeps its copy and comes back. A write never reaches the nodes that it has not
+/// reached when it is acknowledged. Writes are numbered by a perfect clock. A read is one step. The number of
+/// operations is bounded.
 struct LeaderlessConsistency<let nodes: Int>: Specification {
-  /// N, R and W. The copies are on the first N nodes. Others take the place of those that are down: the quorum is sloppy.
+  /// The parameters N, R and W. The first N nodes hold the copies. Any further nodes stand in for those that are down,
+  /// which is called a sloppy quorum.
   var replicas = 3
   var readQuorum = 2
   var writeQuorum = 2
   var repair = Repair.blocking
-  /// Whether nodes that took the place of others give them the writes later.
+  /// Whether a stand-in later passes its writes to the node that it replaced.
   var hasHintedHandoff = true
-  /// Whether histories keep the time. Some properties need that.
+  /// Whether histories record the real-time order of operations, which some properties need.
   var keepsTime = false
 
   enum Repair: Enumeration {
     case none
     /// Nodes compare their copies now and then.
     case background
-    /// A read gives what it found to all that it asked, before it returns.
+    /// Before it returns, a read writes the newest value back to every node that it asked.
     case blocking
   }
 
@@ -57,7 +59,7 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
 
   func isReplica(_ n: Node) -> Bool { n.index < replicas }
 
-  /// Whether reads and writes go to a node now: to the first N that are up.
+  /// Whether reads and writes currently go to this node. They go to the first N nodes that are up.
   func isAsked(_ s: State, _ n: Node) -> Bool {
     !s.down.contains(n) && Node.all.count { m in m.index < n.index && !s.down.contains(m) } < replicas
   }
@@ -68,7 +70,7 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
       && (isReplica(other) ? repair == .background : hasHintedHandoff)
   }
 
-  /// Whether no write is under way, and none will come.
+  /// Whether no write is in progress, and none will come.
   func isOver(_ s: State) -> Bool {
     s.written == .max && s.pending.allSatisfy { $0 == 0 } && s.down.isEmpty
       && Node.all.allSatisfy { n in !Node.all.contains { other in isRepaired(s, n, from: other) } }
@@ -136,7 +138,7 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
     MonotonicReads(\.history)
     EventuallyConsistent(\.history)
     Step("a node that is down stores nothing") { s, t in s.down.allSatisfy { n in s.copy[n] == t.copy[n] } }
-    // Eventual consistency speaks only of the reads after that.
+    // Eventual consistency only constrains the reads after this point.
     Sometimes("writes and repairs end") { s in isOver(s) }
   }
 
@@ -144,7 +146,7 @@ struct LeaderlessConsistency<let nodes: Int>: Specification {
 
   static var models: Models {
     Model("R + W > N", LeaderlessConsistency<3>(keepsTime: true)).faults([.crash: 1]).checking("linearizable", "causal")
-    // A read sees a write under way. The next one asks other nodes, which do not have it yet.
+    // A read sees a write that is in progress. The next read asks other nodes, which do not have the write yet.
     Model("R + W > N, repaired later", LeaderlessConsistency<3>(repair: .background, keepsTime: true))
       .faults([.crash: 1]).checking("regular", "read your writes", "eventually consistent")
     Model("R + W > N, repaired later: not monotonic reads", LeaderlessConsistency<3>(repair: .background))

@@ -2,15 +2,15 @@ import DistCheck
 
 /// Which consistency models imply which, and the smallest histories that tell them apart.
 ///
-/// Viotti and Vukolić, "Consistency in Non-Transactional Distributed Storage Systems", 2016, order the models of
-/// single objects. What each of them says is in Documentation/Consistency.md.
+/// Viotti and Vukolić, "Consistency in Non-Transactional Distributed Storage Systems", 2016, order the models of single
+/// objects. Documentation/Consistency.md defines each model.
 ///
 /// Here there is no store: clients write two registers, and their reads return whatever they like. So every small
 /// history is a state. One model implies another if the other allows every history that it allows. Where that is not
 /// so, the search ends with a smallest history that shows it.
 ///
-/// Some of these histories follow. `w(x1)` writes 1 to x, `r(x1)` reads it, 0 is the initial value, and `|` stands
-/// between clients.
+/// Some of these histories follow. `w(x1)` writes 1 to x, `r(x1)` reads it, 0 is the initial value, and `|` separates
+/// clients.
 ///
 ///     sequential, but not linearizable       w(x1) | r(x0), where the read begins after the write
 ///     regular, but not linearizable          w(x1) | r(x1) r(x0), both during the write
@@ -21,14 +21,14 @@ import DistCheck
 ///     PRAM, but not processor consistent     w(x1) r(x2) | w(x2) r(x1)
 ///     cache, but not processor consistent    w(x1) w(y2) | r(y2) r(x0)
 ///
-/// Assumed: clients have one operation at a time, and each write has a value of its own. A read takes no time; it is
+/// Assumptions: clients have one operation at a time, and each write has its own value. A read takes no time; it is
 /// enough that writes take some. The number of operations is bounded.
 struct ConsistencyModels<let clients: Int, let operations: Int>: Specification {
   /// Whether writes take time. Linearizability, regular and safe registers depend on that, the others do not.
   var writesTakeTime = false
-  /// Whether a read can return what is written later.
+  /// Whether a read can return a value that is written later.
   var readsAhead = false
-  /// Whether the implications are turned around.
+  /// Whether to check the converse of each implication.
   var isReversed = false
 
   typealias Client = ID<Clients, clients>
@@ -41,7 +41,7 @@ struct ConsistencyModels<let clients: Int, let operations: Int>: Specification {
     var writing = Client.Set()
     var begun: Bounded<0, operations> = 0
     var written: Value = 0
-    /// Nobody writes any more, and what was written has had the time to arrive everywhere.
+    /// Whether all writes have ended, and have had time to reach every replica.
     var isQuiet = false
   }
 
@@ -78,7 +78,7 @@ struct ConsistencyModels<let clients: Int, let operations: Int>: Specification {
     }
   }
 
-  /// Each model with the strongest of those that it implies.
+  /// Pairs each model with the strongest models that it implies.
   static var implications: [(strong: ConsistencyModel, weak: ConsistencyModel)] {
     [
       (.linearizable, .sequential), (.linearizable, .regular),

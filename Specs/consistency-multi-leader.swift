@@ -1,10 +1,10 @@
 import DistCheck
 
-/// What clients see of a store with several leaders, each of which serves the client next to it.
+/// The consistency guarantees of a multi-leader store, in which each leader serves its local client.
 ///
 /// A leader accepts writes at once, and the others receive them later. When several writes to one key have arrived, the
-/// one with the highest timestamp counts: the last writer wins. Version vectors tell which writes a client knew when it
-/// wrote. Then those are replaced first, whatever their timestamps say.
+/// one with the highest timestamp counts: the last writer wins. Version vectors record which writes a client had seen
+/// when it wrote. The new write replaces those, whatever their timestamps say.
 ///
 /// | writes are received  | clocks      | version vectors | clients see          | but not                |
 /// |----------------------|-------------|-----------------|----------------------|------------------------|
@@ -17,17 +17,17 @@ import DistCheck
 /// ``MultiLeaderReplication`` names the descriptions that both files follow, and says which writes are lost.
 /// Lloyd et al., "Don't Settle for Eventual", 2011, have a store that receives writes after their causes.
 ///
-/// Assumed: an operation is one step, as no leader waits for another one. No write is lost on its way. The number of
+/// Assumptions: an operation is one step, as no leader waits for another one. No write is lost in flight. The number of
 /// operations is bounded.
 struct MultiLeaderConsistency<let leaders: Int>: Specification {
   var hasVersionVectors = false
-  /// Whether a leader receives a write only after all that the writing leader had.
+  /// Whether a leader receives a write only after all the writes that its originating leader had seen.
   var deliversCausally = true
-  /// By how much the clock of leader 0 is ahead. From one write to the next it takes one unit of time.
+  /// How far ahead leader 0's clock is. One unit of time passes between consecutive writes.
   var clockAhead = 0
   var writes = 3
 
-  /// There is one client near each leader, which has the same name.
+  /// Each leader has one local client, which shares its identity.
   typealias Leader = ID<Leaders, leaders>
   enum Key: Enumeration { case x, y }
   /// Writes are numbered from 1, and so are their values. In the beginning each key is 0.
@@ -37,7 +37,7 @@ struct MultiLeaderConsistency<let leaders: Int>: Specification {
     var written: Write = 0
     var key = Write.Map<Key>(.x)
     var timestamp = Write.Map<Bounded<0, 6>>(0)
-    /// The causes of a write: what its leader had by then.
+    /// The causes of each write: the writes that its leader had already received.
     var causes = Write.Map<Subset<Write>>([])
     var received = Leader.Map<Subset<Write>>([])
     var operationsLeft: Bounded<0, 5> = 5
@@ -46,7 +46,7 @@ struct MultiLeaderConsistency<let leaders: Int>: Specification {
 
   var interchangeable: Interchangeable { if clockAhead == 0 { Leader.self } }
 
-  /// What a leader tells of a key. Of two writes with one timestamp, all leaders prefer the one with the higher value.
+  /// The value that a leader returns for a key. If two writes have the same timestamp, the higher value wins.
   func value(_ s: State, _ k: Key, at l: Leader) -> Write {
     let writes = Subset<Write> { w in s.received[l].contains(w) && s.key[w] == k }
     var newest: Write = 0
@@ -105,10 +105,10 @@ struct MultiLeaderConsistency<let leaders: Int>: Specification {
       .refutes("sequentially consistent")
     Model("received in any order", MultiLeaderConsistency<2>(deliversCausally: false))
       .checking("cache consistent", "eventually consistent")
-    // A client sees the second write of another one, and misses the first.
+    // A client sees another client's second write, but not its first.
     Model("received in any order: not PRAM", MultiLeaderConsistency<2>(deliversCausally: false)).refutes("PRAM")
 
-    // A client replaces a value from the future, and still reads that one.
+    // A client overwrites a value whose timestamp is in the future, and then still reads that value.
     Model("a clock is ahead", MultiLeaderConsistency<2>(clockAhead: 3)).refutes("causal")
     Model("a clock is ahead, in the end", MultiLeaderConsistency<2>(clockAhead: 3)).checking("eventually consistent")
     Model("a clock is ahead, with version vectors", MultiLeaderConsistency<2>(hasVersionVectors: true, clockAhead: 3))

@@ -1,11 +1,11 @@
 import DistCheck
 
-/// What clients see of a store with a single leader, depending on who answers their reads.
+/// The consistency guarantees of a single-leader store, depending on which nodes answer reads.
 ///
-/// The leader gives all writes one order, its log, and followers copy the log. So a follower is as the leader was some
-/// time ago. Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6, describes what goes wrong
-/// when clients notice that. Versions are those of Terry et al., "Session Guarantees for Weakly Consistent Replicated
-/// Data", 1994, and what they lead to is the consistency of ZooKeeper (Hunt et al., 2010).
+/// The leader gives all writes one order, its log, and followers copy the log. So a follower's state is an earlier
+/// state of the leader. Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6, describes what
+/// goes wrong when clients notice that. Versions are those of Terry et al., "Session Guarantees for Weakly Consistent
+/// Replicated Data", 1994, and they give the consistency of ZooKeeper (Hunt et al., 2010).
 ///
 /// | who answers reads              | followers confirm writes | clients see                 | but not          |
 /// |--------------------------------|--------------------------|-----------------------------|------------------|
@@ -15,27 +15,28 @@ import DistCheck
 /// | any that has what a client saw | none                     | sequential consistency      | the latest write |
 /// | any follower                   | all                      | a regular register          | monotonic reads  |
 ///
-/// ``SingleLeaderReplication`` has the same store, and what becomes of its writes. In ``ChainReplication`` the followers
-/// stand in a row.
+/// ``SingleLeaderReplication`` has the same store, and checks what happens to its writes. In ``ChainReplication`` the
+/// followers form a chain.
 ///
-/// Assumed: a crash is noticed, and the follower with the longest log takes over. Clients wait for an answer before they
-/// ask again. The number of operations is bounded.
+/// Assumptions: a crash is noticed, and the follower with the longest log takes over. Clients wait for an answer before
+/// they ask again. The number of operations is bounded.
 struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification {
   /// How many followers must confirm a write before it is acknowledged. If there are fewer, all of them must.
   var confirmations = 0
   var readers = Readers.leader
   /// Whether the leader shows writes before they are confirmed.
   var showsUnconfirmed = false
-  /// By how many writes a follower can be behind. The leader waits for those that are slower.
+  /// How many writes a follower can lag behind. The leader waits for those that are slower.
   var maxLag = 2
-  /// Whether histories keep the time, without which some properties cannot be checked. It takes ten times as many states.
+  /// Whether histories record the real-time order of operations. Some properties need this, but it takes ten times as
+  /// many states.
   var keepsTime = false
 
   enum Readers: Enumeration {
     case leader, anyFollower
     /// A client always asks the same follower: it is sticky.
     case ownFollower
-    /// A client remembers how much of the log it has seen. It asks only those who have as much.
+    /// A client remembers how much of the log it has seen. It asks only followers that have at least as much.
     case followersWithVersion
   }
 
@@ -70,7 +71,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
 
     func index(of write: Index) -> Int? { log.indices.first { i in log[i].value == write } }
 
-    /// What a node knows of a key.
+    /// The value of a key at a node.
     func value(_ k: Key, at n: Node) -> Index {
       log.indices.last { i in i <= copied[n] && log[i].key == k }.map { i in log[i].value } ?? 0
     }
@@ -123,7 +124,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
       s.history.invoke(.read, on: k, by: c)
       s.history.respond(.value(s.value(k, at: n)), to: c, isFinal: isOver)
     }
-    // What the new leader does not have is gone. Its clients do not hear of that.
+    // Writes that the new leader does not have are lost, and their clients are not told.
     Action("Crash", for: Node.self, fault: .crash) { s, new in
       s.followers.contains(new) && s.followers.allSatisfy { n in s.copied[n] <= s.copied[new] }
     } then: { s, new in
@@ -153,7 +154,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
-    // Whoever has a model has those that it implies: see ``ConsistencyModels``.
+    // A store that satisfies a model also satisfies the models that it implies: see ``ConsistencyModels``.
     Model("the leader answers", SingleLeaderConsistency<3, 2>(keepsTime: true)).faults(.none)
       .checking("linearizable", "causal")
     // No follower had the write when the leader crashed.
@@ -164,7 +165,7 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
     Model("primary and backup, one crash", SingleLeaderConsistency<2, 2>(confirmations: 1, keepsTime: true))
       .faults([.crash: 1]).checking(
         "linearizable", "the leader has the whole log", "a node that is down copies nothing")
-    // Somebody reads a write that nobody but the leader has, and never sees it again.
+    // A client reads a write that only the leader has, and never sees it again.
     Model("unconfirmed writes are shown", SingleLeaderConsistency<3, 2>(confirmations: 1, showsUnconfirmed: true))
       .faults([.crash: 1]).refutes("monotonic reads")
 
@@ -200,12 +201,12 @@ struct SingleLeaderConsistency<let nodes: Int, let clients: Int>: Specification 
       "synchronous followers answer",
       SingleLeaderConsistency<3, 2>(confirmations: 2, readers: .anyFollower, keepsTime: true)
     ).faults(.none).checking("regular", "read your writes")
-    // While a write is under way, the next follower may not have it yet.
+    // While a write is in progress, the next follower may not have it yet.
     Model(
       "synchronous followers answer: not monotonic reads",
       SingleLeaderConsistency<3, 2>(confirmations: 2, readers: .anyFollower)
     ).faults(.none).refutes("monotonic reads")
-    // Each client on its own does not go back, but one can see a write before another one misses it.
+    // No single client's reads go back in time, but one client can miss a write that another has already seen.
     Model(
       "synchronous, with versions: not linearizable",
       SingleLeaderConsistency<3, 3>(confirmations: 2, readers: .followersWithVersion, keepsTime: true)

@@ -3,12 +3,12 @@ import DistCheck
 /// How evenly a ring spreads its keys, and how many move when a node leaves. Each node has some tokens on random slots. A
 /// slot belongs to the node with the next token.
 ///
-/// With one token a node, the fullest node owns far more than its share. More tokens narrow that gap; they are the virtual
-/// nodes of DeCandia et al., "Dynamo", 2007. Only the keys of a node that leaves have to move, which is 1/n of all keys on
-/// average.
+/// With one token per node, the fullest node owns far more than its share. More tokens narrow that gap; they are the
+/// virtual nodes of DeCandia et al., "Dynamo", 2007. Only the keys of a node that leaves have to move, which is 1/n of
+/// all keys on average.
 ///
-/// Assumed: tokens lie on different slots, and all placements are equally likely. The model walks backwards round the
-/// ring from a token of node 0, and draws for each slot which token lies there, if any.
+/// Assumptions: tokens lie on different slots, and all placements are equally likely. The model walks backwards round
+/// the ring from a token of node 0, and draws for each slot which token lies there, if any.
 struct RingBalance<let nodes: Int>: Specification {
   var slots = 12
   var tokens = 2
@@ -91,7 +91,7 @@ struct ModuloHashing: Specification {
     Action("PickKey") { s in
       s.moves == nil
     } then: { s in
-      // The two remainders repeat after so many values.
+      // The two remainders repeat after this many values.
       let hash = s.chance.pick(from: 0..<nodes * (nodes - 1))
       s.moves = hash % nodes != hash % (nodes - 1)
     }

@@ -6,18 +6,17 @@ import DistCheck
 /// The algorithm of Chandy, Misra and Haas (1983), as described in Wikipedia's article "Chandy–Misra–Haas algorithm
 /// resource model". In the resource model, a process that waits for several others needs a reply from all of them.
 ///
-/// Whoever receives a probe passes it on if it is blocked as well. But the edge along which the probe came may be gone:
-/// the process has replied, and the reply is still on its way. It then ignores the probe, or else it would chase a
+/// A process that receives a probe forwards it if it is blocked too. But the edge along which the probe came may be
+/// gone: the process has replied, and the reply is still in flight. It then ignores the probe, or else it would chase a
 /// phantom.
 ///
-/// Assumed: messages from one process to another arrive in order, and none is lost. Each process begins to chase as
-/// soon as it is blocked, so its request is also its first probe. Every process has a site of its own. Nothing has to
-/// be bounded.
+/// Assumptions: messages from one process to another arrive in order, and none is lost. Each process begins to chase as
+/// soon as it is blocked, so its request is also its first probe. Every process has its own site. No bounds are needed.
 struct ChandyMisraHaas<let processes: Int>: Specification {
   var transport = Transport.fifo
   /// Whether a process ignores a probe along an edge that is gone.
   var checksEdges = true
-  /// For how many others a process can wait at once.
+  /// The maximum number of processes that one process can wait for at once.
   var maxRequests = processes - 1
 
   typealias Process = ID<Participants, processes>
@@ -25,7 +24,7 @@ struct ChandyMisraHaas<let processes: Int>: Specification {
   enum Message: Equatable {
     case request
     case reply
-    /// The initiator waits for the process that sends this, perhaps by way of others.
+    /// The initiator waits for the process that sends this, directly or indirectly.
     case probe(initiator: Process)
   }
 
@@ -36,13 +35,14 @@ struct ChandyMisraHaas<let processes: Int>: Specification {
     var pending = Process.Map<Process.Set>([])
     /// The initiators whose probes a process has passed on since it was blocked.
     var dependent = Process.Map<Process.Set>([])
-    /// Who has found out that it is deadlocked.
+    /// The processes that have detected that they are deadlocked.
     var declared = Process.Set()
     var network: Network<16, Packet<Process, Message>>
 
     func isBlocked(_ p: Process) -> Bool { !waitsFor[p].isEmpty }
 
-    /// Whether process p waits for itself, by way of others. For the properties only: no process knows all of this.
+    /// Whether process p indirectly waits for itself. Only the properties use this, because no process knows the whole
+    /// graph.
     func isDeadlocked(_ p: Process) -> Bool {
       var awaited = Process.Set()
       for _ in Process.all {
@@ -104,7 +104,7 @@ struct ChandyMisraHaas<let processes: Int>: Specification {
     } then: { s in
       !s.declared.isEmpty
     }
-    // A probe that has entered a cycle without its initiator must not go round for ever.
+    // A probe that has entered a cycle without its initiator must not go round forever.
     LeadsTo("probes come to an end") { s in
       Process.all.allSatisfy { p in s.isBlocked(p) }
     } then: { s in
@@ -128,11 +128,12 @@ struct ChandyMisraHaas<let processes: Int>: Specification {
   }
 }
 
-/// The naive way: a coordinator asks each process for whom it waits, and looks for a cycle in the answers.
+/// Naive deadlock detection: a coordinator asks each process which process it is waiting for, and looks for a cycle in
+/// the answers.
 ///
 /// The answers are from different times, so their edges may never have existed together. With two-phase locking that
-/// does no harm: whoever has released a lock never waits again. So all edges of a cycle last until the last of them is
-/// reported.
+/// does no harm: a process that has released a lock never waits again. So all edges of a cycle last until the last of
+/// them is reported.
 ///
 /// Aborted transactions are the exception. Each process waits for one other at a time.
 struct CentralDeadlockDetector<let processes: Int>: Specification {
@@ -169,7 +170,7 @@ struct CentralDeadlockDetector<let processes: Int>: Specification {
       s.hasReleased.insert(p)
       s.waitsFor[q] = nil
     }
-    // Whoever waits gives up, releases all others, and begins again.
+    // A waiting process gives up, releases all others, and begins again.
     Action("Abort", for: Process.self, fault: FaultKind("abort")) { s, p in
       s.waitsFor[p] != nil
     } then: { s, p in

@@ -6,17 +6,18 @@ import DistCheck
 ///
 /// A sender that sends each message once delivers it at most once. A sender that repeats it until it is acknowledged
 /// delivers it at least once. That becomes exactly once if the receiver remembers which messages it has processed. It
-/// has to write that down in the same transaction as what the message does.
+/// must record this in the same transaction as the message's effect.
 ///
-/// No receiver remembers all messages for ever. This one has a window: it remembers the last few numbers. How many does
+/// No receiver remembers all messages forever. This one has a window: it remembers the last few numbers. How many does
 /// it need if the sender has n messages outstanding? Between two copies of a message, the receiver can process n − 1
 /// older and n − 1 newer messages. So it needs 2n − 1 numbers. If copies overtake each other, no window is enough.
 ///
 /// An attacker on the wire replays and forges messages. An authentication code stops forgeries, but a replayed message
 /// has a valid code. So the receiver also has to refuse numbers that are too old for its window, as DTLS does.
 ///
-/// Assumed: an acknowledgement can take any time. One that is lost is no different, as it is sent again for the next
-/// copy. Nobody can forge a code or an acknowledgement. Bounded: four messages, and three copies on their way.
+/// Assumptions: an acknowledgement can take any time. A lost acknowledgement looks like a slow one, because it is sent
+/// again for the next copy. Nobody can forge a code or an acknowledgement. There are four messages, and at most three
+/// copies in flight.
 struct MessageDelivery: Specification {
   enum Moment: Enumeration { case before, together, after }
 

@@ -1,12 +1,12 @@
 import DistCheck
 
-/// Dining philosophers who hand forks to each other: eating makes forks dirty, and whoever holds a dirty one cleans it and
-/// hands it to the neighbour, who then has precedence.
+/// Dining philosophers who pass forks to each other. Eating makes forks dirty. A philosopher who holds a dirty fork
+/// cleans it and passes it to the neighbour, who then has precedence.
 ///
-/// The solution of Chandy and Misra (1984), as specified in Hemphill's PlusCal module `DiningPhilosophers`; labels and
-/// names as there. Like that module, this file leaves out requests: a dirty fork is handed over unasked.
+/// The solution of Chandy and Misra (1984), as specified in Hemphill's PlusCal module `DiningPhilosophers`. We use the
+/// same labels and names. Like that module, this file leaves out requests: a dirty fork is handed over unasked.
 ///
-/// Assumed: a philosopher reads and hands over forks at once, and never dies. Nothing has to be bounded.
+/// Assumptions: a philosopher reads and hands over forks atomically, and never dies. No bounds are needed.
 struct DiningPhilosophers<let count: Int>: Specification {
   enum Person {}
   typealias Philosopher = ID<Person, count>
@@ -57,7 +57,7 @@ struct DiningPhilosophers<let count: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    // Hands over a dirty fork, if there is one, and looks whether it is time to eat or to think.
+    // Hands over a dirty fork, if there is one, and checks whether it is time to eat or to think.
     Action("Loop", for: Philosopher.self, fairness: .weak.each.together("Philosopher")) { s, p in
       s.pc[p] == .loop
     } then: { s, p in
@@ -103,7 +103,7 @@ struct DiningPhilosophers<let count: Int>: Specification {
   static var models: Models {
     Model("five", DiningPhilosophers<5>()).expects(.holds, distinctStates: 67, generatedStates: 336, depth: 29)
     Model("philosophers who can die", DiningPhilosophers<5>()).fairness(.none).expects(.violates("0 does not starve"))
-    // Looking in vain changes nothing, and nobody can do anything else for ever without the neighbours.
+    // An unsuccessful check changes nothing, and no philosopher can keep taking other steps unless the neighbours move.
     Model("fair to nobody in particular", DiningPhilosophers<5>()).fairness(.weak.together("Philosopher"))
     // Everybody hands over the left fork, and then has a clean right one.
     Model("round table", DiningPhilosophers<5>(startsUneven: false)).expects(.violates("0 does not starve"))

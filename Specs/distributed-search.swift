@@ -3,8 +3,8 @@ import DistCheck
 /// The checker's own breadth-first search on several MPI ranks, with flow control and checkpoints.
 ///
 /// Stern, Dill, "Parallelizing the Murφ Verifier", 1997: each state has one owner, and the other ranks send it there in
-/// batches. Bingham et al., "Industrial Strength Distributed Explicit State Model Checking", 2010 (PReach), for
-/// credits. The levels and the checkpoints are the checker's own.
+/// batches. Bingham et al., "Industrial Strength Distributed Explicit State Model Checking", 2010 (PReach), is the
+/// source of the credits. The levels and the checkpoints are the checker's own.
 ///
 /// A rank explores its frontier, and sends a batch only if it has a credit for the owner. The owner's answer returns the
 /// credit. At the end of its frontier, the rank tells each other rank how many batches to expect. When it has stored all
@@ -14,19 +14,20 @@ import DistCheck
 /// Each rank appends its frontiers to a file. For a checkpoint, all ranks sync their files and tell rank 0 the lengths.
 /// Rank 0 writes them into the *manifest* before it begins the next level. The other ranks do not wait for that.
 ///
-/// Assumed: messages between two ranks arrive in order, and only a kill loses them. A kill ends all ranks, and loses
-/// what they have not synced. The manifest is replaced atomically and durably.
+/// Assumptions: messages between two ranks arrive in order, and only a kill loses them. A kill ends all ranks, and
+/// loses what they have not synced. The manifest is replaced atomically and durably.
 ///
-/// Bounds: one graph of seven nodes in three levels. A rank explores a node in one step, and stores a batch in one step.
-/// Left out: the threads of a rank, violations and their traces, and a resumption with another number of ranks.
+/// Bounds: one graph of seven nodes in three levels. A rank explores a node in one step, and stores a batch in one
+/// step. Not modelled: the threads of a rank, violations and their traces, and a resumption with another number of
+/// ranks.
 struct DistributedSearch<let ranks: Int>: Specification {
   /// How many batches a rank may have sent to another without an answer.
   var credits = 1
   var batchSize = 2
-  /// After how many levels a checkpoint is due.
+  /// The number of levels between checkpoints.
   var interval = 1
 
-  // The rules that make it correct. Each has a model that drops it.
+  // The rules that make the search correct. For each rule, there is a model that breaks it.
 
   /// Whether a level ends only when all batches are stored and answered. Otherwise the end messages suffice.
   var countsBatches = true
@@ -76,7 +77,7 @@ struct DistributedSearch<let ranks: Int>: Specification {
   enum Message: Equatable {
     case batch(Node.Set)
     case answer
-    /// How many batches the sender has for the receiver in this level, with those in its backlog.
+    /// How many batches the sender has for the receiver in this level, including those in its backlog.
     case end(Count)
     /// The size of the sender's next frontier.
     case summary(Count)
@@ -92,7 +93,8 @@ struct DistributedSearch<let ranks: Int>: Specification {
     var backlog = Queue<4, Node.Set>()
     /// The credits that are in use.
     var unanswered: Count = 0
-    /// The batches for the peer, those from it that are stored, and the number in its end message.
+    /// The number of batches closed for the peer, the number received from it, and the number that its end message
+    /// announces.
     var closed: Count = 0
     var received: Count = 0
     var expected: Count? = nil
@@ -104,7 +106,7 @@ struct DistributedSearch<let ranks: Int>: Specification {
     }
   }
 
-  /// What a kill loses.
+  /// The part of a rank's state that is lost when it is killed.
   struct Memory: Variables {
     var phase = Phase.killed
     var level: Depth = 0
@@ -274,7 +276,7 @@ struct DistributedSearch<let ranks: Int>: Specification {
     }
   }
 
-  /// Whether a rank has nothing more to give to a peer in this level, and nothing more to get.
+  /// Whether a rank has nothing more to send to a peer, or to receive from it, in this level.
   func isSettled(_ peer: Peer) -> Bool {
     guard countsBatches else { return peer.expected != nil }
     return peer.backlog.isEmpty && peer.unanswered == 0 && peer.expected == peer.received

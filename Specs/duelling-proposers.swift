@@ -1,26 +1,26 @@
 import DistCheck
 
-/// Duelling proposers: when Paxos decides, and how it can go on for ever without a decision. Two proposers prepare in
+/// Duelling proposers: when Paxos decides, and how it can go on forever without a decision. Two proposers prepare in
 /// turn, each before the other's proposal is accepted.
 ///
 /// Lamport, "Paxos Made Simple", 2001, section 2.4, has this scenario. Its remedy is to elect a single proposer.
 ///
-/// Ballots are not bounded. Of their numbers Paxos asks only which is higher, so only that is kept: the order of the
-/// proposers' latest ballots, and which of these an acceptor ignores, having promised a higher one. The states are
-/// finitely many, and a loop among them is a run in which ballots rise for ever.
+/// Ballots are not bounded. Paxos only compares ballot numbers, so the state keeps just the order of the proposers'
+/// latest ballots, and which of them each acceptor has promised to ignore. The state space is then finite, and a cycle
+/// represents a run in which ballots rise forever.
 ///
-/// Left out: values, so that there is no phase 2 for an earlier value; that a decision is for one value is for ``Paxos``
-/// to show. A proposer gives up its ballot when it prepares the next; what it had sent for it is not heard any more.
-/// An acceptor's answer is received as it is sent: an answer that takes its time is a request that took its time.
+/// Values are not modelled, because ``Paxos`` already shows agreement. A proposer abandons its ballot when it prepares
+/// the next one, and its old messages are no longer delivered. An acceptor's answer arrives immediately, because a slow
+/// answer looks the same as a slow request.
 ///
-/// Assumed: proposers do not stop, a majority of the acceptors does not either, and what is sent is received in the end,
-/// which is weak fairness of each process; requests that are lost are sent again. Nothing is assumed of time.
+/// Assumptions: the proposers and a majority of the acceptors keep running, lost requests are resent, and every message
+/// is eventually received. Weak fairness of each process expresses this. There are no timing assumptions.
 struct DuellingProposers<let proposers: Int, let acceptors: Int>: Specification {
   /// How many acceptors can crash.
   var maxCrashes = (acceptors - 1) / 2
-  /// Whether an oracle tells proposers which of them lead. Without it all do, for ever.
+  /// Whether an oracle tells proposers which of them lead. Without an oracle, they all act as leaders forever.
   var hasOracle = true
-  /// Whether it is also checked that a decision keeps the rules of Paxos, and that pre-emption and crashes do happen.
+  /// Whether to also check that decisions follow the rules of Paxos, and that pre-emption and crashes really happen.
   var checksRules = false
 
   typealias Proposer = ID<Proposers, proposers>
@@ -28,11 +28,11 @@ struct DuellingProposers<let proposers: Int, let acceptors: Int>: Specification 
   enum Phase: Enumeration { case idle, preparing, proposing, decided }
 
   struct State: Variables {
-    /// The proposers that take themselves for the leader, as an oracle tells each.
+    /// The proposers that the oracle has told to act as leader.
     var leaders = Proposer.Set.all
-    /// What a proposer's latest ballot has come to.
+    /// The phase of each proposer's latest ballot.
     var phase = Proposer.Map<Phase>(.idle)
-    /// Who has prepared a ballot since, and so a higher one.
+    /// For each proposer, the others that have since prepared a higher ballot.
     var overtakenBy = Proposer.Map<Proposer.Set>(Proposer.Set())
     /// The acceptors that have answered in this phase of the ballot: promised, or accepted.
     var answers = Proposer.Map<Acceptor.Set>(Acceptor.Set())
@@ -53,7 +53,8 @@ struct DuellingProposers<let proposers: Int, let acceptors: Int>: Specification 
   }
 
   var actions: Actions<State> {
-    /// A leader prepares a ballot that is higher than all others: its first, or because it hears that it is ignored.
+    /// A leader prepares a ballot that is higher than all others, either to get started or because its last ballot is
+    /// being ignored.
     Action("Prepare", for: Proposer.self, fairness: .weak.each.together("proposer")) { s, p in
       s.leaders.contains(p)
         && (s.phase[p] == .idle || s.phase[p] != .decided && s.ignored.contains { $0.contains(p) })
@@ -94,7 +95,7 @@ struct DuellingProposers<let proposers: Int, let acceptors: Int>: Specification 
         s.crashed.insert(a)
       }
     }
-    // The oracle, which can be wrong for any time, tells p something else.
+    // The oracle changes what it tells p. It may be wrong for an arbitrarily long time.
     if hasOracle {
       Action("ChangeMind", for: Proposer.self) { s, p in
         if s.leaders.contains(p) { s.leaders.remove(p) } else { s.leaders.insert(p) }
@@ -157,7 +158,7 @@ struct DuellingProposers<let proposers: Int, let acceptors: Int>: Specification 
 
     // Each proposer prepares before the other's proposal is accepted.
     Model("a duel", DuellingProposers<2, 3>(maxCrashes: 0, hasOracle: false)).expects(.violates("a decision"))
-    // What would save it is never enabled.
+    // Fairness does not help, because the step that would end the duel is never enabled.
     Model("a duel, with all the fairness there is", DuellingProposers<2, 3>(maxCrashes: 0, hasOracle: false))
       .fairness(.strong.each).expects(.violates("a decision"))
 

@@ -4,11 +4,11 @@ import DistCheck
 /// depends on what is known of delays.
 ///
 /// Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996. The detector is their
-/// example for partial synchrony. Processes send heartbeats, and suspect whoever has been silent for too long. After a
-/// wrong suspicion they wait longer. The actions are called as in the TLA+ module `EnvironmentController` by Tran, Konnov
-/// and Widder.
+/// example for partial synchrony. Processes send heartbeats, and suspect any process that has been silent for too long.
+/// After a wrong suspicion they wait longer. The actions are named as in the TLA+ module `EnvironmentController` by
+/// Tran, Konnov and Widder.
 ///
-/// A detector promises two things. Completeness: crashed processes are suspected in the end, by all others (strong) or
+/// A detector promises two things. Completeness: crashed processes are suspected eventually, by all others (strong) or
 /// by one of them (weak). Accuracy: nobody is suspected before it crashes (strong), or at least one correct process is
 /// never suspected (weak). Eventual accuracy allows mistakes for some time. That makes eight classes:
 ///
@@ -21,9 +21,10 @@ import DistCheck
 ///
 /// ``ChandraTouegConsensus`` shows what ◇S is good for.
 ///
-/// Assumed: a crashed process takes no more steps, at least one process never crashes, and every heartbeat arrives. A
-/// process counts as crashed once its last heartbeat has arrived, because nobody can tell before. A bound holds from
-/// the beginning; the paper also lets it begin later. Suspicions that a heartbeat carries are those of its arrival.
+/// Assumptions: a crashed process takes no more steps, at least one process never crashes, and every heartbeat arrives.
+/// A process counts as crashed once its last heartbeat has arrived, because nobody can tell before. A bound holds from
+/// the beginning; the paper also lets it begin later. A heartbeat carries the suspicions that its sender has when the
+/// heartbeat arrives.
 struct FailureDetector<let processes: Int>: Specification {
   /// Whether a heartbeat of every correct process arrives between two ticks. Without a bound, it can take any time.
   var hasBound = true
@@ -37,8 +38,8 @@ struct FailureDetector<let processes: Int>: Specification {
   var sharesSuspicions = false
 
   typealias Process = ID<Participants, processes>
-  /// Nobody has to count further. Without a bound, a heartbeat can take longer than any timeout, so the longest timeout
-  /// here stands for all that are longer.
+  /// No process needs to count beyond 2. Without a bound, a heartbeat can take longer than any timeout, so the longest
+  /// timeout here stands for all that are longer.
   typealias Ticks = Bounded<0, 2>
 
   struct State: BitwiseCopyable {
@@ -59,7 +60,7 @@ struct FailureDetector<let processes: Int>: Specification {
   func watched(by p: Process) -> Process.Set { watchesAll ? Process.Set(p).complement : [p.next] }
 
   var actions: Actions<State> {
-    /// Process p receives a heartbeat of q.
+    /// Process p receives a heartbeat from q.
     Action("Receive", for: Process.self, Process.self, fairness: .weak.each) { s, p, q in
       p != q && s.correct.isSuperset(of: [p, q]) && (watched(by: p).contains(q) || sharesSuspicions)
     } then: { s, p, q in
@@ -67,7 +68,7 @@ struct FailureDetector<let processes: Int>: Specification {
       if adapts && s.suspected[p].contains(q) && s.delta[p][q] < .max { s.delta[p][q] += 1 }
       s.suspected[p].remove(q)
       if sharesSuspicions {
-        // What q has only been told it does not pass on. Otherwise a rumour could go round for ever.
+        // Process q passes on only its first-hand suspicions. Otherwise a rumour could circulate forever.
         s.suspected[p].formUnion(s.suspected[q].intersection(watched(by: q)).subtracting([p]))
       }
     }
@@ -78,7 +79,7 @@ struct FailureDetector<let processes: Int>: Specification {
     } then: { s, p, q in
       s.suspected[p].insert(q)
     }
-    // Time goes on. If there is a bound, it waits for the heartbeats that are due.
+    // Time advances. If delays are bounded, it cannot advance while a heartbeat is due.
     Action("EnvTick", fairness: .weak) { s in
       !hasBound
         || s.correct.allSatisfy { p in
@@ -93,7 +94,7 @@ struct FailureDetector<let processes: Int>: Specification {
       s.correct.contains(p) && s.correct.count > 1
     } then: { s, p in
       s.correct.remove(p)
-      // Nobody asks its detector any more.
+      // A crashed process's detector is never queried again, so reset it.
       s.suspected[p] = []
       s.delta[p] = Process.Map(0)
       s.fromLastHeard[p] = Process.Map(0)
@@ -101,7 +102,7 @@ struct FailureDetector<let processes: Int>: Specification {
   }
 
   var properties: Properties<State> {
-    // In the end every process that has crashed is suspected for ever, by all others or by one of them.
+    // Eventually every process that has crashed is suspected forever, by all others or by one of them.
     EventuallyAlways("strong completeness") { s in
       s.correct.allSatisfy { p in s.suspected[p].isSuperset(of: s.correct.complement) }
     }

@@ -1,26 +1,27 @@
 import DistCheck
 
-/// ZooKeeper's fast leader election: the servers elect one whose history is as recent as those of a majority. So the
-/// leader has all committed transactions, and need not fetch a history as the leader of ``Zab`` does.
+/// ZooKeeper's fast leader election: the servers elect a leader whose history is as recent as those of a majority. So
+/// the leader has all committed transactions, and need not fetch a history as the leader of ``Zab`` does.
 ///
 /// The election has no paper of its own. This file follows `lookForLeader` in ZooKeeper's `FastLeaderElection.java`.
 ///
 /// A server first votes for itself. It changes its vote whenever it hears of a better candidate, and decides when a
-/// majority votes alike. Since votes change, a server can decide for a candidate that never leads. It then times out,
-/// and begins the next round. A server that comes late joins the leader that a majority reports.
+/// majority votes for the same one. Since votes change, a server can decide for a candidate that never leads. It then
+/// times out, and begins the next round. A server that comes late joins the leader that a majority reports.
 ///
-/// Assumed: servers crash, and may restart with nothing but their history. A looking server repeats its notification,
-/// and all others answer it. So it can hear from any server at any time. A notification arrives at once or never, but
-/// what the receiver has noted can be out of date. Time-outs last longer than an election, unless a fault shortens one.
+/// Assumptions: servers crash, and may restart with nothing but their history. A looking server repeats its
+/// notification, and all others answer it. So it can hear from any server at any time. A notification arrives at once
+/// or never, but what the receiver has noted can be out of date. Timeouts last longer than an election, unless a fault
+/// shortens one.
 ///
-/// Left out: observers, weights, reconfiguration, and the synchronisation after an election. So histories do not
-/// change, and a vote only has to name its candidate. The budget of faults bounds the rounds.
+/// Not modelled: observers, weights, reconfiguration, and the synchronisation after an election. So histories do not
+/// change, and a vote only has to name its candidate. The fault budget bounds the rounds.
 struct FastLeaderElection<let servers: Int>: Specification {
   var comparesEpochs = true
   /// Whether a server gives up an election that has produced no leader with a majority.
   var timesOut = true
   var restarts = false
-  /// Whether two servers have the same history, so that their numbers decide.
+  /// Whether two servers have the same history, so that their IDs break the tie.
   var hasTie = false
 
   typealias Server = ID<Servers, servers>
@@ -31,7 +32,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
   struct History: Variables {
     /// The epoch of the last leader with which the server has synchronised.
     var epoch: Bounded<1, 2> = 1
-    /// Its last transaction.
+    /// The server's last transaction.
     var zxid: Bounded<1, 2> = 1
   }
 
@@ -47,7 +48,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
     var vote: Server
     /// The votes of the others in this round: `recvset`.
     var received = Server.Map<Server?>(nil)
-    /// What the servers that have decided say, in whichever round.
+    /// The notifications from servers that have already decided, in any round.
     var outOfElection = Server.Map<Notification?>(nil)
 
     var notification: Notification { Notification(status: status, round: round, vote: vote) }
@@ -81,7 +82,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
     Peer(status: leader == i ? .leading : .following, round: round, vote: leader)
   }
 
-  /// What becomes of the looking server i when it hears from server j.
+  /// The new state of the looking server i after it hears from server j.
   func hearing(_ s: State, _ i: Server, from j: Server) -> Peer {
     var me = s.peer[i]
     let n = s.peer[j].notification
@@ -113,7 +114,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
     s.peer[i].status == .looking && hasQuorum(i, s.peer[i], for: s.peer[i].vote)
   }
 
-  /// Whether the election has come to rest.
+  /// Whether the election has settled.
   func isQuiet(_ s: State) -> Bool {
     !Server.all.contains { i in canDecide(s, i) || Server.all.contains { j in hasNews(s, i, from: j) } }
   }
@@ -130,7 +131,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
     } then: { s, i, j in
       s.peer[i] = hearing(s, i, from: j)
     }
-    // A step of its own, since the server first waits a moment for a better vote.
+    // Deciding is a separate step, because the server first waits a moment for a better vote.
     Action("Decide", for: Server.self, fairness: .weak.each) { s, i in
       canDecide(s, i)
     } then: { s, i in
@@ -193,7 +194,7 @@ struct FastLeaderElection<let servers: Int>: Specification {
         }
       }
     }
-    // Otherwise the servers could elect a crashed candidate again and again.
+    // Otherwise the servers could elect a crashed candidate repeatedly.
     Step("a candidate is not carried over to the next round") { s, t in
       Server.all.allSatisfy { i in
         let new = t.peer[i]

@@ -3,25 +3,25 @@ import DistCheck
 /// Fast Paxos: proposers send their values straight to the acceptors, which saves the message delay of a leader in
 /// between. The acceptors can then vote for different values. After such a collision another round has to decide.
 ///
-/// Lamport, "Fast Paxos", 2006; names as there. Rounds are what ``Paxos`` calls ballots, and coordinators are its
-/// leaders. Left out: the ways to save phase 1 after a collision.
+/// Lamport, "Fast Paxos", 2006. We use the same names. Rounds are what ``Paxos`` calls ballots, and coordinators are
+/// its leaders. Not modelled: the ways to save phase 1 after a collision.
 ///
 /// The first round is fast, the others are classic. After a classic round, acceptors report votes for one value only.
 /// After a fast round these can be votes for several values, one of which may have been chosen. The coordinator can
 /// tell which, if any two fast quorums and any classic quorum have an acceptor in common.
 ///
-/// Assumed: as in ``Paxos``, messages can be lost, delayed, reordered and received again, and acceptors forget nothing.
+/// Assumptions: as in ``Paxos``, messages can be lost, delayed, reordered and duplicated, and acceptors forget nothing.
 /// So the state keeps what has been sent in each round. Anybody can receive it at any later time, or never. All values
 /// are proposed from the beginning. Nobody can have voted before round 1, so it needs no phase 1. Only rounds are
 /// bounded.
 struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specification {
-  /// How many acceptors are a quorum of a classic round: a majority.
+  /// The quorum size of a classic round: a majority.
   var classicQuorum = acceptors / 2 + 1
-  /// How many are a quorum of the fast round: three quarters, rounded up.
+  /// The quorum size of the fast round: three quarters of the acceptors, rounded up.
   var fastQuorum = (3 * acceptors + 3) / 4
   /// Whether the coordinator counts votes after a collision.
   var countsVotes = true
-  /// How many acceptors may stop for ever, at any moment: those with the lowest numbers.
+  /// The number of acceptors that may stop for good at any moment. They are the lowest-numbered ones.
   var maxDown = 0
 
   typealias Acceptor = ID<Acceptors, acceptors>
@@ -48,13 +48,14 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
 
   /// The values that the coordinator of round i may propose when quorum q has answered.
   func pickable(_ s: State, _ i: Round, _ q: Acceptor.Set) -> Value.Set {
-    // The latest round in which one of q has voted.
+    // The latest round in which a member of q has voted.
     let latest = Round.allValues.last { k in k < i && q.contains { a in s.hasVoted(a, k) } }
     guard let k = latest else { return .all }
     let reported = s.votes[k].keys { voters in !voters.isDisjoint(with: q) }
     if reported.count == 1 || !countsVotes { return reported }
 
-    // A collision. Acceptors outside q may have voted for any of these values. Which can have a fast quorum with them?
+    // There was a collision. Find the values that would have a fast quorum if all acceptors outside q had voted for
+    // them.
     let mayBeChosen = Value.Set { v in
       reported.contains(v) && s.votes[k][v].union(q.complement).count >= fastQuorum
     }
@@ -82,7 +83,7 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
     } then: { s, i, v, _ in
       s.proposal[i] = v
     }
-    // An acceptor votes for what is proposed.
+    // An acceptor votes for the proposed value.
     Action("Phase2b", for: Acceptor.self, Round.self, Value.self) { s, a, i, v in
       i >= s.rnd[a] && s.proposal[i] == v && !s.hasVoted(a, i)
     } then: { s, a, i, v in
@@ -95,7 +96,7 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
     s.votes[i][v].count >= (i == 1 ? fastQuorum : classicQuorum)
   }
 
-  /// The values chosen, in whatever round.
+  /// The values that have been chosen in any round.
   func chosen(_ s: State) -> Value.Set {
     Value.Set { v in Round.all.contains { i in isChosen(s, i, v) } }
   }
@@ -144,7 +145,7 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
     Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
-  /// No step can be repeated, so every run comes to an end. That must not be before a value is chosen.
+  /// No step can be repeated, so every run ends. It must not end before a value is chosen.
   func mayStop(_ s: State) -> Bool { !chosen(s).isEmpty }
 
   static var models: Models {
@@ -158,7 +159,7 @@ struct FastPaxos<let acceptors: Int, let values: Int, let rounds: Int>: Specific
 
     // Any two majorities have an acceptor in common, but three majorities need not.
     Model("a majority as a fast quorum", FastPaxos<3, 2, 2>(fastQuorum: 2)).expects(.violates("agreement"))
-    // The rule of classic Paxos, to propose what the latest vote was for, is not enough.
+    // Classic Paxos's rule, which proposes the value of the latest vote, is not enough.
     Model("any reported value", FastPaxos<4, 2, 2>(countsVotes: false)).expects(.violates("agreement"))
     Model("no round after a collision", FastPaxos<4, 2, 1>()).expects(.deadlocks)
 

@@ -1,20 +1,19 @@
 import DistCheck
 
-/// Fencing tokens: a storage that remembers the newest lease refuses the late requests of older ones. That holds
-/// whatever clocks do, and however long clients pause.
+/// Fencing tokens: a storage service remembers the newest lease, and refuses late requests from older leases. That
+/// holds whatever clocks do, and however long clients pause.
 ///
 /// Kleppmann, "How to do distributed locking", 2016. ``LeaseLock`` has the clocks, and shows what happens without
 /// tokens.
 ///
 /// A token is a number that grows with each lease. Clients read a file, add their changes, and write the whole file
-/// back, again and again. The file has a version, which says how often it was written.
+/// back, repeatedly. The file has a version, which says how often it was written.
 ///
-/// Assumed: the storage does not fail, and answers at once. Nothing is assumed of time: the lock service grants a new
-/// lease whenever it likes, and the old holder does not notice. A thread that is stuck in a late request counts as a
-/// client of its own.
+/// Assumptions: the storage does not fail, and answers at once. There are no timing assumptions: the lock service
+/// grants a new lease whenever it likes, and the old holder does not notice. A thread that is stuck in a late request
+/// counts as a separate client.
 ///
-/// A search has to be content with few tokens and versions. A proof covers any number of steps, here with 60,000 of
-/// each:
+/// A search can handle only a few tokens and versions. A proof covers any number of steps, here with 60,000 of each:
 ///
 ///     distcheck prove Specs/fencing-tokens.swift -D highest=60000
 struct FencingTokens<let clients: Int, let highest: Int>: Specification {
@@ -32,14 +31,14 @@ struct FencingTokens<let clients: Int, let highest: Int>: Specification {
 
     // The storage.
     var version: Version = 0
-    /// The token of whoever has written the file.
+    /// The token of the file's last writer.
     var writer: Token = 0
     var newestToken: Token = 0
 
     // The clients.
-    /// 0 for no lease.
+    /// Each client's token, or 0 if it has no lease.
     var token = Client.Map<Token>(0)
-    /// The version that a client has read since it has its lease, or written.
+    /// The version that each client last read or wrote under its current lease.
     var copy = Client.Map<Version?>(nil)
   }
 
@@ -73,12 +72,12 @@ struct FencingTokens<let clients: Int, let highest: Int>: Specification {
 
   var properties: Properties<State> {
     Step("no older holder writes after a newer one") { before, after in before.writer <= after.writer }
-    // Whoever writes back a copy that is out of date undoes the changes since.
+    // A client that writes back a stale copy undoes all later changes.
     Always("no change is lost") { s in
       Client.all.allSatisfy { c in !canWrite(s, c) || s.copy[c] == s.version }
     }
 
-    // What it takes to prove that.
+    // The lemmas that the proof of this property needs.
     Inductive("each lease has its own token") { s in
       Client.all.allSatisfy { c in
         s.token[c] <= s.lastToken
@@ -97,7 +96,7 @@ struct FencingTokens<let clients: Int, let highest: Int>: Specification {
     }
   }
 
-  /// There are no more tokens or versions.
+  /// The system stops when it runs out of tokens or versions.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {

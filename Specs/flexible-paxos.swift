@@ -8,23 +8,23 @@ import DistCheck
 ///
 /// A new leader must hear of every value that may have been chosen, so its phase 1 has to meet every earlier phase 2.
 /// The proof needs no more than that. A replicated log runs phase 2 for each entry, but phase 1 only for a new leader.
-/// With small quorums in phase 2 it is faster, and pays with large ones in phase 1.
+/// Small phase 2 quorums therefore make it faster, at the cost of large phase 1 quorums.
 ///
-/// Assumed: as in ``Paxos``, messages can be lost, delayed, reordered and received again, and acceptors forget nothing.
+/// Assumptions: as in ``Paxos``, messages can be lost, delayed, reordered and duplicated, and acceptors forget nothing.
 /// So the state keeps what has been sent in each ballot. Anybody can receive it at any later time, or never. Nobody can
 /// have voted before ballot 1, so its leader needs no phase 1. Only ballots are bounded.
 struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Specification {
   typealias Acceptor = ID<Acceptors, acceptors>
   typealias Value = ID<Values, values>
   typealias Ballot = Bounded<1, ballots>
-  /// A quorum system: any sets of acceptors.
+  /// A quorum system is an arbitrary collection of sets of acceptors.
   typealias Quorums = Subset<Acceptor.Set>
 
-  /// By default phase 1 needs a majority, and phase 2 as many acceptors as it takes to intersect every majority. Of
-  /// four acceptors that is half.
+  /// By default phase 1 needs a majority, and phase 2 as many acceptors as it takes to intersect every majority. With
+  /// four acceptors, that is two.
   var phase1Quorums = Quorums { q in q.count == acceptors / 2 + 1 }
   var phase2Quorums = Quorums { q in q.count == (acceptors + 1) / 2 }
-  /// How many acceptors may stop for ever, at any moment: those with the lowest numbers.
+  /// The number of acceptors that may stop for good at any moment. They are the lowest-numbered ones.
   var maxDown = 0
 
   struct State: Variables, Equatable {
@@ -60,7 +60,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
     } then: { s, b, v, _ in
       s.proposal[b] = v
     }
-    // An acceptor votes for what is proposed.
+    // An acceptor votes for the proposed value.
     Action("Phase2b", for: Acceptor.self, Ballot.self) { s, a, b in
       b >= s.maxBal[a] && s.proposal[b] != nil && !s.votes[b].contains(a)
     } then: { s, a, b in
@@ -112,7 +112,7 @@ struct FlexiblePaxos<let acceptors: Int, let values: Int, let ballots: Int>: Spe
     Temporal("every run ends", eventually(always(step { before, after in before == after })))
   }
 
-  /// No step can be repeated, so every run comes to an end. That must not be before the last ballot has chosen a value.
+  /// No step can be repeated, so every run ends. It must not end before the last ballot has chosen a value.
   func mayStop(_ s: State) -> Bool { isChosen(s, .max) }
 
   static var models: Models {

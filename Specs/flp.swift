@@ -1,29 +1,29 @@
 // distcheck: continued in Companions/flp-models.swift
 import DistCheck
 
-/// Consensus among processes of which one may crash: a protocol that never decides wrongly, and a run in which it never
-/// decides. In that run nobody crashes, and every message arrives.
+/// Consensus when one process may crash. This protocol never decides wrongly, but it has a run in which it never
+/// decides, even though no process crashes and every message arrives.
 ///
 /// Fischer, Lynch and Paterson, "Impossibility of Distributed Consensus with One Faulty Process", 1985: every
 /// deterministic protocol that never decides wrongly has a run, with at most one crash, in which it never decides. A
 /// search can show that only for one protocol. This one is ``BenOr`` with 0 in place of the coin.
 ///
-/// A round has two phases. In each phase a process sends a message to all, and then waits for messages of n - 1
-/// processes, its own included. It cannot wait for all n, because it cannot tell a crashed process from a slow one.
+/// A round has two phases. In each phase, a process broadcasts a message, and then waits for messages from n - 1
+/// processes, including itself. It cannot wait for all n, because it cannot tell a crashed process from a slow one.
 ///
-/// Assumed: no message is lost, but a message can take any time. As in the paper, in one step a process receives a
-/// message, computes, and sends to all.
+/// Assumptions: messages are never lost, but can be delayed arbitrarily. As in the paper, a process receives a message,
+/// computes and broadcasts in a single step.
 ///
-/// Nothing is bounded. Phases are counted from the phase of the slowest process, so a loop of states is a run through
-/// infinitely many rounds. Nobody is left far behind: without the slowest process, the others soon decide.
+/// Nothing is bounded. Phases are numbered relative to the slowest process, so a cycle of states represents a run with
+/// infinitely many rounds. No process falls far behind, because the others soon decide without it.
 ///
-/// There are three ways out: the knowledge that nobody crashes, a failure detector (Chandra and Toueg, 1996), and coins.
-/// The first two are models in `Companions/flp-models.swift`, and the third is ``BenOr``.
+/// There are three ways around the theorem: assume that no process crashes, use a failure detector (Chandra and Toueg,
+/// 1996), or toss coins. The first two are models in `Companions/flp-models.swift`, and the third is ``BenOr``.
 struct FLP<let n: Int>: Specification {
-  /// Whether a process waits for the messages of all.
+  /// Whether a process waits for messages from all n processes.
   var waitsForAll = false
   var canCrash = true
-  /// Whether a process is told that the last one it waits for has crashed.
+  /// Whether a process that is waiting for only one other process is told when that process has crashed.
   var hasFailureDetector = false
   /// Whether a process decides after its first round, whatever it has heard.
   var isHasty = false
@@ -39,9 +39,9 @@ struct FLP<let n: Int>: Specification {
   }
 
   struct State {
-    /// The messages of each process, one for each phase, from the phase of the slowest on.
+    /// The message that each process has sent in each phase, starting with the phase of the slowest process.
     var sent = Process.Map<Queue<7, Message>>(Queue())
-    /// The processes whose messages of its current phase a process has received.
+    /// For each process, the processes that it has heard from in its current phase.
     var heard = Process.Map<Process.Set> { p in [p] }
     var decision = Process.Map<Value?>(nil)
     var crashed: Process?
@@ -57,7 +57,7 @@ struct FLP<let n: Int>: Specification {
     for inputs in Process.Map<Value>.allValues { State(inputs: inputs) }
   }
 
-  /// Process p judges the messages that it has received, and begins the next phase.
+  /// Process p evaluates the messages that it has received, and begins the next phase.
   func endPhase(_ s: inout State, _ p: Process) {
     if case .report = s.sent[p].back {
       let majority = Value.all.first { v in 2 * s.count(.report(v), at: p) > n }
@@ -127,7 +127,7 @@ struct FLP<let n: Int>: Specification {
         now { s in s.reporting(v).isEmpty } ==> always { s in !s.decision.contains(v) }
       })
     if hasFailureDetector {
-      // The detector may be wrong for any time, but not for ever.
+      // The detector may make mistakes for an arbitrarily long time, but not forever.
       Temporal("termination", eventually(always(!taken("SuspectWrongly"))) ==> eventually { s in s.someDecided })
       Sometimes("a process crashes") { s in s.crashed != nil }
     } else {
@@ -147,10 +147,10 @@ struct FLP<let n: Int>: Specification {
       }
     }
 
-    // It is always possible that somebody decides. It is only never certain.
+    // A decision always remains possible, although it is not guaranteed.
     AlwaysPossible("a decision stays possible") { s in s.someDecided }
 
-    // The outcomes. A state from which both can be reached is bivalent.
+    // Both outcomes are possible. A state from which both can be reached is called bivalent.
     Sometimes("decides 0") { s in s.decision.contains(0) }
     Sometimes("decides 1") { s in s.decision.contains(1) }
   }
@@ -163,7 +163,7 @@ extension FLP.State {
   var active: FLP.Process.Set { FLP.Process.Set { p in p != crashed && decision[p] == nil } }
   var someDecided: Bool { decision.contains { $0 != nil } }
 
-  /// How often p has received a message in its current phase.
+  /// The number of processes from which p has received this message in its current phase.
   func count(_ message: FLP.Message, at p: FLP.Process) -> Int {
     heard[p].count { q in sent[q][sent[p].count - 1] == message }
   }
@@ -172,7 +172,7 @@ extension FLP.State {
     active.contains(p) && heard[p] == FLP.Process.Set(q).complement
   }
 
-  /// Drops the messages of phases that every active process has left. Received that late, they would be ignored.
+  /// Drops the messages of phases that every active process has left. They would be ignored if they arrived now.
   mutating func dropOldMessages() {
     if active.isEmpty { return }
     let slowest = active.reduce(Int.max) { least, p in min(least, sent[p].count) }

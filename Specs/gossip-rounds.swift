@@ -1,15 +1,16 @@
 import DistCheck
 
-/// How many rounds gossip takes. In a round, every node calls one of the others. By push, a caller who knows tells its
-/// callee. By pull, a caller learns from a callee who knows.
+/// How many rounds gossip takes. In a round, every node calls one of the others. With push, an informed caller tells
+/// the callee. With pull, the caller learns from an informed callee.
 ///
 /// Anti-entropy, as in Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987. Pull reaches the
 /// last few nodes much sooner than push.
 ///
-/// A call costs 1 for its header, and 1 for each entry of the database in each direction in which that is sent. So push
+/// A call costs 1 for its header, plus 1 per database entry for each direction in which the database is sent. So push
 /// and pull together need the fewest calls, and can still cost the most.
 ///
-/// Assumed: no call is lost, and nothing is passed on within a round. Nodes are alike, so the state only counts them.
+/// Assumptions: no call is lost, and nothing is passed on within a round. Nodes are alike, so the state only counts
+/// them.
 ///
 ///     distcheck Specs/gossip-rounds.swift -D nodes=2...16 -D style=push,pull,both --plot rounds.svg
 struct GossipRounds: Specification {
@@ -22,9 +23,9 @@ struct GossipRounds: Specification {
 
   struct State: Variables {
     var chance = Chance()
-    /// Who knew at the start of the round, and who has learned since.
+    /// The number of nodes that were informed at the start of the round, and the number that have been informed since.
     var knowing: Count = 1, learned: Count = 0
-    /// Those who do not know call first.
+    /// The number of calls so far in this round. Uninformed nodes call first.
     var calls: Count = 0
   }
 
@@ -37,7 +38,7 @@ struct GossipRounds: Specification {
       s.knowing < nodes && s.calls < nodes
     } then: { s in
       let ignorant: Int = nodes - s.knowing.value
-      // The callees that make a difference.
+      // The number of callees for which this call would inform a new node.
       let useful =
         s.calls < ignorant ? (style == .push ? 0 : s.knowing.value) : (style == .pull ? 0 : ignorant - s.learned.value)
       if s.chance.flip(Fraction(useful, nodes - 1)) { s.learned += 1 }
@@ -69,7 +70,7 @@ struct GossipRounds: Specification {
       three, is: 10_622_593 / 16_777_216)
     Model("push and pull", GossipRounds(style: .both)).expects("rounds", is: 76367 / 32258)
       .expects(three, is: 1_030_837 / 1_048_576)
-    // The third node is missed in round 1, and in each later round with 1/4.
+    // The third node is missed in round 1, and in each later round with probability 1/4.
     Model("three nodes", GossipRounds(nodes: 3)).expects("rounds", is: 7 / 3).expects("rounds for 99 %", is: 5)
     Model("ten nodes", GossipRounds(nodes: 10)).checking("rounds")
       .expects("rounds", is: "22646428578863490804364445916119/3744986481670686413375590376000")

@@ -1,20 +1,20 @@
 import DistCheck
 
-/// Anti-entropy: every site compares its copy of a database with that of another site, again and again. Updates spread
-/// like a disease, until every site has them.
+/// Anti-entropy: every site compares its copy of a database with that of another site, repeatedly. Updates spread like
+/// a disease, until every site has them.
 ///
-/// Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987; names as there.
+/// Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987. We use the same names.
 ///
 /// A site that finds a difference can push its own value to its partner, pull the partner's value, or do both.
 ///
-/// Assumed: a later update has a larger timestamp. Every site chooses each other site as its partner again and again;
-/// in the paper it chooses at random. The database has one entry, which is updated twice at most.
+/// Assumptions: a later update has a larger timestamp. Every site chooses each other site as its partner repeatedly; in
+/// the paper it chooses at random. The database has one entry, which is updated twice at most.
 struct AntiEntropy<let sites: Int>: Specification {
   enum Exchange: Enumeration { case push, pull, pushPull }
   var exchange = Exchange.pushPull
   /// The sites that all others know. A site that has just joined knows the others, but they do not know it yet.
   var known = Subset<Site>.all
-  /// The sites that are down for ever.
+  /// The sites that are down forever.
   var down = Subset<Site>()
 
   typealias Site = ID<Servers, sites>
@@ -83,9 +83,9 @@ struct AntiEntropy<let sites: Int>: Specification {
 /// The same paper's variant with push, feedback and a counter. As a backup, sites also run anti-entropy now and then,
 /// which reaches those whom the rumour has missed.
 ///
-/// Assumed: every call arrives. There is one rumour, which begins at the first site.
+/// Assumptions: every call arrives. There is one rumour, which begins at the first site.
 struct RumorMongering<let sites: Int>: Specification {
-  /// After how many unnecessary calls a site loses interest.
+  /// The number of unnecessary calls after which a site loses interest.
   var k = 1
   var hasAntiEntropy = true
 
@@ -144,7 +144,7 @@ struct RumorMongering<let sites: Int>: Specification {
       .expects(.holds, distinctStates: 31, generatedStates: 91, depth: 6)
     Model("rumour, without anti-entropy", RumorMongering<3>(hasAntiEntropy: false))
       .expects(.violates("everybody hears the rumour"))
-    // More patience makes it less likely, not impossible.
+    // A larger k makes it less likely that the rumour dies early, but it still can.
     Model("rumour, without anti-entropy, three unnecessary calls", RumorMongering<3>(k: 3, hasAntiEntropy: false))
       .expects(.violates("everybody hears the rumour"))
   }

@@ -1,10 +1,12 @@
 import DistCheck
 
-/// Herman's ring: from any state, an odd number of identical processes come to a state with a single token, by tossing coins.
+/// Herman's self-stabilising ring. By tossing coins, an odd number of identical processes get from any state to one
+/// with a single token.
 ///
-/// Herman's protocol (1990), as the examples of the model checker PRISM describe it. Each process has a bit, and holds a
-/// token if its bit equals that of the process before it. All step together: a holder tosses its bit, and every other
-/// process copies the bit before it. So a token stays or moves on, and two tokens that meet vanish.
+/// Herman's protocol (1990), as the examples of the model checker PRISM describe it. Each process has a bit, and holds
+/// a token if its bit equals that of the process before it. All processes step together: a token holder sets its bit at
+/// random, and every other process copies the bit before it. So a token stays or moves on, and two tokens that meet
+/// vanish.
 ///
 /// Three tokens at the distances a, b and c take 4abc/n steps on average. No start takes more than 4n²/27 on average; see
 /// the abstract of Bruna, Grigore, Kiefer, Ouaknine and Worrell, "Proving the Herman-Protocol Conjecture", 2015.

@@ -4,21 +4,22 @@ import DistCheck
 /// collects their votes into certificates. The next leader hears from n - f replicas, and can propose at once.
 ///
 /// Yin, Malkhi, Reiter, Golan Gueta and Abraham, "HotStuff: BFT Consensus in the Lens of Blockchain", 2019, section 4
-/// (Basic HotStuff); names as there.
+/// (Basic HotStuff). We use the same names.
 ///
 /// In each view the leader proposes a node, which holds a block. Replicas vote for the node in three phases. The votes
 /// of n - f replicas are a quorum certificate (QC).
 /// 1. With a prepareQC, no other node can get one in this view.
-/// 2. With a precommitQC, so many replicas know the prepareQC that every new leader hears of it. Only now replicas lock
-///    the node: they reject others, unless the leader shows a later prepareQC.
+/// 2. With a precommitQC, enough replicas know the prepareQC that every new leader hears of it. Only now do replicas
+///    lock the node: they reject others, unless the leader shows a later prepareQC.
 /// 3. With a commitQC, so many replicas are locked that no other node gets a prepareQC any more. The node is decided.
 ///
-/// Assumed: at most f of 3f + 1 replicas are faulty, and nobody can sign for another. Faulty replicas have no state.
-/// What they sign is an action. They vote for anything, and faulty leaders propose anything that they can justify.
+/// Assumptions: at most f of 3f + 1 replicas are faulty, and nobody can sign for another. Faulty replicas have no
+/// state. Their votes are modelled by an action. They vote for anything, and faulty leaders propose anything that they
+/// can justify.
 ///
-/// There are two nodes, which conflict. What extends a node counts as the node itself. Views are bounded, and end for
-/// all replicas at once. Nothing is lost by that: no step depends on a later view, so steps of different views can
-/// change places until one view follows the other.
+/// There are two nodes, which conflict. Any extension of a node is treated as the node itself. Views are bounded, and
+/// end for all replicas at once. This loses no behaviour: no step depends on a later view, so the steps can be
+/// reordered until the views no longer overlap.
 ///
 /// Liveness: views end by timeouts, except for the last. There the network has settled, and timeouts are long enough.
 struct HotStuff<let correct: Int>: Specification {
@@ -33,7 +34,7 @@ struct HotStuff<let correct: Int>: Specification {
   var locksEarly = false
   /// Whether a later certificate convinces a replica that has locked another node.
   var hasLivenessRule = true
-  /// How many more replicas are down for ever, besides the f that are tolerated.
+  /// How many more replicas are down forever, besides the f that are tolerated.
   var down = 0
 
   /// The correct replicas.
@@ -56,9 +57,9 @@ struct HotStuff<let correct: Int>: Specification {
     /// The views in which a node got a prepareQC.
     var certified = Node.Map<Subset<View>>([0])
 
-    // The rest is about the current view.
+    // The remaining variables describe the current view.
     var curView: View = 1
-    /// Which of the correct replicas leads makes no difference.
+    /// It does not matter which correct replica leads, so the state only records whether the leader is faulty.
     var isLeaderFaulty: Bool
     /// The nodes that the leader has proposed, each with the view of the certificate that justifies it.
     var justify = Node.Map<View?>(nil)
@@ -153,7 +154,7 @@ struct HotStuff<let correct: Int>: Specification {
     }
   }
 
-  /// There is no view after the last.
+  /// Stopping is not a deadlock, because the model runs out of views.
   func mayStop(_ s: State) -> Bool { true }
 
   var lastLeaderIsCorrect: Formula<State> { always { s in s.curView < views || !s.isLeaderFaulty } }
@@ -165,7 +166,7 @@ struct HotStuff<let correct: Int>: Specification {
       Replica.all.allSatisfy { i in s.decided[i] == nil || s.decided[i] == t.decided[i] }
     }
     Lemmas {
-      // Therefore conflicting nodes get no certificates of the same phase and view.
+      // It follows that conflicting nodes get no certificates of the same phase and view.
       Always("a replica votes for one node in each phase") { s in
         s.prepareVotes[0].isDisjoint(with: s.prepareVotes[1])
           && s.preCommitVotes[0].isDisjoint(with: s.preCommitVotes[1])
@@ -211,7 +212,7 @@ struct HotStuff<let correct: Int>: Specification {
   }
 
   static var models: Models {
-    // Numbers of orbits, from hotstuff.py, an independent search.
+    // The expected numbers of orbits come from hotstuff.py, an independent search.
     Model("four replicas", HotStuff<3>()).symmetric()
       .expects(.holds, distinctStates: 3_753, generatedStates: 11_729, depth: 24)
     Model("three views", HotStuff<3>(views: 3)).symmetric()
@@ -225,7 +226,7 @@ struct HotStuff<let correct: Int>: Specification {
     Model("no timeout", HotStuff<3>()).symmetric().fairness(.none, of: "NextView").expects(.violates("all decide"))
     // One replica has locked a node, and the next leader does not hear of its certificate (section 4.4).
     Model("two phases", HotStuff<3>(locksEarly: true)).symmetric().refutes("all decide")
-    // A locked replica ignores later certificates, and its vote is missing for ever.
+    // A locked replica ignores later certificates, and its vote is missing forever.
     Model("no liveness rule", HotStuff<3>(views: 3, hasLivenessRule: false)).symmetric()
       .expects(.violates("all decide"))
 

@@ -8,20 +8,20 @@ import DistCheck
 /// A timestamp has two parts. The first, l, is the latest physical time that a process has heard of, by its own clock
 /// or in a message. While l stays the same, the second part, c, counts events. So l is ahead of a process's own clock
 /// only as far as physical clocks differ. A naive clock has no c, and adds 1 to l at each event. Then messages that go
-/// to and fro can drive l ahead of all physical clocks.
+/// back and forth can drive l ahead of all physical clocks.
 ///
-/// Assumed: physical clocks differ by at most ε, and each goes on between two events of its process. Here it goes on by
-/// 1 with each event. Each process has a mailbox for one message, and a newer message replaces it. Only time is
-/// bounded.
+/// Assumptions: physical clocks differ by at most ε, and each advances between two events of its process. Here it
+/// advances by 1 with each event. Each process has a mailbox for one message, and a newer message replaces it. Only
+/// time is bounded.
 struct HybridLogicalClocks<let N: Int, let STOP: Int>: Specification {
-  /// ε: how far physical clocks can be apart, as processes believe.
+  /// ε: the maximum difference between physical clocks that the processes assume.
   var epsilon = 2
-  /// How far they can be apart.
+  /// The actual maximum difference between physical clocks.
   var skew = 2
   /// Whether l grows with each event, so that there is no need for c.
   var isNaive = false
   var clocksGoOn = true
-  /// Whether c begins again as soon as physical time has reached l, and not when it has passed l.
+  /// Whether c is reset as soon as physical time reaches l, instead of when it passes l.
   var resetsEarly = false
 
   enum Processes {}
@@ -38,9 +38,9 @@ struct HybridLogicalClocks<let N: Int, let STOP: Int>: Specification {
   struct State: Variables {
     /// The physical clock of each process.
     var pt = Process.Map<Number>(0)
-    /// The timestamp of its latest event.
+    /// The timestamp of each process's latest event.
     var clock = Process.Map(Timestamp())
-    /// The message that waits for it: the timestamp of the event that sent it.
+    /// The message that is waiting for each process. It consists of the timestamp of the send event.
     var msg = Process.Map<Timestamp?>(nil)
   }
 
@@ -98,7 +98,7 @@ struct HybridLogicalClocks<let N: Int, let STOP: Int>: Specification {
           && (!isReceived || before.msg[j]! < after.clock[j])
       }
     }
-    // So c is the length of a chain of events with the same l, which is why it is bounded.
+    // It follows that c is the length of a chain of events with the same l, which is why it is bounded.
     Step("c is 0, or one more than that of an event with the same l that led to it") { before, after in
       Process.all.allSatisfy { j in
         let new = after.clock[j]
@@ -121,15 +121,15 @@ struct HybridLogicalClocks<let N: Int, let STOP: Int>: Specification {
     Model("hybrid clocks", HybridLogicalClocks<3, 5>())
       .expects(.holds, distinctStates: 71_088, generatedStates: 478_564, depth: 16)
     Model("naive clocks", HybridLogicalClocks<3, 5>(isNaive: true)).expects(.violates("l is close to physical time"))
-    // One fast clock takes the others along.
+    // One fast clock pulls the other processes' timestamps ahead.
     Model("physical clocks differ by more than ε", HybridLogicalClocks<3, 5>(skew: 4))
       .expects(.violates("l is close to physical time"))
     Model("physical clocks stand still", HybridLogicalClocks<3, 5>(clocksGoOn: false))
       .expects(.violates("c is bounded"))
-    // So it does in `Recv` of the published module.
+    // `Recv` in the published module has this mistake.
     Model("c begins again too early", HybridLogicalClocks<3, 5>(resetsEarly: true))
       .expects(.violates("an event is later than all that led to it"))
-    // Only with so much skew can a message have the l of its receiver, and a greater c.
+    // It takes this much skew for a message to have the same l as its receiver, but a greater c.
     Model("physical clocks differ by 3", HybridLogicalClocks<3, 3>(epsilon: 3, skew: 3))
   }
 }

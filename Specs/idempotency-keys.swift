@@ -13,13 +13,13 @@ import DistCheck
 /// - The service crashes after it has charged the customer, and before it has written that down. Then only the bank
 ///   knows. So the service has to pass the key on to the bank.
 ///
-/// Assumed: requests and answers take less than a tick of the clock. When the service crashes, it frees the keys that
-/// were reserved. The bank's keys do not expire. Bounded: one payment, and three attempts at it.
+/// Assumptions: requests and answers take less than a tick of the clock. When the service crashes, it frees the keys
+/// that were reserved. The bank's keys do not expire. Bounds: one payment, and three attempts at it.
 struct IdempotencyKeys: Specification {
   var reserves = true
   /// How many ticks the service keeps a key.
   var retention = 3
-  /// How many ticks after the beginning the customer still tries again.
+  /// The last tick at which the customer retries.
   var lastRetry = 2
   var bankKnowsKey = false
 
@@ -31,7 +31,7 @@ struct IdempotencyKeys: Specification {
 
   struct State: Variables {
     var now: Time = 0
-    /// Each attempt is a request, then the process that serves it, then its answer.
+    /// The progress of each attempt, from request through processing to answer.
     var phase = Attempt.Map<Phase>(.unsent)
     /// What the service has written down under the key, and when that expires.
     var key: Key? = nil
@@ -127,7 +127,7 @@ struct IdempotencyKeys: Specification {
       .expects(.violates("charged at most once"))
     Model("the key expires before the last retry", IdempotencyKeys(retention: 2)).faults([.loss: .max])
       .expects(.violates("charged at most once"))
-    // It had not written the first charge down.
+    // The service crashes before it records the first charge.
     Model("the service crashes", IdempotencyKeys()).faults([.crash: 1]).expects(.violates("charged at most once"))
     Model("the service crashes, the bank knows the key", IdempotencyKeys(bankKnowsKey: true))
       .expects(.holds, distinctStates: 798, generatedStates: 1_407, depth: 14)

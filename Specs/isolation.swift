@@ -1,6 +1,6 @@
 import DistCheck
 
-/// What transactions can do to each other at five levels of isolation.
+/// The anomalies that five transaction isolation levels allow.
 ///
 /// | level                           | read skew | long fork | lost update | write skew | read-only anomaly | blind write |
 /// |---------------------------------|-----------|-----------|-------------|------------|-------------------|-------------|
@@ -10,17 +10,17 @@ import DistCheck
 /// | serializable snapshot isolation | no        | no        | no          | no         | no                | no          |
 /// | two-phase locking               | no        | no        | no          | no         | no                | no          |
 ///
-/// Berenson et al., "A Critique of ANSI SQL Isolation Levels", 1995, for the levels; Sovran et al., "Transactional
-/// Storage for Geo-replicated Systems", 2011, for the parallel one; Cahill, Röhm and Fekete, "Serializable Isolation for
-/// Snapshot Databases", 2008, for the serializable one. That paper also describes the read-only anomaly of Fekete,
-/// O'Neil and O'Neil (2004).
+/// The levels are from Berenson et al., "A Critique of ANSI SQL Isolation Levels", 1995. Parallel snapshot isolation is
+/// from Sovran et al., "Transactional Storage for Geo-replicated Systems", 2011. Serializable snapshot isolation is
+/// from Cahill, Röhm and Fekete, "Serializable Isolation for Snapshot Databases", 2008. That paper also describes the
+/// read-only anomaly of Fekete, O'Neil and O'Neil (2004).
 ///
-/// The store keeps all versions of two rows. Each model has a few transactions with fixed programs, which would do no
-/// harm one after the other. A transaction first reads, and writes when it commits. The result is right if some serial
-/// order of those that committed explains what they read.
+/// The store keeps all versions of two rows. Each model has a few transactions with fixed programs, which would be
+/// correct if they ran serially. A transaction first reads, and writes when it commits. The result is correct if some
+/// serial order of the committed transactions explains what they read.
 ///
-/// Assumed: there is no phantom, as no rows are added, and no crash. ``KeyValueStore`` has snapshot isolation with
-/// transactions that do what they like.
+/// Assumptions: there are no crashes, and no phantoms, because no rows are added. ``KeyValueStore`` has snapshot
+/// isolation with arbitrary transactions.
 struct Isolation: Specification {
   enum Level: String, Enumeration {
     case readCommitted = "read committed"
@@ -30,7 +30,7 @@ struct Isolation: Specification {
     case locking = "two-phase locking"
   }
 
-  /// What can go wrong, each with the programs that show it.
+  /// The anomalies. Each has a set of programs that can produce it.
   enum Anomaly: String, Enumeration {
     case readSkew = "read skew"
     case longFork = "long fork"
@@ -57,7 +57,7 @@ struct Isolation: Specification {
     case .writeSkew: [(.all, [.x]), (.all, [.y])]
     // A deposit to y, a withdrawal from x that looks at both accounts, and a report.
     case .readOnly: [([.y], [.y]), (.all, [.x]), (.all, [])]
-    // The second overwrites x without reading it, and misses the first one's y. A report sees both writes.
+    // The second transaction overwrites x without reading it, and misses the first one's y. A report sees both writes.
     case .blindWrite: [([], .all), ([.y], [.x]), (.all, [])]
     }
   }
@@ -66,12 +66,12 @@ struct Isolation: Specification {
 
   struct State: Variables {
     var phase = Transaction.Map<Phase>(.waiting)
-    /// Those that have committed, in this order. The versions of a row have the same order.
+    /// The committed transactions, in commit order. The versions of a row have the same order.
     var commits = Log<4, Transaction>()
     /// The transactions that were committed when this one began, as far as it can see them.
     var snapshot = Transaction.Map<Transaction.Set>([])
     var hasRead = Transaction.Map<Rows>([])
-    /// Who wrote the version that a transaction has read; nil for the first one.
+    /// The writer of the version that a transaction has read, or nil for the initial version.
     var source = Transaction.Map<Map<Row, 2, Transaction?>>(.init(nil))
 
     var committed: Transaction.Set { phase.keys { $0 == .committed } }
@@ -83,7 +83,8 @@ struct Isolation: Specification {
 
   /// Whether a transaction can begin with this snapshot.
   func isSnapshot(_ s: State, _ seen: Transaction.Set) -> Bool {
-    // Elsewhere, some may not have arrived yet. But none arrives before those that it has seen.
+    // With parallel snapshots, some commits may not have reached this site yet. A commit never arrives before those
+    // that it depends on.
     level == .parallelSnapshots
       ? seen.isSubset(of: s.committed) && seen.allSatisfy { t in s.snapshot[t].isSubset(of: seen) }
       : seen == s.committed
@@ -108,7 +109,7 @@ struct Isolation: Specification {
         && !committed.contains { pivot in
           committed.contains { u in misses(s, u, pivot) } && committed.contains { u in misses(s, pivot, u) }
         }
-    // What others have read is locked until they are over.
+    // Rows that other transactions have read stay locked until those transactions end.
     case .locking: return s.open.allSatisfy { u in u == t || s.hasRead[u].isDisjoint(with: writes(t)) }
     }
   }
@@ -143,7 +144,7 @@ struct Isolation: Specification {
     }
   }
 
-  /// Whether some transactions can have followed each other, after those that wrote the rows last.
+  /// Whether the remaining transactions can run in some serial order, given the last writer of each row.
   func isSerial(_ s: State, _ rest: Transaction.Set, after last: Map<Row, 2, Transaction?>) -> Bool {
     rest.isEmpty
       || rest.contains { t in
@@ -182,7 +183,7 @@ struct Isolation: Specification {
 
   func mayStop(_ s: State) -> Bool { s.open.isEmpty }
 
-  /// What the level allows: the table above.
+  /// Whether the level allows the anomaly, according to the table above.
   static func allows(_ level: Level, _ anomaly: Anomaly) -> Bool {
     switch level {
     case .readCommitted: true

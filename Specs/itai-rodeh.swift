@@ -7,9 +7,9 @@ import DistCheck
 /// example only finds out whether a number is unique; this file also names the winner. Processes know the size of the ring.
 /// In each step, every process passes on the number that it has last received, so after n - 1 steps it has seen all.
 ///
-/// Assumed: all step together, and no message is lost.
+/// Assumptions: all processes step together, and no message is lost.
 struct ItaiRodeh<let processes: Int>: Specification {
-  /// Each draws from 1 to this.
+  /// The largest number that a process can draw. The smallest is 1.
   var range = 2
 
   typealias Process = ID<Participants, processes>
@@ -19,7 +19,7 @@ struct ItaiRodeh<let processes: Int>: Specification {
     var chance = Chance()
     var own = Process.Map<Number>(0)
     var passing = Process.Map<Number>(0)
-    /// The processes that have not seen their own number on another.
+    /// The processes that have not seen their own number drawn by another process.
     var unique = Process.Set()
     var stepsLeft: Bounded<0, processes> = 0
 

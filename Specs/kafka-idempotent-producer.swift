@@ -14,8 +14,8 @@ import DistCheck
 /// given one up, and left a gap. It then begins a new epoch, and numbers the remaining batches from 0. The broker
 /// refuses older epochs from then on.
 ///
-/// Assumed: a connection keeps the order of requests and of responses. The broker loses nothing, as with `acks=all`.
-/// Bounded: one partition, four batches of one record each, and one restart.
+/// Assumptions: a connection keeps the order of requests and of responses. The broker loses nothing, as with
+/// `acks=all`. Bounds: one partition, four batches of one record each, and one restart.
 struct KafkaIdempotentProducer: Specification {
   /// `enable.idempotence`: whether the broker looks at sequence numbers.
   var isIdempotent = true
@@ -26,7 +26,7 @@ struct KafkaIdempotentProducer: Specification {
   /// Whether a producer that the broker does not know can begin with any number. Kafka allows that, since it forgets
   /// producers after a while.
   var acceptsAnyFirstNumber = false
-  /// Whether the application, after a restart, sends again what was not acknowledged.
+  /// Whether the application resends unacknowledged records after a restart.
   var resendsAfterRestart = false
 
   enum Producers {}
@@ -141,7 +141,7 @@ struct KafkaIdempotentProducer: Specification {
       s.late = s.requests
       closeConnection(&s)
     }.by("producer")
-    // `delivery.timeout.ms` is over. The application is told that the record may or may not be in the log.
+    // `delivery.timeout.ms` has expired. The application is told that the record may or may not be in the log.
     Action("GiveUp", fault: Self.expiry) { s in
       s.inFlight.isEmpty ? s.pendingRecords.min() : nil
     } then: { s, record in
@@ -199,7 +199,7 @@ struct KafkaIdempotentProducer: Specification {
     // The broker has forgotten the oldest batch, so its retry looks like a gap. Hence Kafka's limit of five requests.
     Model("more in flight than the broker remembers", KafkaIdempotentProducer(maxInFlight: 3)).faults([.loss: 1])
       .refutes("no record is written twice")
-    // The very first batch is refused, and the second one is taken for the beginning.
+    // The very first batch is refused, and the second one is mistaken for the first.
     Model("an unknown producer begins with any number", KafkaIdempotentProducer(acceptsAnyFirstNumber: true))
       .faults([refusal: 1]).expects(.violates("what is acknowledged is in the log"))
 
@@ -211,7 +211,8 @@ struct KafkaIdempotentProducer: Specification {
       .checking("records are written in order", "what is acknowledged is in the log")
 
     Model("the producer restarts", KafkaIdempotentProducer()).faults([.crash: 1, .loss: 1])
-    // The new producer has another id, so the broker sees no duplicate. That takes transactions.
+    // The new producer has another id, so the broker sees no duplicate. Preventing this duplicate requires
+    // transactions.
     Model("the application sends again after a restart", KafkaIdempotentProducer(resendsAfterRestart: true))
       .faults([.crash: 1]).expects(.violates("no record is written twice"))
 

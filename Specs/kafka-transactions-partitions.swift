@@ -1,7 +1,7 @@
 import DistCheck
 
-/// A transaction of Kafka that writes to two partitions. Both records count, or neither does, although the coordinator
-/// fails between its messages to the two.
+/// A Kafka transaction that writes to two partitions. Either both records commit or neither does, even if the
+/// coordinator fails after it has told only one partition.
 ///
 /// The design is known as KIP-98. This file follows Kafka's code: actions have the names of its requests, and the class
 /// `ProducerAppendInfo` has the check of markers. ``KafkaTransactions`` has the other half: offsets, zombie producers
@@ -13,12 +13,13 @@ import DistCheck
 /// taken a record cannot refuse the marker.
 ///
 /// A new coordinator finds the decision in the log, and sends the markers again. A marker does not name its
-/// transaction. So it carries the coordinator's epoch, lest a late one of the old coordinator end the next transaction.
+/// transaction. So it carries the coordinator's epoch, to prevent a late marker from the old coordinator from ending
+/// the next transaction.
 ///
 /// Markers arrive at different times. So a consumer can see one record of a transaction before the other.
 ///
-/// Assumed: the logs of the coordinator and the partitions are replicated, and lose nothing. The producer's requests
-/// and the answers to markers take no time. Bounded: one producer, and two transactions.
+/// Assumptions: the logs of the coordinator and the partitions are replicated, and lose nothing. The producer's
+/// requests and the answers to markers take no time. Bounds: one producer, and two transactions.
 struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
   /// Whether a partition refuses the markers of a coordinator once it has heard of a newer one.
   var fencesCoordinators = true
@@ -46,21 +47,21 @@ struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
     var epoch: Epoch = 0
     var added = Partition.Set()
     var written = Partition.Set()
-    /// What it has been told of the end of each transaction.
+    /// The outcome of each transaction, as reported to the producer.
     var results = Log<2, Result>()
 
     var transaction: Transaction? { results.isFull ? nil : Transaction(results.count + 1) }
   }
 
   struct Coordinator {
-    // In its log.
+    // These fields are in the coordinator's log.
     var epoch: Epoch = 0
     var producerEpoch: Epoch = 0
     var members = Partition.Set()
     /// `PrepareCommit` or `PrepareAbort`.
     var decision: Result?
 
-    // In its memory.
+    // These fields are only in memory.
     var sent = Partition.Set()
     var answered = Partition.Set()
   }
@@ -78,7 +79,8 @@ struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
     var markers = Network<6, Marker>(.unordered)
   }
 
-  /// Whether the coordinator accepts a request of the producer. During the markers, the producer has to try again.
+  /// Whether the coordinator accepts a request of the producer. While markers are being written, the producer has to
+  /// retry.
   func isAccepted(_ s: State) -> Bool {
     s.producer.epoch == s.coordinator.producerEpoch && s.coordinator.decision == nil
   }
@@ -145,7 +147,7 @@ struct KafkaTransactionOverPartitions<let partitions: Int>: Specification {
       s.coordinator.decision = .abort
       if fencesOnTimeout { s.coordinator.producerEpoch += 1 }
     }
-    // Another broker becomes the coordinator, and reads the log. Markers of the old one may still be on their way.
+    // Another broker becomes the coordinator, and reads the log. Markers of the old one may still be in flight.
     Action("FailOver", fault: .crash) { s in
       s.coordinator.epoch += 1
       s.coordinator.sent = []

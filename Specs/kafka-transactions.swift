@@ -1,15 +1,15 @@
 import DistCheck
 
-/// Transactions of Kafka: an application reads records, processes them, and writes the results, each exactly once.
+/// Kafka transactions: an application reads records, processes them, and writes the results, each exactly once.
 ///
 /// The design is known as KIP-98. The late requests are those of KIP-890, "Transactions Server-Side Defense", 2022.
 /// Actions have the names of the protocol's requests. Vanlightly's TLA+ module `kafka_transactions` covers the first
 /// two.
 ///
-/// A transaction holds a result and the offset up to which the application has read. Both count, or neither does. When
-/// an instance of the application is taken for dead, another one takes its place. It gets a newer epoch from the
-/// transaction coordinator. If the old one is alive after all, it is a zombie: coordinator and partitions refuse its
-/// older epoch.
+/// A transaction holds a result and the offset up to which the application has read. Either both commit, or neither
+/// does. When an instance of the application is presumed dead, another one takes its place. It gets a newer epoch from
+/// the transaction coordinator. If the old one is alive after all, it is a zombie: coordinator and partitions refuse
+/// its older epoch.
 ///
 /// That leaves one hole. A request is delayed, so the producer aborts its transaction. Then the request arrives, with
 /// an epoch that is still valid. If no transaction is going on, the partition begins one that nobody will ever end, and
@@ -17,18 +17,18 @@ import DistCheck
 /// in two steps. First, a partition asks the coordinator whether there is a transaction. Then, each transaction has its
 /// own epoch.
 ///
-/// Assumed: brokers do not fail, and the end of a transaction reaches its partition at once;
-/// ``KafkaTransactionOverPartitions`` does without both assumptions. Left out: sequence numbers, by which a partition
-/// recognises a request that is sent twice (``KafkaIdempotentProducer``). Bounded: two records, and epochs.
+/// Assumptions: brokers do not fail, and the end of a transaction reaches its partition at once;
+/// ``KafkaTransactionOverPartitions`` does without both assumptions. Not modelled: sequence numbers, by which a
+/// partition recognises a request that is sent twice (``KafkaIdempotentProducer``). Bounds: two records, and epochs.
 struct KafkaTransactions: Specification {
   enum Defence: Enumeration { case none, verification, epochs }
 
-  /// What there is against late requests: nothing, the first step of KIP-890, or the second.
+  /// The defence against late requests: none, the first step of KIP-890, or the second.
   var defence = Defence.epochs
   var fences = true
   /// Whether the offset is a part of the transaction. Otherwise the application commits it afterwards.
   var includesOffset = true
-  /// The instances that keep running. The others may stop for ever at any moment. With nil, progress is not checked.
+  /// The instances that keep running. The others may stop forever at any moment. With nil, progress is not checked.
   var survivors: Subset<Instance>? = nil
 
   enum Instances {}
@@ -89,7 +89,7 @@ struct KafkaTransactions: Specification {
   func survives(_ i: Instance) -> Bool { survivors?.contains(i) ?? false }
 
   var actions: Actions<State> {
-    /// An instance starts or restarts. What was going on is aborted.
+    /// An instance starts or restarts. Any ongoing transaction is aborted.
     Action("InitProducerId", for: Instance.self, fairness: running) { s, _ in
       s.newestEpoch < .max
     } then: { s, i in
@@ -203,7 +203,7 @@ struct KafkaTransactions: Specification {
     Model("the offset is not in the transaction", KafkaTransactions(includesOffset: false)).faults(.none)
       .expects(.violates("no record is processed twice"))
 
-    // The same without KIP-890, and with its first step.
+    // The next models check the design without KIP-890, and with only its first step.
     Model("an epoch for each instance", KafkaTransactions(defence: .none)).faults(.none)
       .expects(.holds, distinctStates: 1_571, generatedStates: 3_151, depth: 14)
     Model("a request is late, and begins a transaction", KafkaTransactions(defence: .none)).faults([.delay: 1])

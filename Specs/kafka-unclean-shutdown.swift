@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Kafka's unclean shutdown: a broker acknowledges records before they are on its disk, so a power cut can take the
+/// Kafka's unclean shutdown: a broker acknowledges records before they are on its disk, so a power cut can destroy the
 /// tail of its log. Committed records survive `minISR - 1` such shutdowns.
 ///
 /// The design is KIP-966, "Eligible Leader Replicas", with the broker epochs of KIP-903. ``KafkaReplication`` explains
@@ -13,9 +13,9 @@ import DistCheck
 ///    eligible leader replicas (the ELR), and elects one of these if the ISR is empty.
 /// 3. An unclean shutdown removes a broker from both sets.
 ///
-/// Assumed: the controller does not fail, and brokers hear of its decisions at once. So leader epochs are left out. A
-/// fetch and its answer are one step. A broker that has shut down may stay down for ever. Left out: the unclean
-/// recovery, which picks a leader when both sets are empty. Bounded: two records, and three restarts of each broker.
+/// Assumptions: the controller does not fail, and brokers hear of its decisions at once. So leader epochs are left out.
+/// A fetch and its answer are one step. A broker that has shut down may stay down forever. Not modelled: the unclean
+/// recovery, which picks a leader when both sets are empty. Bounds: two records, and three restarts of each broker.
 struct KafkaUncleanShutdown<let brokers: Int>: Specification {
   /// `min.insync.replicas`.
   var minISR = 2
@@ -60,14 +60,14 @@ struct KafkaUncleanShutdown<let brokers: Int>: Specification {
     var brokerEpoch = Broker.Map<BrokerEpoch>(0)
 
     var written: Offset = 0
-    /// All that was ever below a high watermark.
+    /// Every record that has ever been below a high watermark.
     @Ghost var committed = Records()
 
     var running: Broker.Set { Broker.Set { b in status[b] == .running } }
     var runningLeader: Leader? { leader.flatMap { status[$0.id] == .running ? $0 : nil } }
   }
 
-  /// The controller changes the ISR. It will refuse a request that rests on the old one.
+  /// The controller changes the ISR. It will refuse a request that is based on the old ISR.
   func changeISR(_ s: inout State, to isr: Broker.Set) {
     if hasELR { s.elr = isr.count >= minISR ? [] : s.elr.union(s.isr).subtracting(isr) }
     if hasELR || !isr.isEmpty { s.isr = isr }
@@ -149,7 +149,7 @@ struct KafkaUncleanShutdown<let brokers: Int>: Specification {
     } then: { s, b in
       fence(&s, b)
     }
-    // A broker restarts, possibly before the controller has missed it.
+    // A broker restarts, possibly before the controller has noticed that it was down.
     Action("Register", for: Broker.self) { s, b in
       s.status[b] != .running
     } then: { s, b in

@@ -7,13 +7,13 @@ import DistCheck
 /// Berenson, Bernstein, Gray, Melton, O'Neil and O'Neil, "A Critique of ANSI SQL Isolation Levels", 1995; actions and names
 /// as in the module `KeyValueStore` by Helwer.
 ///
-/// Assumed: every action is atomic, the merge included. Transactions have no program: each writes what it likes, and is
-/// closed or rolled back at any time. After that its identity can be used again. Nothing has to be bounded.
+/// Assumptions: every action is atomic, the merge included. Transactions have no program: each writes what it likes,
+/// and is closed or rolled back at any time. After that its identity can be used again. No bounds are needed.
 ///
 /// Snapshot isolation loses no update, but it permits *write skew*: two transactions see the same store, write different
 /// keys, and both commit. Together they can break a rule that each of them obeys; `keepsAKey` is such a rule.
 ///
-/// Nothing is claimed of liveness: a transaction may stay open for ever.
+/// No liveness is checked, because a transaction may stay open forever.
 struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Specification {
   enum TxIds {}
   typealias TxId = ID<TxIds, transactions>
@@ -23,9 +23,9 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
   /// The value of each key; nil where there is none.
   typealias Store = Key.Map<Val?>
 
-  /// Whether a transaction cannot commit when it has written a key that it has missed.
+  /// Whether a transaction is prevented from committing if it has written a key in its `missed` set.
   var detectsConflicts = true
-  /// Whether a commit is noted as missed by all who are open.
+  /// Whether a commit adds its keys to the `missed` set of every open transaction.
   var notesMissed = true
   /// Whether a snapshot stays as it is when others commit.
   var keepsSnapshots = true
@@ -38,11 +38,11 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
     var store = Store(nil)
     /// The transactions that are open.
     var tx = TxId.Set()
-    /// For each of them, the store as it was when it was opened, with its own writes.
+    /// Each transaction's snapshot: the store at the time that it was opened, plus its own writes.
     var snapshotStore = TxId.Map<Store>(Store(nil))
-    /// The keys that it has added, updated or removed.
+    /// The keys that each transaction has added, updated or removed.
     var written = TxId.Map<Key.Set>([])
-    /// The keys that others have committed since it was opened.
+    /// For each transaction, the keys that others have committed since it was opened.
     var missed = TxId.Map<Key.Set>([])
 
     /// Whether a transaction has written a key that another has committed since it was opened.
@@ -110,7 +110,7 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
   }
 
   var properties: Properties<State> {
-    // The module's TxLifecycle, in two. Its TypeInvariant is what the types of the state say.
+    // The TLA+ module's TxLifecycle, split in two. The types of the state already enforce its TypeInvariant.
     Always("a snapshot is the store, but for what was written or missed") { s in
       s.tx.allSatisfy { t in
         Key.all.allSatisfy { k in
@@ -146,7 +146,8 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
         }
     }
 
-    // No update is lost: who is open misses whatever changes, and who commits changes nothing that it has missed.
+    // No update is lost. Every open transaction records each change as missed, and a commit changes no key that it has
+    // missed.
     Step("what changes is missed by all who are open") { before, after in
       after.tx.intersection(before.tx).allSatisfy { t in
         Key.all.allSatisfy { k in
@@ -187,7 +188,7 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
     Model("all of the snapshot is merged", KeyValueStore<2, 2, 2>(mergesOnlyWritten: false))
       .expects(.violates("the first to commit wins"))
 
-    // Two transactions see the same two keys, and each removes one of them. One at a time they would keep to the rule.
+    // Two transactions see the same two keys, and each removes one of them. Run serially, they would obey the rule.
     Model("write skew", KeyValueStore<2, 2, 2>(keepsAKey: true))
       .expects(.violates("the store does not lose its last key"))
     Model("one at a time", KeyValueStore<1, 2, 2>(keepsAKey: true))
@@ -196,7 +197,7 @@ struct KeyValueStore<let transactions: Int, let keys: Int, let values: Int>: Spe
     Model("three transactions", KeyValueStore<3, 2, 1>())
       .expects(.holds, distinctStates: 209_440, generatedStates: 2_209_009, depth: 24)
 
-    // One state of each orbit; numbers of orbits by brute force.
+    // With symmetry, the search keeps one state per orbit. The expected counts were computed by brute force.
     Model("two keys alike", KeyValueStore<2, 2, 2>()).symmetric().expects(.holds, distinctStates: 3_654)
     Model("three transactions alike", KeyValueStore<3, 2, 1>()).symmetric().expects(.holds, distinctStates: 18_508)
 

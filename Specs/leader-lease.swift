@@ -10,13 +10,13 @@ import DistCheck
 /// they have voted in a newer epoch, which is called fencing. So an old leader cannot write any more.
 ///
 /// But it could still answer reads from its own copy of the data, which is old. One remedy is to ask a quorum before
-/// each answer. A lease saves these messages: who votes for a leader promises to vote for nobody else until the lease
-/// ends. Then the leader only has to look at its clock. As clocks differ, it stops a little before the end.
+/// each answer. A lease saves these messages: a server that votes for a leader promises to vote for nobody else until
+/// the lease ends. Then the leader only has to look at its clock. As clocks differ, it stops a little before the end.
 ///
-/// ``LeaseLock`` has the same for clients that share a storage.
+/// ``LeaseLock`` applies the same idea to clients that share storage.
 ///
-/// Assumed: clocks differ by at most 1, unless one drifts. A server hears the answers of all that it reaches in one
-/// step. A write that does not reach a quorum is left out. Bounded: each server writes once, there are 3 epochs, and
+/// Assumptions: clocks differ by at most 1, unless one drifts. A server hears the answers of all that it reaches in one
+/// step. A write that does not reach a quorum is left out. Bounds: each server writes once, there are 3 epochs, and
 /// clocks stop at 4.
 struct LeaderLease<let servers: Int>: Specification {
   enum Reads: Enumeration { case atOnce, underLease, byQuorum }
@@ -28,9 +28,9 @@ struct LeaderLease<let servers: Int>: Specification {
   var fenced = true
   /// How long a lease lasts.
   var term = 2
-  /// How much earlier than its lease a leader stops.
+  /// How long before the end of its lease a leader stops.
   var margin = 1
-  /// The servers that may stop for ever. To the others, that is a partition that never heals.
+  /// The servers that may stop forever. To the others, that is a partition that never heals.
   var failing = Server.Set()
 
   typealias Server = ID<Servers, servers>
@@ -42,16 +42,16 @@ struct LeaderLease<let servers: Int>: Specification {
     var clocks = Server.Clocks<4>()
     /// The newest epoch in which a server has voted.
     var epoch = Server.Map<Epoch>(0)
-    /// Whom it has voted for then. A leader has voted for itself.
+    /// The server that it voted for in that epoch. A leader has voted for itself.
     var leader = Server.Map<Server?>(nil)
-    /// How long it has promised to vote for nobody else.
+    /// The time until which each server has promised not to vote for anyone else.
     var leaseEnd = Server.Map<Time>(0)
     /// The servers whose writes are in each copy of the data.
     var data = Server.Map<Server.Set>([])
     var acknowledged = Server.Set()
   }
 
-  /// Who would vote for server i. That may not include itself, as long as it is bound by a promise.
+  /// The servers that would vote for server i. Even i itself is excluded while it is bound by a promise.
   func voters(_ s: State, _ i: Server) -> Server.Set {
     Server.Set { j in s.links.connects(i, j) && (s.leader[j] == i || s.clocks[j] >= s.leaseEnd[j]) }
   }
@@ -83,7 +83,7 @@ struct LeaderLease<let servers: Int>: Specification {
         s.data[i].formUnion(s.data[j])
       }
     }
-    // Leader i adds its write to the data, and copies all to its followers.
+    // Leader i adds its write to the data, and copies the data to its followers.
     Action("Write", for: Server.self) { s, i in
       s.leader[i] == i && !s.acknowledged.contains(i) && followers(s, i).count >= quorumSize
     } then: { s, i in
@@ -126,7 +126,7 @@ struct LeaderLease<let servers: Int>: Specification {
       let haveStopped: Formula<State> = now { s in
         survivors.allSatisfy { i in Server.Set { j in s.links.connects(i, j) } == survivors }
       }
-      // The bounds must leave an epoch, and the time for a lease to end.
+      // The bounds must leave room for another epoch, and enough time for a lease to expire.
       let hasRoom: Formula<State> = now { s in
         s.epoch.max < .max && Server.all.allSatisfy { i in s.clocks[i] + term <= 4 }
       }
@@ -140,7 +140,7 @@ struct LeaderLease<let servers: Int>: Specification {
     }
   }
 
-  /// The last epoch, or the end of time.
+  /// Stopping is not a deadlock, because the model runs out of epochs and time.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
@@ -155,7 +155,7 @@ struct LeaderLease<let servers: Int>: Specification {
       .expects(.violates("whoever answers reads knows all writes"))
     Model("a lease", LeaderLease<3>()).faults([.partition: .max])
       .expects(.holds, distinctStates: 289_100, generatedStates: 1_020_304, depth: 28)
-    // The clock of the leader is behind, and its successor writes already.
+    // The leader's clock is behind, and its successor is already writing.
     Model("a lease, the leader does not stop early", LeaderLease<3>(margin: 0)).faults([.partition: .max])
       .refutes("whoever answers reads knows all writes")
     Model("a lease, a clock drifts", LeaderLease<3>()).faults([.partition: .max, .drift: 1])

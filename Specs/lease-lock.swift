@@ -5,16 +5,15 @@ import DistCheck
 ///
 /// Leases are due to Gray and Cheriton (1989). This file follows Kleppmann, "How to do distributed locking", 2016.
 ///
-/// A lease is a lock that ends by itself, so that a client that crashes does not keep it for ever. A client reads the
-/// file, adds its own change, and writes the whole file back. Before each request it looks at its clock. As clocks
-/// differ, it stops a little before its lease ends. But if it pauses after it has looked at the clock, its write comes
-/// late.
+/// A lease is a lock that expires, so that a client that crashes does not keep it forever. A client reads the file,
+/// adds its own change, and writes the whole file back. Before each request it looks at its clock. As clocks differ, it
+/// stops a little before its lease ends. But if it pauses after it has looked at the clock, its write comes late.
 ///
 /// A fencing token is a number that grows with each lease. The storage refuses a request if it has seen a newer token.
 /// It is not enough to fence writes: when the new holder has only read the file, the storage has not seen its token
 /// yet. So the storage accepts a late write of the old holder, and the new holder then overwrites that change.
 ///
-/// Assumed: the service and the storage do not fail, and answer at once. Bounded: each client changes the file once,
+/// Assumptions: the service and the storage do not fail, and answer at once. Bounds: each client changes the file once,
 /// and clocks stop at 5.
 struct LeaseLock<let machines: Int>: Specification {
   enum Requests: Enumeration { case none, writes, all }
@@ -23,9 +22,9 @@ struct LeaseLock<let machines: Int>: Specification {
   var fenced = Requests.none
   /// How long a lease lasts.
   var term = 2
-  /// How much earlier than its lease a client stops. Clocks differ by 1, unless one drifts.
+  /// How long before the end of its lease a client stops. Clocks differ by 1, unless one drifts.
   var margin = 1
-  /// Whether client 1 stops for ever as soon as it has a lease.
+  /// Whether client 1 stops forever as soon as it has a lease.
   var holderStops = false
 
   enum Machines {}
@@ -42,7 +41,7 @@ struct LeaseLock<let machines: Int>: Specification {
     var leaseEnd: Time = 0
 
     // The storage.
-    /// Whose changes are in the file.
+    /// The clients whose changes are in the file.
     var file = Machine.Set()
     var newestToken: Token = 0
 
@@ -52,9 +51,9 @@ struct LeaseLock<let machines: Int>: Specification {
     var expiry = Machine.Map<Time>(0)
     /// What a client has read, and not written back yet.
     var copy = Machine.Map<Machine.Set?>(nil)
-    /// Who has looked at its clock, and then paused.
+    /// The clients that have checked their clock, and then paused.
     var paused = Machine.Set()
-    /// Whose write has been confirmed.
+    /// The clients whose write has been confirmed.
     var done = Machine.Set()
 
     /// Whether the storage accepts the token of client c. It refuses a token if it has seen a newer one.
@@ -74,7 +73,7 @@ struct LeaseLock<let machines: Int>: Specification {
     }
   }
 
-  /// Whether client c takes its lease for valid, by its own clock.
+  /// Whether client c believes that its lease is valid, by its own clock.
   func holds(_ s: State, _ c: Machine) -> Bool { s.clocks[c] < s.expiry[c] - margin }
 
   func hasStopped(_ s: State, _ c: Machine) -> Bool { holderStops && c == 1 && s.token[c] > 0 }

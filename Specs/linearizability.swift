@@ -2,19 +2,18 @@ import DistCheck
 
 /// What linearizability allows, and what it forbids.
 ///
-/// Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990.
-/// Processes A, B and C share a queue, or a register. An operation takes some time, from its invocation to its
-/// response. The history is linearizable if each operation can have taken effect at one moment in that time, as if it
-/// had been alone.
+/// Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990. Processes A, B and C
+/// share a queue, or a register. An operation takes some time, from its invocation to its response. The history is
+/// linearizable if each operation could have taken effect at one moment in that time, as if it had been alone.
 ///
-/// Each model plays one history, event by event. After each event the trace shows the outcomes that are possible by then:
-/// what the objects hold, and what operations will return that have not done so. When no outcome is left, the history is
+/// Each model plays one history, event by event. After each event the trace shows the outcomes that are possible by
+/// then: what the objects hold, and what the pending operations will return. When no outcome is left, the history is
 /// not linearizable.
 struct Linearizability: Specification {
   enum Process: Enumeration { case A, B, C }
   enum Item: Enumeration { case x, y, z }
 
-  /// What a process asks for, and what it is told.
+  /// An invocation or a response.
   enum Word: Equatable {
     case enqueue(Item), dequeue, write(Item), read
     case ok, item(Item), empty
@@ -27,7 +26,7 @@ struct Linearizability: Specification {
     }
   }
 
-  /// A queue and a register, as they behave when one operation follows the other.
+  /// The sequential specification of a queue and a register.
   struct Objects: SequentialObject {
     var queue = Queue<3, Item>()
     var register: Item? = nil
@@ -60,7 +59,7 @@ struct Linearizability: Specification {
     var history = History<Process, 3, 8, Objects>(Objects())
   }
 
-  /// What a process says or hears next, if the next event is one of its own.
+  /// The next invocation or response, if it belongs to process p.
   func next(_ s: State, _ p: Process) -> Word? {
     s.time < events.count && events[s.time.value].process == p ? events[s.time.value].word : nil
   }
@@ -93,7 +92,7 @@ struct Linearizability: Specification {
         .A(.enqueue(.x)), .A(.ok), .B(.enqueue(.y)), .A(.dequeue), .B(.ok), .A(.item(.y)),
       ])
     ).expects(.violates("linearizable"))
-    // x comes out before A knows that it is in: an operation that has not returned can have taken effect.
+    // x comes out before A knows that it is in: an operation that has not returned may already have taken effect.
     Model("H3", Linearizability(events: [.A(.enqueue(.x)), .B(.dequeue), .B(.item(.x))]))
     // y was enqueued once, but comes out twice.
     Model(

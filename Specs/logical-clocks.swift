@@ -6,7 +6,7 @@ import DistCheck
 /// Message-Passing Systems That Preserve the Partial Ordering", 1988. Mattern, "Virtual Time and Global States of
 /// Distributed Systems", 1989.
 ///
-/// Event a happened before event b, written a → b, if there is a way from a to b along processes and messages. Only
+/// Event a happened before event b, written a → b, if there is a path from a to b along processes and messages. Only
 /// then can a have influenced b. Lamport's clock gives a the smaller number in that case. But a smaller number does not
 /// mean that a happened before b: the two may know nothing of each other. A vector clock has a number for each process,
 /// and tells the two cases apart.
@@ -27,10 +27,10 @@ struct LogicalClocks<let processes: Int, let limit: Int>: Specification {
     var process: Process
     /// The event that sent the message which is received here, if any.
     var received: Number?
-    /// What Lamport's clock of the process shows after this event, and until its next one.
+    /// The process's Lamport clock after this event.
     var C: Time = 0
-    /// The same for its vector clock: how many events of each process it knows of. `Process.VectorClock` is such a
-    /// clock, ready-made.
+    /// The process's vector clock after this event, which counts the events of each process that it knows of. The
+    /// library provides this as `Process.VectorClock`.
     var V = Process.Map<Time>(0)
   }
 

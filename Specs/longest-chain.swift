@@ -6,14 +6,14 @@ import DistCheck
 /// Nakamoto, "Bitcoin: A Peer-to-Peer Electronic Cash System", 2008, section 5. Common prefix and chain growth are the
 /// usual names for what the chain guarantees; here they count blocks, and have no probabilities.
 ///
-/// Forks have two causes. An honest miner finds a block late, before it has heard of a longer chain. Or an attacker mines
-/// where he likes, and shows his blocks when and to whom he likes. All other blocks have different heights. So a payment
-/// with z confirmations stands as long as fewer than z blocks are late or the attacker's. The models set these numbers
-/// as budgets of faults. ``DoubleSpend`` computes the odds that an attacker finds enough blocks.
+/// Forks have two causes. An honest miner finds a block late, before it has heard of a longer chain. Or an attacker
+/// mines where he likes, and shows his blocks when and to whom he likes. All other blocks have different heights. So a
+/// payment with z confirmations stands as long as fewer than z blocks are late or the attacker's. The models set these
+/// numbers as fault budgets. ``DoubleSpend`` computes the odds that an attacker finds enough blocks.
 ///
-/// Assumed: all blocks take the same work, and a block arrives together with its ancestors. There is one coin. The
+/// Assumptions: all blocks take the same work, and a block arrives together with its ancestors. There is one coin. The
 /// attacker has broadcast a payment with it, and would like to spend it again. Each miner runs the wallet of a seller.
-/// Bounded: there are up to seven blocks.
+/// Bounds: there are up to seven blocks.
 ///
 /// Liveness: miners go on mining, and the chain of an honest miner reaches all others, even if that miner stops.
 struct LongestChain<let miners: Int>: Specification {
@@ -37,7 +37,7 @@ struct LongestChain<let miners: Int>: Specification {
   }
 
   struct Memory {
-    /// The last block of its chain.
+    /// The last block of the miner's chain.
     var tip: Hash = 0
     /// Whether the payment waits for a block.
     var isPending = true
@@ -51,7 +51,7 @@ struct LongestChain<let miners: Int>: Specification {
     var newest: Hash = 0
     var miner = Miner.Map(Memory())
     var stopped = Miner.Set()
-    /// For the properties only: how many blocks were honest and not late.
+    /// The number of blocks that were honest and not late. Only the properties use this.
     var timely: Height = 0
 
     func height(_ i: Miner) -> Height { block[miner[i].tip].height }
@@ -141,7 +141,7 @@ struct LongestChain<let miners: Int>: Specification {
     s.miner[i] = me
   }
 
-  /// There is no block after the last.
+  /// Stopping is not a deadlock, because the model runs out of blocks.
   func mayStop(_ s: State) -> Bool { true }
 
   /// The block that has a transaction in the chain of miner i.
@@ -208,7 +208,7 @@ struct LongestChain<let miners: Int>: Specification {
       .refutes("a confirmed payment is not spent again")
     Model("a slow network helps the attacker", LongestChain<2>()).symmetric().faults([.byzantine: 1, .delay: 1])
       .refutes("a confirmed payment is not spent again")
-    // Both sides go on, and each confirms its own blocks. That needs no attacker.
+    // Both sides of the partition keep mining, and each confirms its own blocks. That needs no attacker.
     Model("a partition", LongestChain<2>()).symmetric().faults([.delay: 2]).refutes("common prefix")
 
     Scenario("an orphaned payment is mined again", LongestChain<2>(confirmations: 3, blocks: 6)) {

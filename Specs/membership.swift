@@ -14,8 +14,8 @@ import DistCheck
 ///
 /// If somebody fails meanwhile, there is a new proposal. Then a process can skip a view that others were in.
 ///
-/// Assumed: every failure is detected in the end, and nobody is taken for failed who is not. Processes do not return.
-/// Each sends one message at most, in the first view.
+/// Assumptions: every failure is eventually detected, and no live process is mistaken for a failed one. Processes do
+/// not return. Each sends one message at most, in the first view.
 struct VirtualSynchrony<let processes: Int>: Specification {
   /// Whether the members flush. Otherwise they take the new view as soon as they hear of it.
   var flushes = true
@@ -41,12 +41,12 @@ struct VirtualSynchrony<let processes: Int>: Specification {
 
     /// The latest view that was proposed.
     var proposal = Process.Set.all
-    /// Who has answered the proposal.
+    /// The processes that have answered the proposal.
     var flushed = Process.Set()
     /// What the coordinator sends with the new view.
     var missing: Messages? = nil
 
-    /// Who has proposed the view: its first member.
+    /// The process that proposed the view, which is its first member.
     var coordinator: Process { Process.all.first { p in proposal.contains(p) }! }
 
     /// Whether process p is still in the first view, and free to send and deliver messages.
@@ -101,7 +101,7 @@ struct VirtualSynchrony<let processes: Int>: Specification {
     }
   }
 
-  /// Whether all members of a new view have delivered the same of some messages.
+  /// Whether all members of a new view have delivered the same subset of these messages.
   func agree(_ s: State, on messages: Messages) -> Bool {
     Process.all.allSatisfy { p in
       Process.all.allSatisfy { q in

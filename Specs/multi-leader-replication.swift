@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Replication with several leaders: what becomes of concurrent writes.
+/// How multi-leader replication handles concurrent writes.
 ///
 /// Each data centre has a leader, which accepts writes at once and sends them to the other leaders later. So two
 /// clients can write to two leaders without knowing of each other. When a write arrives, a leader decides what it
@@ -12,27 +12,27 @@ import DistCheck
 /// | the highest timestamp        | yes           | if clocks are right | no               |
 /// | all that nobody has replaced | yes           | yes                 | yes              |
 ///
-/// The second line is called last writer wins. It is due to Johnson and Thomas (1975), as described in Shapiro et al.,
+/// The second row is called last writer wins. It is due to Johnson and Thomas (1975), as described in Shapiro et al.,
 /// "A Comprehensive Study of Convergent and Commutative Replicated Data Types", 2011. All leaders have to break a tie
 /// between timestamps in the same way. Here the greater value wins.
 ///
-/// In the third line, values that were written concurrently are a conflict. A leader keeps all of them, until a client
+/// In the third row, values that were written concurrently are a conflict. A leader keeps all of them, until a client
 /// reads them and replaces them with a single one. Version vectors show which writes are concurrent. They are due to
 /// Parker et al. (1983), as described in Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6.
 ///
-/// Assumed: a client reads what a leader keeps and writes to it in one step. Messages are slow and reordered, but they
-/// are not lost. The number of writes is bounded.
+/// Assumptions: a client reads what a leader keeps and writes to it in one step. Messages are slow and reordered, but
+/// they are not lost. The number of writes is bounded.
 struct MultiLeaderReplication<let leaders: Int>: Specification {
   enum Rule: Enumeration { case lastArrival, highestTimestamp, versionVectors }
 
   var rule = Rule.versionVectors
-  /// By how much the clock of leader 0 is ahead of the others. From one write to the next it takes one unit of time.
+  /// How far leader 0's clock is ahead of the others. One unit of time passes between consecutive writes.
   var clockAhead = 0
-  /// The leaders that keep running. The others may stop for ever at any moment. With nil, progress is not checked.
+  /// The leaders that keep running. The others may stop forever at any moment. With nil, progress is not checked.
   var survivors: Subset<Leader>? = nil
 
   typealias Leader = ID<Leaders, leaders>
-  /// The writes in the order in which they happen. Each has a value of its own, which has the same name.
+  /// The writes in the order in which they happen. Each has its own value, which has the same name.
   enum Write: Enumeration { case a, b, c }
   typealias Writes = Subset<Write>
 
@@ -47,10 +47,11 @@ struct MultiLeaderReplication<let leaders: Int>: Specification {
     var timestamp = Write.Map<Bounded<0, 20>>(0)
     var vector = Write.Map(Leader.VectorClock<3>())
 
-    /// The earlier writes that each write is to replace: those its client knew. For the properties only.
+    /// The earlier writes that each write should replace, because its client had seen them. Only the properties use
+    /// this.
     var replaced = Write.Map<Writes>([])
 
-    /// All that is to be replaced by what a leader has received.
+    /// The writes that should be replaced by those that a leader has received.
     func replaced(at leader: Leader) -> Writes {
       Writes { v in received[leader].contains { w in replaced[w].contains(v) } }
     }
@@ -99,7 +100,7 @@ struct MultiLeaderReplication<let leaders: Int>: Specification {
   }
 
   var properties: Properties<State> {
-    // That is, once all writes have arrived.
+    // Leaders only have to agree once all writes have arrived.
     Always("leaders agree") { s in
       s.received.contains { $0 != s.written } || s.values.allSatisfy { $0 == s.values[0] }
     }

@@ -13,10 +13,10 @@ import DistCheck
 /// still, and its node does not hear that it has failed. So it keeps the members that it has. This file adds a rule to
 /// those in Wikipedia: the member tells the node of an overtaken request that it has failed.
 ///
-/// Assumed: messages from one node to another arrive in order, and nodes do not fail. Only sequence numbers are
+/// Assumptions: messages from one node to another arrive in order, and nodes do not fail. Only sequence numbers are
 /// bounded: a run ends when they are used up.
 struct Maekawa<let nodes: Int>: Specification {
-  /// Whom each node asks. It is a member of its own quorum, and sends messages to itself.
+  /// The quorum of each node. A node is a member of its own quorum, and sends messages to itself.
   var quorum = Node.Map<Node.Set> { i in [i, i.next] }
   /// Whether a member inquires when an earlier request arrives.
   var inquires = true
@@ -25,7 +25,7 @@ struct Maekawa<let nodes: Int>: Specification {
   var lastNumber = 2
 
   typealias Node = ID<Nodes, nodes>
-  /// 0 stands for no request.
+  /// 0 means no request.
   typealias Number = Bounded<0, 4>
 
   enum Message: Equatable {
@@ -51,8 +51,7 @@ struct Maekawa<let nodes: Int>: Specification {
 
     var network = Network<16, Packet<Node, Message>>(.fifo)
 
-    /// The node whose request is the earliest that member m has received. Of equal numbers, that of the lower node is
-    /// earlier.
+    /// The node whose request is the earliest that member m has received. Ties go to the lower-numbered node.
     func first(_ m: Node) -> Node? {
       var first: Node?
       for i in Node.all where requests[m][i] > 0 {
@@ -95,7 +94,7 @@ struct Maekawa<let nodes: Int>: Specification {
         s.lock(m)
         return
       }
-      // The request that was the earliest until now, or the new one: whichever is later has to wait.
+      // Compare the new request with the previous earliest one. The later of the two has to wait.
       let later = s.first(m) == i ? before : i
       if later == s.lockedFor[m] {
         if inquires { s.network.send(.inquire, from: m, to: later) }
@@ -112,7 +111,7 @@ struct Maekawa<let nodes: Int>: Specification {
       s.relinquish(p.to)
     }
     On("ReceiveInquire", \.network, .inquire, fairness: .weak.each) { s, p in
-      // Whoever is inside, or has left, answers with the release.
+      // If the node is in the critical section, or has left it, its release message serves as the answer.
       if s.inside.contains(p.to) || !s.locked[p.to].contains(p.from) { return }
       s.inquiring[p.to].insert(p.from)
       s.relinquish(p.to)
@@ -155,11 +154,11 @@ struct Maekawa<let nodes: Int>: Specification {
         }
       }
     }
-    // That keeps a node from being overtaken for ever, which a search with few numbers cannot show directly.
+    // This keeps a node from being overtaken forever, which a search with few numbers cannot show directly.
     Step("a new request comes after those that its node has received") { before, after in
       after.requesting.subtracting(before.requesting).allSatisfy { i in after.highest[i] > before.requests[i].max }
     }
-    // Nobody has to ask, so a node must not depend on the requests of others.
+    // Requests are optional, so a node must make progress even if no other node asks to enter.
     LeadsTo("every request is granted", for: Node.self) { s, i in
       s.requesting.contains(i)
     } then: { s, i in
@@ -182,7 +181,7 @@ struct Maekawa<let nodes: Int>: Specification {
       .expects(.holds, distinctStates: 83_058, generatedStates: 387_445, depth: 39)
 
     Model("nobody inquires", Maekawa<3>(inquires: false)).expects(.deadlocks)
-    // Without the added rule.
+    // Without the rule that this file adds, the algorithm deadlocks.
     Model("nobody hears of being overtaken", Maekawa<3>(quorum: ID.Map(.all), reportsOvertaking: false, lastNumber: 1))
       .expects(.deadlocks)
     Model("disjoint quorums", Maekawa<3>(quorum: ID.Map { i in [i] })).expects(.violates("mutual exclusion"))

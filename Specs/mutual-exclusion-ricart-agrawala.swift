@@ -6,17 +6,18 @@ import DistCheck
 /// The algorithm of 1981, as described in Spronck, "Verifying the Ricart-Agrawala Algorithm with mCRL2". Spronck shows
 /// that the original's threads can deadlock. Here a node handles a request in a single step.
 ///
-/// A node asks all others for permission, and enters the critical section when everybody has replied. Whoever is
-/// inside, or has asked earlier, replies only after leaving. So one message is both acknowledgement and release.
-/// Sequence numbers say which request is earlier. Where they are equal, the number of the node decides.
+/// A node asks all others for permission, and enters the critical section when everybody has replied. A node that is in
+/// the critical section, or has an earlier request, replies only after it leaves. So one message is both
+/// acknowledgement and release. Sequence numbers say which request is earlier. Where they are equal, the node ID breaks
+/// the tie.
 ///
-/// Assumed: messages arrive, in whatever order, and nodes do not fail. Only sequence numbers are bounded: a run ends
+/// Assumptions: messages arrive, in any order, and nodes do not fail. Only sequence numbers are bounded: a run ends
 /// when they are used up. If somebody is still waiting then, that is a deadlock.
 struct RicartAgrawala<let nodes: Int>: Specification {
   var transport = Transport.unordered
   /// Whether a request gets a higher number than all requests that the node has received.
   var learnsNumbers = true
-  /// Whether the number of the node decides between requests with the same sequence number.
+  /// Whether the node ID breaks the tie between requests with the same sequence number.
   var breaksTies = true
   var lastNumber = 3
 
@@ -34,7 +35,7 @@ struct RicartAgrawala<let nodes: Int>: Specification {
     /// The highest number in any request that the node has received.
     var highestSequenceNumber = Node.Map<Number>(0)
     var outstandingReplies = Node.Map<Bounded<0, nodes>>(0)
-    /// Who has to wait for a reply until the node has left.
+    /// For each node, the nodes whose replies it defers until it leaves the critical section.
     var deferred = Node.Map<Node.Set>([])
     var inside = Node.Set()
     var network: Network<12, Packet<Node, Message>>
@@ -88,7 +89,7 @@ struct RicartAgrawala<let nodes: Int>: Specification {
 
   var properties: Properties<State> {
     Always("mutual exclusion") { s in s.inside.count <= 1 }
-    // Nobody has to ask, so a node must not depend on the requests of others.
+    // Requests are optional, so a node must make progress even if no other node asks to enter.
     LeadsTo("every request is granted", for: Node.self) { s, i in
       s.requesting.contains(i)
     } then: { s, i in
@@ -102,7 +103,7 @@ struct RicartAgrawala<let nodes: Int>: Specification {
     Model("three nodes", RicartAgrawala<3>())
       .expects(.holds, distinctStates: 9_539, generatedStates: 32_650, depth: 43)
 
-    // Node 0 asks later, but with the same number. So node 1 takes its request for the earlier one.
+    // Node 0 asks later, but with the same number. So node 1 mistakes node 0's request for the earlier one.
     Model("numbers that do not follow the others", RicartAgrawala<2>(learnsNumbers: false))
       .expects(.violates("mutual exclusion"))
     // Each lets the other go first.

@@ -5,11 +5,11 @@ import DistCheck
 /// The algorithm of 1985, as described in Wikipedia's article "Suzuki–Kasami algorithm"; variables and messages are
 /// named as there. Here leaving is a single step, and a node numbers its request even if it has the token.
 ///
-/// A node that wants to enter asks all others for the token, unless it has it. The token carries a queue of those who
-/// wait, and for each node the number of its last request that was granted. With these numbers, a node tells a new
+/// A node that wants to enter asks all others for the token, unless it has it. The token carries a queue of waiting
+/// nodes, and for each node the number of its last request that was granted. With these numbers, a node tells a new
 /// request from one that arrives after it was granted.
 ///
-/// Assumed: messages arrive, in whatever order, and nodes do not fail. A request may arrive twice, since it has a
+/// Assumptions: messages arrive, in any order, and nodes do not fail. A request may arrive twice, since it has a
 /// number. The token must not: whoever receives it believes that nobody else has it. Only the number of requests is
 /// bounded. If somebody is still waiting when all requests are used up, that is a deadlock.
 struct SuzukiKasami<let nodes: Int>: Specification {
@@ -33,7 +33,7 @@ struct SuzukiKasami<let nodes: Int>: Specification {
     var havePrivilege: Node.Set = [0]
     var network: Network<13, Packet<Node, Message>>
 
-    // What the token says. There is only one, so it is kept here, and not in the message.
+    // The contents of the token. There is only one token, so they are kept here instead of in the message.
     /// The nodes that wait for the token.
     var q = Queue<nodes, Node>()
     /// The last request of each node that was granted.
@@ -86,16 +86,16 @@ struct SuzukiKasami<let nodes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.requesting.isEmpty }
 
   var properties: Properties<State> {
-    // Whoever has the token and needs it is inside.
+    // A node is in the critical section if it is requesting and has the token.
     Always("mutual exclusion") { s in s.requesting.intersection(s.havePrivilege).count <= 1 }
-    // Nobody has to ask, so a node must not depend on the requests of others.
+    // Requests are optional, so a node must make progress even if no other node asks to enter.
     LeadsTo("every request is granted", for: Node.self) { s, i in
       s.requesting.contains(i)
     } then: { s, i in
       s.havePrivilege.contains(i)
     }
     Sometimes("one is inside while all others wait") { s in s.requesting == .all && !s.havePrivilege.isEmpty }
-    // That keeps a node from starving, which a search with few requests cannot show directly.
+    // This keeps a node from starving, which a search with few requests cannot show directly.
     Step("the token goes to the front of its queue") { before, after in
       guard let front = before.q.front, !before.requesting.isSubset(of: after.requesting) else { return true }
       return after.network.contains { m in m.body == .privilege && m.to == front }

@@ -6,25 +6,25 @@ import DistCheck
 /// Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978; actions and variables as in
 /// Merz's TLA+ module `LamportMutex`.
 ///
-/// Logical clocks put all requests in one order; where two clocks are equal, the number of the process decides. A
-/// process sends its request to all others, and each acknowledges it. It enters when everybody has acknowledged its
-/// request, and it knows of no earlier one.
+/// Logical clocks put all requests in one order; where two clocks are equal, the process ID breaks the tie. A process
+/// sends its request to all others, and each acknowledges it. It enters when everybody has acknowledged its request,
+/// and it knows of no earlier one.
 ///
 /// An acknowledgement says: "You have heard of every earlier request of mine." That is true only if messages from one
 /// process to another arrive in the order in which they were sent.
 ///
-/// Assumed: that order; no message is lost; no process fails. Since everybody has to acknowledge, one process that
-/// stops is enough to stop all. Only clocks are bounded.
+/// Assumptions: channels are FIFO and lossless, and no process fails. Since everybody has to acknowledge, one process
+/// that stops is enough to stop all. Only clocks are bounded.
 struct LamportMutex<let processes: Int>: Specification {
   var transport = Transport.fifo
   /// Whether a process waits until all others have acknowledged its request.
   var waitsForAll = true
-  /// The search does not go on where a clock is beyond this.
+  /// The search does not explore states in which a clock exceeds this value.
   var maxClock = 6
 
   enum Participant {}
   typealias Process = ID<Participant, processes>
-  /// 0 stands for no request.
+  /// 0 means no request.
   typealias Clock = Bounded<0, 8>
 
   enum Message: Equatable {
@@ -37,12 +37,12 @@ struct LamportMutex<let processes: Int>: Specification {
     var clock = Process.Map<Clock>(1)
     /// The requests that each process knows of, its own included, with the clocks of those who asked.
     var req = Process.Map(Process.Map<Clock>(0))
-    /// Who has acknowledged its request.
+    /// The processes that have acknowledged each process's request.
     var ack = Process.Map<Process.Set>([])
     var network: Network<18, Packet<Process, Message>>
-    /// Who is in the critical section.
+    /// The processes that are in the critical section.
     var crit = Process.Set()
-    /// Who has not crashed.
+    /// The processes that have not crashed.
     var up = Process.Set.all
 
     /// Whether p's request is earlier than all others that it knows of.
@@ -73,7 +73,7 @@ struct LamportMutex<let processes: Int>: Specification {
     } then: { s, m in
       s.ack[m.to].insert(m.from)
     }
-    // As in the TLA+ module, it stays enabled while the process is inside, and then changes nothing.
+    // As in the TLA+ module, this action stays enabled while the process is inside, and then changes nothing.
     Action("Enter", for: Process.self, fairness: .weak.each) { s, p in
       s.req[p][p] > 0 && (s.ack[p] == .all || !waitsForAll) && s.isFirst(p) && s.up.contains(p)
     } then: { s, p in
@@ -103,7 +103,7 @@ struct LamportMutex<let processes: Int>: Specification {
 
   var properties: Properties<State> {
     Always("mutual exclusion") { s in s.crit.count <= 1 }
-    // Whoever is inside has the earliest of all requests.
+    // A process in the critical section has the earliest request.
     Always("first come, first served") { s in
       s.crit.allSatisfy { p in
         Process.all.allSatisfy { q in s.req[q][q] == 0 || (s.req[p][p], p.index) <= (s.req[q][q], q.index) }
@@ -112,7 +112,7 @@ struct LamportMutex<let processes: Int>: Specification {
     Sometimes("one is inside while all others wait") { s in
       !s.crit.isEmpty && Process.all.allSatisfy { p in s.req[p][p] > 0 }
     }
-    // Nobody has to ask, so a process must not depend on the requests of others.
+    // Requests are optional, so a process must make progress even if no other process asks to enter.
     LeadsTo("every request is granted", for: Process.self) { s, p in
       s.req[p][p] > 0
     } then: { s, p in

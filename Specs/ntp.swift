@@ -3,19 +3,21 @@ import DistCheck
 /// The Network Time Protocol: from four timestamps, a client learns how far its clock is off, and how wrong that
 /// estimate can be.
 ///
-/// Mills, Martin, Burbank and Kasch, "Network Time Protocol Version 4", RFC 5905, 2010, section 8; names as there.
+/// Mills, Martin, Burbank and Kasch, "Network Time Protocol Version 4", RFC 5905, 2010, section 8. We use the same
+/// names.
 ///
 /// The client sends a request at T1. The server receives it at T2 and replies at T3. The reply arrives at T4. Each side
 /// reads its own clock. The client calculates:
 /// - the offset θ = ((T2 − T1) + (T3 − T4)) / 2, by which the server's clock is ahead;
 /// - the delay δ = (T4 − T1) − (T3 − T2), which request and reply have spent in the network.
 ///
-/// θ is wrong by half the difference between the way there and the way back. No timestamp shows that difference, but it
-/// is at most δ. So the true offset lies within θ ± δ/2, and the client keeps the sample with the least delay.
+/// θ is wrong by half the difference between the request's delay and the reply's delay. No timestamp shows that
+/// difference, but it is at most δ. So the true offset lies within θ ± δ/2, and the client keeps the sample with the
+/// least delay.
 ///
-/// Assumed: the server has the true time, and both clocks go equally fast. Messages are late, overtaken, duplicated or
-/// never arrive. Left out: the dispersion, by which NTP widens the bound as a sample ages; the choice among servers
-/// (see ``MarzulloIntersection``); setting the clock. Bounded: two requests within three ticks.
+/// Assumptions: the server has the true time, and both clocks run at the same rate. Messages are late, overtaken,
+/// duplicated or never arrive. Not modelled: the dispersion, by which NTP widens the bound as a sample ages; the choice
+/// among servers (see ``MarzulloIntersection``); setting the clock. Bounds: two requests within three ticks.
 ///
 /// ``ClockDrift`` bounds the error between two synchronizations if the rates differ.
 struct NetworkTimeProtocol: Specification {
@@ -57,7 +59,7 @@ struct NetworkTimeProtocol: Specification {
     /// The request that the server is working on.
     var held: Held?
 
-    /// The truth about each sample that the client has taken.
+    /// The true delays of each sample that the client has taken.
     @Ghost var ways = Log<3, Ways>()
 
     var trueOffset: Int { serverClock - clientClock }
@@ -68,7 +70,7 @@ struct NetworkTimeProtocol: Specification {
     State(clientClock: 1)
   }
 
-  /// The truth about a reply that arrives now. The client does not know it.
+  /// The true delays behind a reply that arrives now. The client does not know them.
   func ways(_ s: State, _ t1: Time, _ t2: Time, _ t3: Time) -> Ways {
     Ways(there: t2 - t1 - s.trueOffset, back: s.serverClock - t3)
   }
@@ -96,7 +98,7 @@ struct NetworkTimeProtocol: Specification {
       !isSymmetric || ways(s, origin, t2, t3).there == ways(s, origin, t2, t3).back
     } then: { s, origin, t2, t3 in
       guard let t1 = s.xmt, origin == t1 || !checksOrigin else { return }
-      // A second copy of the reply finds no request any more.
+      // Clear the request, so that a duplicate reply is ignored.
       s.xmt = nil
       let t4 = s.clientClock
       let sample = Sample(twiceOffset: (t2 - t1) + (t3 - t4), delay: (t4 - t1) - (t3 - t2))

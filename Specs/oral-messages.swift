@@ -3,18 +3,18 @@ import DistCheck
 /// The Byzantine generals with oral messages: a commander sends an order to his lieutenants. Loyal lieutenants have to
 /// obey the same order, although some of the generals are traitors, perhaps the commander himself.
 ///
-/// Lamport, Shostak and Pease, "The Byzantine Generals Problem", 1982, sections 2 and 3; names as there. In algorithm
-/// OM(m) each lieutenant tells the others what order he has received, by OM(m - 1). Then he obeys the majority. That
-/// copes with m traitors among 3m + 1 generals.
+/// Lamport, Shostak and Pease, "The Byzantine Generals Problem", 1982, sections 2 and 3. We use the same names. In
+/// algorithm OM(m) each lieutenant tells the others what order he has received, by OM(m - 1). Then he obeys the
+/// majority. That copes with m traitors among 3m + 1 generals.
 ///
-/// Assumed: every message arrives, and its receiver knows who sent it. A message that is not sent is noticed, and
+/// Assumptions: every message arrives, and its receiver knows who sent it. A message that is not sent is noticed, and
 /// counts as RETREAT. A traitor tells each general what he likes.
 ///
 /// The calls of OM(m - 1) within OM(m) do not depend on each other. So they run one after the other here, and it makes
-/// no difference which of the lieutenants are traitors. Nothing has to be bounded.
+/// no difference which of the lieutenants are traitors. No bounds are needed.
 struct OralMessages<let n: Int, let m: Int>: Specification {
   var traitors = m
-  /// Whether generals stop waiting for a silent traitor in a step of their own. Otherwise silence is one of his lies.
+  /// Whether generals stop waiting for a silent traitor in a separate step. Otherwise silence is one of his lies.
   var hasDeadlines = false
 
   enum Generals {}
@@ -28,14 +28,14 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
     var traitors: General.Set
     /// What the commander wants, if he is loyal.
     var order: Order
-    /// Who is the commander in each call that is under way.
+    /// The commander of each call in progress.
     var commanders = Log<m, General>()
     /// In each call, the lieutenants that have told the others their value.
     var hasSent = Level.Map<General.Set>([])
     /// In each call, what a loyal lieutenant i knows: the lieutenants whose value is ATTACK, as far as he has heard.
     /// His own value is the order that he has received from the commander.
     var attack = Level.Map<General.Map<General.Set>>(General.Map([]))
-    /// What the loyal lieutenants do in the end.
+    /// The order that each loyal lieutenant finally obeys.
     var obeyed = General.Map<Order?>(nil)
 
     var isOver: Bool { obeyed.contains { $0 != nil } }
@@ -43,7 +43,7 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
     var level: Level { Level(commanders.count) }
     var lieutenants: General.Set { General.Set { i in !commanders.contains(i) } }
 
-    /// Who sends his value next; nobody when the innermost call is over.
+    /// The general who sends his value next, or nil when the innermost call is over.
     var sender: General? {
       commanders.isEmpty ? 0 : General.all.first { i in !commanders.contains(i) && !hasSent[level].contains(i) }
     }
@@ -52,7 +52,7 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
       commanders.isEmpty ? order : attack[level][i].contains(i) ? .attack : .retreat
     }
 
-    /// RETREAT if there are as many values of one kind as of the other.
+    /// The majority of the values that general i knows. A tie means RETREAT.
     func majority(_ i: General) -> Order { 2 * attack[level][i].count > lieutenants.count ? .attack : .retreat }
 
     /// The loyal generals that i sends his value to. What traitors know makes no difference.
@@ -92,14 +92,14 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
     } then: { s, i in
       s.send(i, attackTo: s.value(of: i) == .attack ? s.receivers(i) : [])
     }
-    // A traitor sends ATTACK to whom he likes.
+    // A traitor sends ATTACK to any generals he chooses.
     Action("Lie", for: General.self, General.Set.self, fault: .byzantine) { s, i, deceived in
       s.traitors.contains(i) && s.sender == i && deceived.isSubset(of: s.receivers(i))
     } then: { s, i, deceived in
       s.send(i, attackTo: deceived)
     }
     // A call is over, and its lieutenants use the majority of the values. In OM(m) that is the order that they obey. In
-    // a call within another it is what they take for the value of its commander.
+    // a nested call, they take it as the value of that call's commander.
     Action("Majority") { s in
       s.sender == nil && !s.isOver
     } then: { s in
@@ -166,7 +166,7 @@ struct OralMessages<let n: Int, let m: Int>: Specification {
     Model("three generals", OralMessages<3, 1>()).expects(.violates("IC2: a loyal commander is obeyed"))
     Model("six generals, two traitors", OralMessages<6, 2>())
       .expects(.violates("IC1: loyal lieutenants obey the same order"))
-    // Enough generals, but a second traitor takes another round of messages.
+    // There are enough generals, but tolerating a second traitor takes another round of messages.
     Model("OM(1) with two traitors", OralMessages<7, 1>(traitors: 2))
       .expects(.violates("IC1: loyal lieutenants obey the same order"))
 

@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Paxos Commit: a transaction comes to its end as long as a majority of the acceptors is up, whoever else crashes.
+/// Paxos Commit: a transaction completes as long as a majority of the acceptors is up, whichever other nodes crash.
 ///
 /// Gray and Lamport, "Consensus on Transaction Commit", 2006; actions and names as in their module `PaxosCommit`.
 ///
@@ -11,9 +11,9 @@ import DistCheck
 /// If an RM is silent, a leader begins another ballot in its instance. There it proposes `aborted`, unless an acceptor
 /// has already voted. With a single acceptor this is two-phase commit.
 ///
-/// Assumed: messages can be lost, delayed, reordered and received again. So the state keeps what has been sent in each
-/// ballot, and anybody can act on it at any later time. Each ballot but the first has a leader of its own. Only ballots
-/// are bounded.
+/// Assumptions: messages can be lost, delayed, reordered and duplicated. So the state keeps what has been sent in each
+/// ballot, and anybody can act on it at any later time. Each ballot but the first has its own leader. Only ballots are
+/// bounded.
 ///
 /// Liveness: leaders, and acceptors that are up, do not stop. RMs need not vote.
 struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: Int>: Specification {
@@ -119,7 +119,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
       s.instance[rm].mbal[a] = b
       s.instance[rm].phase1b[b].insert(a)
     }
-    // An acceptor votes for what is proposed.
+    // An acceptor votes for the proposed value.
     Action("Phase2b", for: Acceptor.self, RM.self, Ballot.self, fairness: .weak) { s, a, rm, b in
       s.up.contains(a) && s.instance[rm].phase2a[b] != nil && b >= s.instance[rm].mbal[a]
         && !s.instance[rm].phase2b[b].contains(a)
@@ -149,7 +149,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
     Always("a commit needs all to have prepared") { s in
       !s.sentCommit || s.rmState.allSatisfy { $0 == .prepared || $0 == .committed }
     }
-    // Without this, to abort every transaction would be correct.
+    // Without this property, a protocol that aborts every transaction would pass.
     Always("an abort needs a refusal or a time-out") { s in
       !s.sentAbort || s.instance.contains { $0.phase2a[.min] == .aborted || !$0.phase1a.isEmpty }
     }
@@ -206,7 +206,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
     }
   }
 
-  /// That an RM waits for ever is not a deadlock here, but violates "no RM stays prepared".
+  /// An RM that waits forever is reported as a violation of "no RM stays prepared", not as a deadlock.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
@@ -215,7 +215,7 @@ struct PaxosCommit<let resourceManagers: Int, let acceptors: Int, let ballots: I
       .checking("one decision", "nobody aborts what another commits", "a later ballot is needed to commit")
       .expects(.holds, distinctStates: 1_321_761, depth: 28)
 
-    // The instances do not depend on each other, so what acceptors and leaders do wrong shows with a single RM.
+    // The instances do not depend on each other, so a single RM is enough to expose mistakes by acceptors and leaders.
     // These counts and the next are those of paxos-commit.py, an independent search.
     Model("one of three acceptors crashes", PaxosCommit<1, 3, 3>()).faults([.crash: 1])
       .expects(.holds, distinctStates: 267_572, generatedStates: 958_520, depth: 24)

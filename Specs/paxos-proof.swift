@@ -17,7 +17,7 @@ import DistCheck
 /// ballot proposes a value, no lower ballot can choose another one any more. A quorum has left the lower ballot without
 /// voting in it.
 ///
-/// Assumed: messages can be lost, delayed, reordered and received again, but are not forged. Acceptors forget nothing.
+/// Assumptions: messages can be lost, delayed, reordered and duplicated, but are not forged. Acceptors forget nothing.
 /// Only ballots are bounded.
 struct Synod<let acceptors: Int, let values: Int, let ballots: Int>: Specification {
   typealias Acceptor = ID<Acceptors, acceptors>
@@ -73,7 +73,7 @@ struct Synod<let acceptors: Int, let values: Int, let ballots: Int>: Specificati
     } then: { s, b, v, _ in
       s.proposal[b] = v
     }
-    // An acceptor votes for what is proposed.
+    // An acceptor votes for the proposed value.
     Action("Phase2b", for: Acceptor.self, Ballot.self) { s, a, b in
       !left(s, b).contains(a) && s.proposal[b] != nil && !s.votes[b].contains(a)
     } then: { s, a, b in
@@ -114,7 +114,7 @@ struct Synod<let acceptors: Int, let values: Int, let ballots: Int>: Specificati
     Sometimes("two ballots choose") { s in Ballot.all.count { b in isChosen(s, b) } > 1 }
   }
 
-  /// No step can be repeated, so every run comes to an end. That must not be before the last ballot has chosen a value.
+  /// No step can be repeated, so every run ends. It must not end before the last ballot has chosen a value.
   func mayStop(_ s: State) -> Bool { isChosen(s, .max) }
 
   static var models: Models {

@@ -4,34 +4,33 @@
 // distcheck: continued in Companions/paxos-learner-models.swift
 import DistCheck
 
-/// Paxos for a single decision: acceptors choose one value, however many leaders compete for them. It implements
-/// ``Voting``. ``PaxosLearner``, below, finds out which value that is.
+/// Single-decree Paxos: the acceptors choose one value, however many leaders compete. It implements ``Voting``.
+/// ``PaxosLearner``, below, finds out which value that is.
 ///
-/// Lamport, "The Part-Time Parliament", 1998; actions and names as in the module that goes with his lectures "The Paxos
-/// Algorithm, or How to Win a Turing Award", 2019. Each ballot has a leader of its own, who knows only what has been
-/// sent.
+/// The algorithm is from Lamport, "The Part-Time Parliament", 1998. The actions and names follow the TLA+ module for
+/// his lectures "The Paxos Algorithm, or How to Win a Turing Award", 2019. Each ballot has its own leader, which acts
+/// only on the messages that have been sent.
 ///
-/// Assumed: messages are never forged, but can be lost, delayed, reordered and received again: they form a set that
-/// only grows. Acceptors keep their variables on disk, so that a crash is a delay. Most models leave crashes out. Only
-/// ballots are bounded.
+/// Assumptions: messages can be lost, delayed, reordered and duplicated, but never forged. They are modelled as a set
+/// that only grows. Acceptors keep their variables on disk, so that a crash is a delay. Most models leave crashes out.
+/// Only ballots are bounded.
 ///
-/// Liveness: weak fairness of all phases, so that leaders and acceptors do not stop, and what is sent is received in
-/// the end. A minority of the acceptors may be down for ever. A ballot after which no higher one begins then chooses a
-/// value. Here there always is such a ballot, as ballots are bounded: in the end the leader of the highest is alone.
-/// That is what Paxos needs to make progress, and what the bound takes for granted; in ``DuellingProposers``, which has
-/// none, leaders pre-empt each other for ever.
+/// Liveness: all phases are weakly fair, so leaders and acceptors keep working, and every message is eventually
+/// received. A minority of the acceptors may stay down forever. A ballot then chooses a value, provided that no higher
+/// ballot begins. Paxos needs this condition to make progress, and here the bound on ballots guarantees it.
+/// ``DuellingProposers`` has no such bound, and its leaders can pre-empt each other forever.
 ///
 /// The models are in `Companions/paxos-models.swift`.
 struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specification {
-  /// How many acceptors are a quorum.
+  /// The number of acceptors in a quorum.
   var quorumSize = acceptors / 2 + 1
   /// How many acceptors can be down at once.
   var maxDown = 0
   /// Whether an acceptor remembers its promise after a crash. It always remembers its vote.
   var remembersPromise = true
-  /// Whether a leader heeds the votes that acceptors report to it.
+  /// Whether a leader takes into account the votes that acceptors report.
   var heedsVotes = true
-  /// Whether each step is compared with those of voting. That finds what is wrong long before two values are chosen.
+  /// Whether to check that Paxos refines ``Voting``. This finds a mistake long before two values are chosen.
   var isComparedWithVoting = false
   /// Whether the lemmas that read all messages are checked.
   var checksLemmas = true
@@ -39,7 +38,7 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
   typealias Abstract = Voting<acceptors, values, maxBallot>
   typealias Acceptor = Abstract.Acceptor
   typealias Value = Abstract.Value
-  /// Ballots begin with 0; -1 stands for none.
+  /// Ballots are numbered from 0, and -1 means no ballot.
   typealias Ballot = Abstract.Ballot
 
   enum Message: NetworkMessage {
@@ -49,7 +48,7 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
     case phase2a(bal: Ballot, val: Value)
     case phase2b(bal: Ballot, val: Value, acc: Acceptor)
 
-    /// Whether it says, for ballot b, that a has not voted in any ballot after c.
+    /// Whether this message is acceptor a's promise for ballot b, and reports no vote after ballot c.
     func answers(_ b: Ballot, from a: Acceptor, noVoteAfter c: Ballot) -> Bool {
       if case .phase1b(b, let mbal, _, a) = self { mbal <= c } else { false }
     }
@@ -62,22 +61,22 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
   struct State: Variables {
     /// The highest ballot in which an acceptor has taken part. It promises to ignore all lower ones.
     var maxBal = Acceptor.Map<Ballot>(-1)
-    /// The ballot of its latest vote.
+    /// The ballot of each acceptor's latest vote.
     var maxVBal = Acceptor.Map<Ballot>(-1)
-    /// The value of its latest vote.
+    /// The value of each acceptor's latest vote.
     var maxVal = Acceptor.Map<Value?>(nil)
-    /// All that has been sent. The capacity is enough for three acceptors and three ballots.
+    /// Every message that has been sent. The capacity is enough for three acceptors and three ballots.
     var msgs = Network<24, Message>(.growing)
     /// The acceptors that have crashed and not restarted yet.
     var down = Acceptor.Set()
 
-    /// Whether all of q have answered ballot b, and have not voted in any ballot after c.
+    /// Whether every acceptor in q has answered ballot b, and reported no vote after ballot c.
     func answered(_ q: Acceptor.Set, _ b: Ballot, noVoteAfter c: Ballot) -> Bool {
       q.allSatisfy { a in msgs.contains { $0.answers(b, from: a, noVoteAfter: c) } }
     }
 
-    /// Whether the answers of quorum q show that no value but v has been, or will be, chosen before ballot b: none of q
-    /// has voted, or the last to vote voted for v.
+    /// Whether the answers of quorum q show that only v can be chosen before ballot b. They do if no member of q has
+    /// voted, or if the latest vote was for v.
     func showsSafe(_ q: Acceptor.Set, _ b: Ballot, _ v: Value, last: Acceptor?) -> Bool {
       guard let last else { return answered(q, b, noVoteAfter: -1) }
       return q.contains(last)
@@ -87,9 +86,9 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
     }
   }
 
-  // Fairness of an action as a whole is fairness of each ballot and acceptor: each has few steps that change anything.
+  // Each ballot and acceptor has only finitely many useful steps, so it is enough to make each action fair as a whole.
   var actions: Actions<State> {
-    // The leader of a ballot begins it.
+    // A leader starts its ballot.
     Action("Phase1a", for: Ballot.self, fairness: .weak) { s, b in
       b >= 0
     } then: { s, b in
@@ -102,7 +101,8 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
       s.maxBal[a] = b
       s.msgs.send(.phase1b(bal: b, mbal: s.maxVBal[a], mval: s.maxVal[a], acc: a))
     }
-    // The leader proposes a value that is safe. As in TLC, a successor for each quorum and last voter that show it.
+    // The leader proposes a value that is safe. As in TLC, there is one successor for each quorum and last voter that
+    // show the value to be safe.
     Action("Phase2a", for: Ballot.self, Value.self, Acceptor.Set.self, Acceptor?.self, fairness: .weak) {
       s, b, v, q, last in
       q.count == quorumSize && !s.msgs.contains { $0.isProposal(in: b) }
@@ -110,7 +110,7 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
     } then: { s, b, v, _, _ in
       s.msgs.send(.phase2a(bal: b, val: v))
     }
-    // An acceptor votes for what is proposed.
+    // An acceptor votes for the proposed value.
     Action("Phase2b", for: Acceptor.self, Ballot.self, Value.self, fairness: .weak) { s, a, b, v in
       !s.down.contains(a) && b >= s.maxBal[a] && s.msgs.contains(.phase2a(bal: b, val: v))
     } then: { s, a, b, v in
@@ -119,7 +119,7 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
       s.maxVal[a] = v
       s.msgs.send(.phase2b(bal: b, val: v, acc: a))
     }
-    // A crash takes nothing from an acceptor that remembers: all of its variables are on disk.
+    // With `remembersPromise`, an acceptor loses nothing in a crash, because all its variables are on disk.
     if maxDown > 0 {
       Action("Crash", for: Acceptor.self, fault: .crash) { s, a in
         s.down.count < maxDown && !s.down.contains(a)
@@ -140,7 +140,7 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
     Acceptor.Set { a in s.msgs.contains(.phase2b(bal: b, val: v, acc: a)) }.count >= quorumSize
   }
 
-  /// The values chosen, in whatever ballot.
+  /// The values that have been chosen in any ballot.
   func chosen(_ s: State) -> Value.Set {
     Value.Set { v in Ballot.all.contains { b in isChosen(s, b, v) } }
   }
@@ -164,7 +164,7 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
       }
       if checksLemmas && remembersPromise {
         Always("no promise comes unasked") { s in s.maxBal.allSatisfy { $0 < 0 || s.msgs.contains(.phase1a(bal: $0)) } }
-        // Messages stay, so this also says that neither ballot of an acceptor ever falls.
+        // Messages are never removed, so this also shows that `maxBal` and `maxVBal` never decrease.
         Always("an acceptor remembers what it has sent") { s in
           s.msgs.allSatisfy { message in
             switch message {
@@ -185,10 +185,10 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
         }
       }
     }
-    // The theorem of the module.
+    // This is the theorem of Lamport's module.
     if isComparedWithVoting { Refines("voting", voting) { s in asVoting(s) } }
     Lemmas { sanityChecks }
-    // An acceptor that forgets can go on for ever making the same promise again.
+    // An acceptor that forgets its promise can keep making the same promise forever.
     if remembersPromise {
       LeadsTo("the highest ballot chooses") { s in
         highest(s) >= 0
@@ -202,12 +202,12 @@ struct Paxos<let acceptors: Int, let values: Int, let maxBallot: Int>: Specifica
 
 /// Paxos with a learner, which finds out the chosen value: Lamport, "Paxos Made Simple", 2001, section 2.3.
 ///
-/// Acceptors send their votes to the learner. A value is chosen only if a quorum has voted for it in the same ballot, so
-/// the learner counts the votes of one ballot: the highest that it has heard of. Learners do not affect each other, so
-/// one stands for all.
+/// Acceptors send their votes to the learner. A value is chosen only if a quorum has voted for it in the same ballot,
+/// so the learner counts the votes of one ballot: the highest that it has heard of. Learners do not affect each other,
+/// so it is enough to model one.
 ///
-/// Assumed: as in ``Paxos``, but every leader except the last may stop, and an acceptor that crashes stays down. The
-/// models are in `Companions/paxos-learner-models.swift`.
+/// Assumptions: as in ``Paxos``, but every leader except the last may stop, and an acceptor that crashes stays down.
+/// The models are in `Companions/paxos-learner-models.swift`.
 struct PaxosLearner<let acceptors: Int, let values: Int, let maxBallot: Int>: Specification {
   /// How many acceptors can crash.
   var maxDown = 0
@@ -216,9 +216,9 @@ struct PaxosLearner<let acceptors: Int, let values: Int, let maxBallot: Int>: Sp
 
   struct State: Variables {
     var synod = Synod.State()
-    /// The highest ballot of which the learner has received a vote.
+    /// The highest ballot for which the learner has received a vote.
     var ballot: Ballot = -1
-    /// The acceptors whose votes in that ballot it has received.
+    /// The acceptors from which the learner has received a vote in `ballot`.
     var voters = Acceptor.Set()
     var learned: Value?
   }

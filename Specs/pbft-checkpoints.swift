@@ -3,13 +3,13 @@ import DistCheck
 /// PBFT's checkpoints, water marks and state transfer: replicas keep their logs short, and a replica that has fallen
 /// behind catches up, although the messages that it missed are gone.
 ///
-/// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999, sections 4.3 and 4.4; names as there.
+/// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999, sections 4.3 and 4.4. We use the same names.
 ///
 /// At regular sequence numbers a replica copies its state, and multicasts the digest of this checkpoint. 2f + 1 matching
 /// messages make the checkpoint stable. Its number becomes the low water mark h, and the log up to h is discarded. A
 /// replica orders only requests up to the high water mark h + k. If it lacks the state at h, it fetches that state.
 ///
-/// Assumed: there are four replicas, and f is 1. Faulty replicas have no state. They sign any commit or checkpoint
+/// Assumptions: there are four replicas, and f is 1. Faulty replicas have no state. They sign any commit or checkpoint
 /// message, offer forged states, and conceal all that they know in a view change. Digests do not collide.
 ///
 /// ``PBFTMessages`` shows that only one request is prepared for a number in a view. So the first two phases are one step
@@ -42,10 +42,10 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
   struct Memory {
     /// False from the end of the first view until the replica enters the second.
     var isActive = true
-    /// The requests that it has prepared in this view. It has sent a commit message for each.
+    /// The requests that the replica has prepared in this view. It has sent a commit message for each.
     var log = Number.Map<Request?>(nil)
     var executed = History()
-    /// Its copies of the state. It has sent a checkpoint message for each.
+    /// The replica's copies of the state. It has sent a checkpoint message for each.
     var checkpoints = Number.Map<History?>(nil)
     /// The digest of the last stable checkpoint, for which it has the proof.
     var stable = History()
@@ -150,7 +150,8 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
     return forgery
   }
 
-  /// Whether a quorum's checkpoint messages with digest d can be had, from a replica that keeps them or one by one.
+  /// Whether a quorum's checkpoint messages with digest d are available, either from a replica that keeps them or one
+  /// by one.
   func hasProof(_ s: State, _ n: Number, _ d: History, _ isLucky: Bool) -> Bool {
     if s.replica.contains(where: { other in other.stable == d }) { return true }
     let signers = s.replica.count { other in other.checkpoints[n] == d || isLucky && d.isPrefix(of: other.stable) }
@@ -164,7 +165,7 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
     for n in Number.allValues where n < me.h { me.checkpoints[n] = nil }
   }
 
-  /// There is no number after the last.
+  /// Stopping is not a deadlock, because the model runs out of numbers.
   func mayStop(_ s: State) -> Bool { true }
 
   var properties: Properties<State> {
@@ -226,7 +227,7 @@ struct PBFTCheckpoints<let correct: Int>: Specification {
     // Two correct replicas go ahead with the help of the faulty one, and discard what the third has missed.
     Model("no state transfer", PBFTCheckpoints<3>(numbers: 2)).symmetric().fairness(.none, of: "Fetch")
       .refutes("all numbers are executed")
-    // The high water mark lies before the first checkpoint, so it never moves.
+    // The high water mark is below the first checkpoint, so it never moves.
     Model("the log is shorter than the period", PBFTCheckpoints<3>(k: 1)).symmetric().refutes(
       "all numbers are executed")
     Model("f + 1 messages make a checkpoint stable", PBFTCheckpoints<3>(checkpointQuorum: 2)).symmetric()

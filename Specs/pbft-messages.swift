@@ -3,9 +3,9 @@ import DistCheck
 /// Practical Byzantine fault tolerance with the paper's five messages: four replicas execute requests in the same order,
 /// although one of them is faulty. ``PBFT`` leaves the messages out, and so can check more replicas and more views.
 ///
-/// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999, sections 4.2 and 4.4; names as there.
+/// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999, sections 4.2 and 4.4. We use the same names.
 ///
-/// Assumed: nobody can sign for another replica, or for a client. Messages are multicast, and can be lost, delayed,
+/// Assumptions: nobody can sign for another replica, or for a client. Messages are multicast, and can be lost, delayed,
 /// reordered and repeated: they form a set that only grows. A replica waits until that set holds a quorum of matching
 /// prepare or commit messages, and then takes one step. A diagram shows the message that completes the quorum.
 ///
@@ -17,7 +17,7 @@ import DistCheck
 /// so min-s is 0. Clients are left out, with their replies and the timestamps that keep a request from running twice. A
 /// replica executes a request only in a view in which it has prepared that request. The primary has a timer too.
 ///
-/// Liveness: what correct replicas send arrives in the end. Timers expire in every view but the last.
+/// Liveness: what correct replicas send arrives eventually. Timers expire in every view but the last.
 ///
 ///     distcheck Specs/pbft-messages.swift --model "a faulty primary is replaced" --lanes
 struct PBFTMessages: Specification {
@@ -30,7 +30,7 @@ struct PBFTMessages: Specification {
   var numbers = 2
   /// Whether no backup receives the pre-prepare message for sequence number 1 in view 0. That leaves a gap.
   var losesFirstPrePrepare = false
-  /// Whether a replica waits for commit messages. Otherwise it executes a request as soon as that is prepared.
+  /// Whether a replica waits for commit messages. Otherwise it executes a request as soon as it is prepared.
   var waitsForCommits = true
   /// Whether the replica after the faulty one is down too. That is one more than PBFT tolerates.
   var isAnotherDown = false
@@ -76,10 +76,10 @@ struct PBFTMessages: Specification {
 
   struct Memory {
     var view: View = 0
-    /// False from its view-change message until it enters the view.
+    /// False from the time that the replica sends its view-change message until it enters the view.
     var isActive = true
     var prePrepared = PrePrepares(nil)
-    /// The paper's P: the latest certificate that it has for each sequence number.
+    /// The paper's P: the latest certificate that the replica has for each sequence number.
     var prepared = Certificates()
     /// The paper's V, while a new primary collects it.
     var viewChanges = ViewChanges()
@@ -108,7 +108,7 @@ struct PBFTMessages: Specification {
     if i != primary(v) { s.network.send(.prepare(v: v, n: n, d: d, i: i)) }
   }
 
-  /// The replicas from which a message can be had.
+  /// The replicas that have sent this message, or could forge it.
   func senders(_ s: State, of message: (Replica) -> Message) -> Replica.Set {
     Replica.Set { j in j == liar ? lies : s.network.contains(message(j)) }
   }
@@ -167,7 +167,7 @@ struct PBFTMessages: Specification {
   func enter(_ s: inout State, _ i: Replica, _ v: View, _ o: PrePrepares) {
     s.replica[i] = Memory(view: v, prepared: s.replica[i].prepared, executed: s.replica[i].executed)
     for n in Number.allValues { if let d = o[n] { accept(&s, i, v, n, d) } }
-    // Nobody can use the message any more. Without it, states that differ only in its V are one.
+    // No replica can use the message any more. Removing it merges states that differ only in its V.
     if !correct.contains(where: { j in isBefore(s, j, v) }) { removeNewView(&s, v) }
   }
 
@@ -177,7 +177,8 @@ struct PBFTMessages: Specification {
 
   // The faulty replica.
 
-  /// Its P for view v, with certificates for the numbers that it shows; nil if it cannot make one of them.
+  /// The faulty replica's P for view v, with a certificate for each number in `shown`. Returns nil if it cannot make
+  /// one of them.
   func forgedCertificates(_ s: State, _ v: View, _ shown: Subset<Number>) -> Certificates? {
     var p = Certificates()
     for n in shown {
@@ -191,7 +192,7 @@ struct PBFTMessages: Specification {
     return p
   }
 
-  /// Its V for view v; nil if one of the messages cannot be had.
+  /// The faulty replica's V for view v, or nil if one of the messages is unavailable.
   func forgedViewChanges(_ s: State, _ v: View, _ signers: Replica.Set, _ shown: Subset<Number>) -> ViewChanges? {
     var viewChanges = ViewChanges()
     for case .viewChange(v, let p, let j) in s.network where signers.contains(j) { viewChanges.add(p, from: j) }
@@ -239,7 +240,7 @@ struct PBFTMessages: Specification {
     }
 
     if lastView > 0 {
-      // Its timer expires.
+      // The replica's timer expires.
       Action("\(name).ViewChange", fairness: .weak) { s in
         s.replica[i].view < lastView
       } then: { s in
@@ -304,7 +305,7 @@ struct PBFTMessages: Specification {
     if lies && faulty <= lastView { lies(in: View(faulty), named: "r\(faulty)").map { $0.by("r\(faulty)") } }
   }
 
-  /// There is no view after the last.
+  /// Stopping is not a deadlock, because the model runs out of views.
   func mayStop(_ s: State) -> Bool { true }
 
   var properties: Properties<State> {
@@ -341,8 +342,8 @@ struct PBFTMessages: Specification {
           }
         }
       }
-      // The paper's invariant that committed-local implies committed. Prepared in different views is not enough, but it
-      // would take four views until replicas disagree.
+      // The paper's invariant that committed-local implies committed. Being prepared in different views is not enough,
+      // although it would take four views for replicas to disagree.
       Always("what is executed is committed in one view") { s in
         s.replica.allSatisfy { me in
           Number.allValues.allSatisfy { n in

@@ -9,7 +9,7 @@ import DistCheck
 /// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999, section 4.2. The primary may be faulty, so a replica
 /// can get a pre-prepare for any request. The primary's pre-prepare counts as its prepare.
 ///
-/// Assumed: at most f replicas are faulty. They have sent all that they can sign. Any message can be lost or late.
+/// Assumptions: at most f replicas are faulty. They have sent all that they can sign. Any message can be lost or late.
 struct PBFTProof<let replicas: Int, let f: Int, let requests: Int>: Specification {
   enum Requests: NamedKind { static var name: String { "m" } }
   enum Replicas {}
@@ -23,7 +23,7 @@ struct PBFTProof<let replicas: Int, let f: Int, let requests: Int>: Specificatio
 
   struct State: BitwiseCopyable {
     var faulty: Replica.Set
-    /// Who has sent these messages for each request.
+    /// The replicas that have sent a prepare, and a commit, for each request.
     var prepares: Request.Map<Replica.Set>
     var commits: Request.Map<Replica.Set>
     /// What correct replicas have executed.

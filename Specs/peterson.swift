@@ -4,8 +4,8 @@ import DistCheck
 ///
 /// The algorithm of 1981, as specified in Differdange's PlusCal module `Peterson`; labels as there.
 ///
-/// Assumed: reading and writing a variable is atomic, also reading both in `a3` at once. A process may stay outside for
-/// ever, but is fair in all else. Nothing has to be bounded.
+/// Assumptions: reads and writes are atomic, and `a3` reads both variables in one step. A process may stay in its
+/// noncritical section forever, but all its other steps are fair. No bounds are needed.
 struct Peterson: Specification {
   enum Processes {}
   typealias Process = ID<Processes, 2>
@@ -21,7 +21,7 @@ struct Peterson: Specification {
 
   struct State: Variables {
     var pc = Process.Map<Label>(.a0)
-    /// Who wants to enter, or is inside.
+    /// Whether each process wants to enter the critical section, or is in it.
     var c = Process.Map<Bool>(false)
     var turn: Process = 0
   }
@@ -53,7 +53,7 @@ struct Peterson: Specification {
       if flagsFirst { s.turn = other(p) } else { s.c[p] = true }
       s.pc[p] = .a3
     }
-    // As in TLC, a successor for each reason.
+    // As in TLC, there is one successor for each reason.
     Action("a3", for: Process.self, Reason.self, fairness: .weak.each(0).together("Process")) { s, p, reason in
       s.pc[p] == .a3 && mayEnter(s, p, reason)
     } then: { s, p, _ in
@@ -74,7 +74,7 @@ struct Peterson: Specification {
 
   var properties: Properties<State> {
     Always("mutual exclusion") { s in s.pc.count { $0 == .cs || $0 == .a4 } <= 1 }
-    // What it takes to prove that: distcheck prove Specs/peterson.swift
+    // These lemmas let you prove mutual exclusion: distcheck prove Specs/peterson.swift
     Inductive("flags tell who wants to enter") { s in
       Process.all.allSatisfy { p in s.c[p] == (s.pc[p] != .a0 && s.pc[p] != .a1) }
     }
@@ -99,15 +99,16 @@ struct Peterson: Specification {
   static var models: Models {
     Model("Peterson", Peterson()).expects(.holds, distinctStates: 42, generatedStates: 77, depth: 11)
     Model("processes that may stop", Peterson()).fairness(.none).expects(.violates("0 enters"))
-    // One may take all the steps.
+    // With joint fairness, one process may take all the steps.
     Model("somebody moves", Peterson())
       .fairness(.weak.together("Process"), of: "a1", "a2", "a3", "cs", "a4")
       .expects(.violates("1 enters"))
-    // Both give way, both find that the other has not raised its flag, or that it is their turn.
+    // Both processes give way first. Then one finds the other's flag still down, and the other finds that it is its
+    // turn.
     Model("flags last", Peterson(flagsFirst: false)).expects(.violates("mutual exclusion"))
-    // After you, after you.
+    // Both processes raise their flags, and wait for each other.
     Model("no turns", Peterson(looksAtTurn: false)).expects(.deadlocks)
-    // Whoever stays outside takes no turn.
+    // A process that stays outside never hands over the turn.
     Model("no flags", Peterson(looksAtFlag: false)).expects(.violates("0 enters"))
     Model("without the lemmas", Peterson()).checking("mutual exclusion", "0 enters", "1 enters")
   }

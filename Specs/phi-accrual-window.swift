@@ -1,11 +1,11 @@
 import DistCheck
 
-/// The φ accrual failure detector learns from the latest heartbeats how long to wait. No fixed time-out is both as quick
+/// The φ accrual failure detector learns from the latest heartbeats how long to wait. No fixed timeout is both as quick
 /// and as accurate, when the load changes.
 ///
-/// The detector of Hayashibara, Défago, Yared and Katayama (2004), as Akka's documentation describes it. It keeps a window
-/// of the gaps between arrivals. After a silence of t ticks, φ = −log₁₀ (1 − F(t)). F is the normal law with the mean and
-/// the deviation of the window. The detector suspects when φ reaches a threshold.
+/// The detector of Hayashibara, Défago, Yared and Katayama (2004), as Akka's documentation describes it. It keeps a
+/// window of the gaps between arrivals. After a silence of t ticks, φ = −log₁₀ (1 − F(t)). F is the normal distribution
+/// with the window's mean and standard deviation. The detector suspects when φ reaches a threshold.
 ///
 /// An idle sender leaves gaps of 9 to 11 ticks. For a fifth of its heartbeats it is busy, and leaves 20 to 30:
 ///
@@ -18,15 +18,16 @@ import DistCheck
 ///
 /// In return, φ takes 43 ticks on average to find the crash of a busy sender. ``PhiAccrual`` adds lost heartbeats.
 ///
-/// Assumed: gaps depend only on the load. The sender never crashes; the detection time is what a crash just after a
-/// random heartbeat would take. Bounded: the window is far shorter than in practice.
+/// Assumptions: gaps depend only on the load. The sender never crashes; the detection time is what a crash just after a
+/// random heartbeat would take. Bounds: the window is far shorter than in practice.
 ///
 ///     distcheck Specs/phi-accrual-window.swift -D threshold=1...8 --plot phi.svg
 struct PhiAccrualWindow<let samples: Int>: Specification {
   var threshold = 8
-  /// Without a floor, a window of equal gaps would make the least delay suspect.
+  /// A lower bound on the standard deviation. Without it, a window of equal gaps would make the slightest delay
+  /// suspicious.
   var leastDeviation = 1
-  /// A time-out in ticks that takes the place of φ.
+  /// A timeout in ticks that takes the place of φ.
   var fixedTimeout: Int?
   /// The probabilities that the load changes before a heartbeat.
   var getsBusy: Fraction = 1 / 400
@@ -54,7 +55,8 @@ struct PhiAccrualWindow<let samples: Int>: Specification {
     let mean = gaps.reduce(0, +) / Double(gaps.count)
     let variance = gaps.map { ($0 - mean) * ($0 - mean) }.reduce(0, +) / Double(gaps.count)
     let deviation = max(variance.squareRoot(), Double(leastDeviation))
-    // A normal variable exceeds its mean by so many deviations with the probability 10⁻¹, 10⁻², and so on.
+    // A normal variable exceeds its mean by these numbers of standard deviations with probability 10⁻¹, 10⁻², and so
+    // on.
     let quantiles = [1.281552, 2.326348, 3.090232, 3.719016, 4.264891, 4.753424, 5.199338, 5.612001]
     /// φ, rounded down, and at most 8.
     func phi(_ silence: Int) -> Int { quantiles.count { Double(silence) >= mean + $0 * deviation } }
@@ -89,7 +91,7 @@ struct PhiAccrualWindow<let samples: Int>: Specification {
       .expects(time, is: 12_191_843 / 675_000)
     Model("a time-out as quick as φ", PhiAccrualWindow<1>(fixedTimeout: 22)).expects(mistakes, is: 2 / 15)
 
-    // φ = 8 keeps both of these limits. Every time-out up to 29 breaks the first, and every longer one the second.
+    // φ = 8 keeps both of these limits. Every timeout up to 29 breaks the first, and every longer one the second.
     Model("a time-out of 29 is accurate enough", PhiAccrualWindow<1>(fixedTimeout: 29))
       .expects(mistakes, atMost: 0.005).expects(.violates(mistakes))
     Model("a time-out of 30 is quick enough", PhiAccrualWindow<1>(fixedTimeout: 30))

@@ -2,24 +2,24 @@ import DistCheck
 
 /// The φ accrual failure detector: how soon it finds a crash, and how often it suspects a process that is alive.
 ///
-/// The detector of Hayashibara, Défago, Yared and Katayama (2004), as Akka's documentation describes it. It suspects when a
-/// silence has become as rare as 10⁻ᵠ among the gaps between heartbeats. Once it has learned the mean and the variance of
-/// the gaps, a threshold φ stands for a fixed time-out. That time-out is the constant here.
+/// The detector of Hayashibara, Défago, Yared and Katayama (2004), as Akka's documentation describes it. It suspects
+/// when a silence has become as rare as 10⁻ᵠ among the gaps between heartbeats. Once it has learned the mean and the
+/// variance of the gaps, a threshold φ stands for a fixed timeout. That timeout is the constant here.
 /// ``PhiAccrualWindow`` computes φ from a window of arrivals, under a load that changes.
 ///
-/// The detector assumes that gaps follow a normal law. Lost heartbeats make long gaps far more likely than that law says.
+/// The detector assumes that gaps are normally distributed. Lost heartbeats make long gaps far more likely than that.
 ///
-/// Assumed: heartbeats are lost and delayed independently, and by less than a period. The sender never crashes; the
+/// Assumptions: heartbeats are lost and delayed independently, and by less than a period. The sender never crashes; the
 /// detection time is what a crash at a random tick would take.
 ///
 ///     distcheck Specs/phi-accrual.swift -D timeout=4...20 --plot phi.svg
 struct PhiAccrual: Specification {
-  /// The ticks between two heartbeats.
+  /// The number of ticks between two heartbeats.
   var period = 4
   var loss: Fraction = 1 / 10
-  /// A heartbeat is delayed by 0 to so many ticks.
+  /// The maximum delay of a heartbeat, in ticks.
   var jitter = 2
-  /// After so many ticks of silence the detector suspects.
+  /// The number of silent ticks after which the detector suspects the sender.
   var timeout = 10
 
   typealias Ticks = Bounded<0, 255>
@@ -27,7 +27,7 @@ struct PhiAccrual: Specification {
   struct State: Variables {
     var chance = Chance()
     var sinceSent: Ticks = 0
-    /// When the latest heartbeat will arrive, if it is on its way.
+    /// When the latest heartbeat will arrive, if it is in flight.
     var arrivesIn: Ticks?
     var silence: Ticks = 0
   }
@@ -71,10 +71,11 @@ struct PhiAccrual: Specification {
       .expects("time to the first false suspicion", is: 110).expects("detection time", is: 189 / 100)
     Model("loss alone, φ = 8", PhiAccrual(period: 1, jitter: 0, timeout: 8))
       .expects("time to the first false suspicion", is: 111_111_110)
-    // A crash is found after the time-out, less the silence so far, or after a heartbeat that is on its way.
+    // A crash is found after the timeout, less the silence so far, or after a heartbeat that is in flight.
     Model("jitter alone", PhiAccrual(period: 2, loss: 0, jitter: 1, timeout: 3))
       .expects(mistakes, is: 0).expects("detection time", is: 3)
-    // The gaps have the mean 40/9 and the variance 268/81. A normal law with these passes φ = 8 at 15 ticks.
+    // The gaps have mean 40/9 and variance 268/81. A normal distribution with those parameters reaches φ = 8 at 15
+    // ticks.
     Model("the normal law", PhiAccrual(timeout: 15)).expects(mistakes, atMost: 1e-8).expects(.violates(mistakes))
   }
 }

@@ -1,6 +1,7 @@
 import DistCheck
 
-/// Primary and backup, with a view server that says who they are. Clients lose nothing when one of the two fails.
+/// Primary-backup replication, with a view server that assigns the two roles. Clients lose nothing when one of the two
+/// fails.
 ///
 /// The idea is due to Alsberg and Day (1976). The view server and its rules are those of MIT's course 6.824, lab 2. A
 /// view is a number, a primary, and a backup if there is one:
@@ -10,8 +11,8 @@ import DistCheck
 ///
 /// Rule 2 has a price: if the primary or its backup fails before the acknowledgement, there is no next view.
 ///
-/// Assumed: the view server never fails. It cannot tell a slow server from one that has failed, so it may replace any
-/// server at any time. A request, the question to the backup and the answer are one step. Only views are bounded.
+/// Assumptions: the view server never fails. It cannot tell a slow server from one that has failed, so it may replace
+/// any server at any time. A request, the question to the backup and the answer are one step. Only views are bounded.
 struct PrimaryBackup<let servers: Int>: Specification {
   /// Rule 1. Otherwise any server can become the primary.
   var promotesBackup = true
@@ -58,7 +59,7 @@ struct PrimaryBackup<let servers: Int>: Specification {
     Action("Write", for: Server.self) { s, i in
       answers(s, i)
     } then: { s, i in
-      // Whoever does not get this write is behind from now on.
+      // Any server that does not get this write is behind from now on.
       s.upToDate.formIntersection(Server.Set { j in j == i || j == s.view[i].backup && s.view[j] == s.view[i] })
     }
 

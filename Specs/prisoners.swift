@@ -1,18 +1,19 @@
 import DistCheck
 
-/// The prisoners and the two switches: prisoners are led one by one, in any order, into a room with two switches, and each
-/// has to flip exactly one of them. Once one of them claims, rightly, that all have been there, they go free. They may
-/// agree on a strategy beforehand, and cannot talk afterwards; they do not know how the switches stand at first.
+/// The prisoners and the two switches: prisoners are led one by one, in any order, into a room with two switches, and
+/// each has to flip exactly one of them. Once one of them claims, rightly, that all have been there, they go free. They
+/// may agree on a strategy beforehand, and cannot talk afterwards; they do not know the initial positions of the
+/// switches.
 ///
-/// The strategy: whoever is not the counter moves switch A up twice, when he finds it down, and flips B otherwise. The
-/// counter alone moves A down, and counts how often.
+/// The strategy: one prisoner is the counter. Every other prisoner moves switch A up the first two times that he finds
+/// it down, and otherwise flips B. Only the counter moves A down, and he counts how many times.
 ///
-/// Lamport's module `Prisoners`; actions and names as there.
+/// This follows Lamport's module `Prisoners`. We use the same actions and names.
 ///
-/// Assumed: nobody is from some time on never led into the room again. Nothing has to be bounded.
+/// Assumptions: every prisoner is led into the room infinitely often. No bounds are needed.
 struct Prisoners<let others: Int>: Specification {
   enum OtherPrisoners {}
-  /// Who is not the counter.
+  /// A prisoner other than the counter.
   typealias OtherPrisoner = ID<OtherPrisoners, others>
 
   /// How often everybody but the counter moves switch A up.
@@ -24,7 +25,7 @@ struct Prisoners<let others: Int>: Specification {
     var switchAUp: Bool
     var switchBUp: Bool
     var timesSwitched = OtherPrisoner.Map<Bounded<0, 2>>(0)
-    /// How often the counter has moved it down.
+    /// How often the counter has moved switch A down.
     var count = Bounded<0, 15>(0)
   }
 
@@ -78,12 +79,12 @@ struct Prisoners<let others: Int>: Specification {
     Model("seven", Prisoners<6>())
     Model("counter left alone", Prisoners<3>()).fairness(.none, of: "CounterStep").expects(.violates("done"))
     Model("others left alone", Prisoners<3>()).fairness(.none, of: "NonCounterStep").expects(.violates("done"))
-    // The warden leads in somebody again and again, but always the same.
+    // The warden keeps leading in the same prisoner.
     Model("the same one", Prisoners<3>()).fairness(.weak, of: "NonCounterStep").expects(.violates("done"))
-    // If A was up at first, the counter has counted one that nobody has moved.
+    // If A started out up, the counter counts a move that no prisoner made.
     Model("once is not enough", Prisoners<3>(times: 1, enough: 3))
       .expects(.violates("whoever is counted has been there"))
-    // If A was down at first, there will be no more.
+    // If A started out down, the count never gets that high.
     Model("one too many", Prisoners<3>(enough: 7)).expects(.violates("done"))
   }
 }

@@ -6,13 +6,14 @@ import DistCheck
 /// Nakamoto's whitepaper computes the odds as if the honest blocks took exactly their mean time. Grunspan and Pérez-Marco
 /// ("Double Spend Races", 2017) describe and correct that: a seller needs more confirmations than the whitepaper says.
 ///
-/// Assumed: both chains begin at the fork, a chain of equal length wins, and blocks spread at once. The attacker gives up
-/// when he is far behind, which keeps the states finite. ``LongestChain`` has the protocol, with its blocks and forks.
+/// Assumptions: both chains begin at the fork, a chain of equal length wins, and blocks spread at once. The attacker
+/// gives up when he is far behind, which keeps the states finite. ``LongestChain`` has the protocol, with its blocks
+/// and forks.
 struct DoubleSpend: Specification {
   /// The attacker's share of the mining power.
   var attacker: Fraction = 3 / 10
   var confirmations = 6
-  /// He gives up when he is so many blocks behind.
+  /// The attacker gives up when he is this many blocks behind.
   var patience = 10
 
   struct State: Variables {
@@ -50,7 +51,7 @@ struct DoubleSpend: Specification {
     Model("one confirmation", DoubleSpend(confirmations: 1)).expects("double spend", is: 423_565_251 / 706_040_500)
     Model("a small attacker", DoubleSpend(attacker: 1 / 10, confirmations: 2))
       .expects("double spend", is: 12_203_745_341 / 217_924_025_000)
-    // An attacker who never gives up has 977809887/6250000000.
+    // An attacker who never gives up succeeds with probability 977809887/6250000000.
     Model("a patient attacker", DoubleSpend(patience: 40)).expects("double spend", in: 0.1564495...0.1564496)
     Model("the whitepaper's formula", DoubleSpend()).expects("double spend", atMost: 0.1321113)
       .expects(.violates("double spend"))
@@ -76,7 +77,7 @@ struct SelfishMining: Specification {
     var chance = Chance()
     var lead: Bounded<0, 255> = 0
     var isTie = false
-    /// The blocks that the last step has settled, of the pool and of the others.
+    /// The number of blocks that the last step settled for the pool, and for the other miners.
     var own: Bounded<0, 2> = 0, others: Bounded<0, 2> = 0
   }
 

@@ -15,16 +15,17 @@ import DistCheck
 ///
 /// The protocol cannot measure `delayAsymmetry`. An operator has to find it by other means, and configure it.
 ///
-/// Assumed: both clocks go equally fast, and the cables do not change. Follow_Up and Delay_Resp take any time, and
-/// overtake each other. The slave steps its clock. Left out: the choice of the master, and the servo that adjusts the
-/// frequency. Bounded: two of each message, and one switch, which queues a message for two ticks or not at all.
+/// Assumptions: both clocks run at the same rate, and the cables do not change. Follow_Up and Delay_Resp take any time,
+/// and overtake each other. The slave steps its clock. Not modelled: the choice of the master, and the servo that
+/// adjusts the frequency. Bounds: two of each message, and one switch, which queues a message for two ticks or not at
+/// all.
 ///
 /// ``ClockDrift`` bounds the error between two synchronizations if the rates differ.
 struct PrecisionTimeProtocol: Specification {
   /// How many ticks the cables take in each direction. The sum is even, so that nothing is rounded.
   var toSlave = 2
   var toMaster = 2
-  /// What the slave is told: by how much the way from the master is longer than the mean of both ways.
+  /// The configured asymmetry: how much longer the path from the master is than the mean of both directions.
   var delayAsymmetry = 0
   var isTransparent = true
   var claimsExactness = true
@@ -51,7 +52,7 @@ struct PrecisionTimeProtocol: Specification {
     /// t2 − t1 and t4 − t3, without the time in the switch.
     var masterToSlave: Int?
     var slaveToMaster: Int?
-    /// Known once the slave has set its clock.
+    /// The mean path delay, once the slave has set its clock.
     var meanPathDelay: Int?
 
     var error: Int { slaveClock - masterClock }
@@ -101,7 +102,7 @@ struct PrecisionTimeProtocol: Specification {
       let offsetFromMaster = s.masterToSlave! - meanPathDelay - delayAsymmetry
       s.slaveClock -= offsetFromMaster
       s.meanPathDelay = meanPathDelay
-      // What was read from the clock before the step does not fit what is read after it.
+      // Timestamps from before the clock was stepped cannot be combined with later ones.
       s.t2 = nil
       s.t3 = nil
       s.masterToSlave = nil

@@ -1,8 +1,8 @@
 import DistCheck
 
-/// A queue with room for two requests, in front of a server. What becomes of a request that finds the queue full?
+/// A queue with room for two requests, in front of a server. What happens to a request that finds the queue full?
 ///
-/// - Drop: the request is lost, and its client waits for ever.
+/// - Drop: the request is lost, and its client waits forever.
 /// - Retry: the client tries again. Others can take the free place before it each time.
 /// - Block: the client waits in line for a free place. Every request is served.
 ///
@@ -10,8 +10,8 @@ import DistCheck
 /// follow-up request into its own queue. If the queue is full, the server waits for room, but only the server makes
 /// room. A larger queue would prevent this deadlock.
 ///
-/// Assumed: the server and the clients do not fail. A client sends a request when it has the answer to its last one.
-/// Nothing has to be bounded.
+/// Assumptions: the server and the clients do not fail. A client sends a request when it has the answer to its last
+/// one. No bounds are needed.
 struct BoundedQueue<let clients: Int>: Specification {
   enum Overflow: Enumeration { case drop, retry, block }
 

@@ -7,10 +7,10 @@ import DistCheck
 /// to requests on one connection, and to jobs in one queue.
 ///
 /// If packets depart in the order in which they came, the first one for output 0 blocks all behind it. So packets have
-/// to overtake those for the other output. That is not enough: in the end packets for output 0 fill the buffer, and
+/// to overtake those for the other output. That is not enough: eventually packets for output 0 fill the buffer, and
 /// there is no room for others. So each output needs a part of the buffer for itself.
 ///
-/// Assumed: output 1 works, and packets for both outputs come again and again. Nothing has to be bounded.
+/// Assumptions: output 1 works, and packets for both outputs come repeatedly. No bounds are needed.
 struct HeadOfLineBlocking: Specification {
   /// Whether a packet can overtake those for the other output.
   var overtakes = true
@@ -21,7 +21,7 @@ struct HeadOfLineBlocking: Specification {
   typealias Output = ID<Outputs, 2>
 
   struct State: Variables {
-    /// For each packet, where it has to go.
+    /// The destination of each packet in the buffer.
     var buffer = Queue<4, Output>()
 
     func count(_ output: Output) -> Int { buffer.count { $0 == output } }
@@ -39,7 +39,7 @@ struct HeadOfLineBlocking: Specification {
       let first = (0..<s.buffer.count).first { s.buffer[$0] == output }!
       _ = s.buffer.remove(at: first)
     }
-    // Output 0 can be stuck for ever.
+    // Output 0 can be stuck forever.
     .fair(for: Output.self) { _, output in output != 0 }
   }
 

@@ -2,21 +2,21 @@ import DistCheck
 
 /// The queue M/M/c/K: jobs arrive at random, c servers work on them, and a job that finds K others is lost.
 ///
-/// With one server and much room, the time in the system is the time of service divided by 1 - utilisation. So it doubles
-/// from 80 % to 90 %, and again to 95 %. With no room to wait, the share of lost jobs is Erlang's B formula. With
-/// unlimited room, the share of jobs that have to wait is his C formula.
+/// With one server and a large buffer, the time in the system is the service time divided by (1 - utilisation). So it
+/// doubles from 80 % to 90 %, and again to 95 %. With no room to wait, the share of lost jobs is Erlang's B formula.
+/// With unlimited room, the share of jobs that have to wait is his C formula.
 ///
-/// Assumed: arrivals are a Poisson process, and times of service are exponential. An arrival therefore sees each state as
-/// often as the queue is in it.
+/// Assumptions: arrivals are a Poisson process, and service times are exponential. An arrival therefore sees each state
+/// as often as the queue is in it.
 ///
 ///     distcheck Specs/queueing-markov.swift -D service=1 -D room=200 -D arrival=0.1,0.3,0.5,0.6,0.7,0.8,0.85,0.9,0.95 --plot load.svg
 struct MarkovQueue: Specification {
-  /// Jobs in a unit of time.
+  /// The arrival rate, in jobs per unit of time.
   var arrival: Fraction = 1
-  /// What one server finishes in a unit of time.
+  /// The service rate of one server, in jobs per unit of time.
   var service: Fraction = 2
   var servers = 1
-  /// The most jobs in the system, with those that are being served.
+  /// The maximum number of jobs in the system, including those being served.
   var room = 3
 
   struct State: Variables {
@@ -55,12 +55,12 @@ struct MarkovQueue: Specification {
     Model("M/M/2/5", MarkovQueue(arrival: 3, servers: 2, room: 5)).expects("empty", is: 512 / 2855)
       .expects("jobs", is: 5727 / 2855).expects("time in the system", is: 1909 / 2612)
     Model("Erlang B", MarkovQueue(arrival: 3, service: 1, servers: 5, room: 5)).expects("full", is: 81 / 736)
-    // With unlimited room it is 81/343.
+    // With unlimited room the probability is 81/343.
     Model("Erlang C", MarkovQueue(arrival: 3, service: 1, servers: 5, room: 40))
       .expects("all servers busy", in: 0.2361515...0.2361517)
     Model("80 % utilisation", MarkovQueue(arrival: 0.8, service: 1, room: 60)).checking("time in the system")
       .expects("time in the system", in: 4.999...5)
-    // A server that is idle for a fifth of the time does not answer about as fast as an idle one.
+    // At 80 % utilisation, a server responds much more slowly than an idle one.
     Model("80 % leaves enough to spare", MarkovQueue(arrival: 0.8, service: 1, room: 60))
       .expects("time in the system", atMost: 2).refutes("time in the system")
   }
@@ -75,7 +75,7 @@ struct ResponseTime: Specification {
 
   struct State: Variables {
     var chance = Chance()
-    /// The job and those before it. Nil until the first of them is finished.
+    /// The number of jobs left, counting this one and those ahead of it. It is nil until the first of them finishes.
     var left: Bounded<0, 255>?
   }
 

@@ -8,13 +8,13 @@ import DistCheck
 /// Clients send 2 requests a tick, and the server can answer 3. A client that has no answer by the end of the tick
 /// tries once more. The server does not know that, and answers the first attempt as well, though nobody waits for it. A
 /// pause of the server is the trigger: for a moment there are twice as many attempts, more than the server can answer.
-/// From then on it is busy with old attempts, all others come too late, and so clients go on to try twice. That is the
+/// From then on it is busy with old attempts, all others come too late, and so clients keep trying twice. That is the
 /// sustaining effect.
 ///
-/// Each of these prevents it: no retries; so few requests that twice as many are no overload; a server that skips
-/// attempts that nobody waits for.
+/// There are three ways to prevent it: disable retries, keep the load below half of the capacity, or let the server
+/// skip expired attempts.
 ///
-/// Assumed: requests come evenly. The queue has room for 6 attempts. Others are refused, and not repeated.
+/// Assumptions: requests come evenly. The queue has room for 6 attempts. Others are refused, and not repeated.
 struct MetastableFailure: Specification {
   /// How many new requests there are in a tick.
   var load = 2
@@ -27,7 +27,7 @@ struct MetastableFailure: Specification {
 
   /// The attempts in the queue, in the order in which they are answered.
   struct State: BitwiseCopyable {
-    /// Nobody waits for these any more.
+    /// The attempts that no client is waiting for any more.
     var expired: Count = 0
     var secondAttempts: Count = 0
     var firstAttempts: Count = 0

@@ -13,9 +13,9 @@ import DistCheck
 /// Both sums have to count the same customers. If a statistic of response times leaves out requests that timed out, its
 /// mean is too low. The law reveals that, because the number of requests in the system is easy to measure.
 ///
-/// Bounded: each customer comes once, and time ends.
+/// Bounds: each customer comes once, and time is finite.
 struct LittlesLaw<let customers: Int>: Specification {
-  /// Whether the time of customers counts who give up before they are served.
+  /// Whether the sum of times includes customers who give up before they are served.
   var countsWhoGiveUp = true
   var endsEmpty = true
 
@@ -27,7 +27,7 @@ struct LittlesLaw<let customers: Int>: Specification {
   struct State: Variables {
     var now: Time = 0
     var hasCome = Customer.Set()
-    /// Since when each customer has been in the system; nil if it is not there.
+    /// Each customer's arrival time, or nil if the customer is not in the system.
     var arrival = Customer.Map<Time?>(nil)
     /// The number of customers in the system, summed over all ticks.
     var sumOfNumbers: Sum = 0
@@ -68,7 +68,7 @@ struct LittlesLaw<let customers: Int>: Specification {
   var properties: Properties<State> {
     Always("Little's law") { s in s.count > 0 && endsEmpty || s.sumOfNumbers == s.sumOfTimes }
     if countsWhoGiveUp {
-      // The law needs no empty system if those who are still there count with the time that they have spent so far.
+      // The law also holds for a non-empty system, if we add the time that the remaining customers have spent so far.
       Always("the sums differ by the time of those who are still there") { s in
         s.sumOfNumbers == Customer.all.reduce(s.sumOfTimes.value) { sum, c in sum + (s.now - (s.arrival[c] ?? s.now)) }
       }

@@ -5,17 +5,17 @@ import DistCheck
 /// If replicas fail independently, the number that are up is binomial. Three replicas that are each up 99 % of the time
 /// then have a majority 99.97 % of the time. An outage that takes all of them at once can undo most of that gain.
 ///
-/// Assumed: times to failure and to repair are exponential, and replicas are repaired side by side.
+/// Assumptions: times to failure and to repair are exponential, and replicas are repaired in parallel.
 ///
 ///     distcheck Specs/quorum-availability.swift -D replicas=1,3,5,7 -D shared=0,1/100,1/10 --plot nines.svg
 struct QuorumAvailability: Specification {
   var replicas = 3
-  /// How many have to be up; 0 for a majority.
+  /// The number of replicas that must be up, or 0 for a majority.
   var quorum = 0
-  /// How often one replica fails, and is repaired, in a unit of time.
+  /// The failure rate and the repair rate of one replica.
   var failure: Fraction = 1
   var repair: Fraction = 99
-  /// How often all fail together.
+  /// The rate at which all replicas fail together.
   var shared: Fraction = 0
 
   struct State: Variables {

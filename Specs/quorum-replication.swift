@@ -4,16 +4,17 @@ import DistCheck
 ///
 /// DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007. N nodes keep copies of a value. A write
 /// is acknowledged when W of them have it, and a read returns the newest of R copies. If R + W > N, each read asks a
-/// node that has the latest acknowledged write. (Gifford, "Weighted Voting for Replicated Data", 1979.) That is less
-/// than it seems:
-/// - While a write is under way, one read may see it and the next one may not. Read repair gives what a read has found
-///   to nodes with an older copy. In Dynamo that is after the read has returned, which is too late for the next read.
-///   In Cassandra a read waits for the repair. Then reads do not go back in time, if any two of them share a node.
+/// node that has the latest acknowledged write. (Gifford, "Weighted Voting for Replicated Data", 1979.) That guarantees
+/// less than it seems:
+/// - While a write is in progress, one read may see it and the next one may not. Read repair gives what a read has
+///   found to nodes with an older copy. In Dynamo that is after the read has returned, which is too late for the next
+///   read. In Cassandra a read waits for the repair. Then reads do not go back in time, if any two of them share a
+///   node.
 /// - A sloppy quorum asks a stand-in in place of a node that is down. So a read can miss a write, because it asks other
 ///   nodes than the write did. Later the stand-in hands over the writes that it took (hinted handoff).
 ///
-/// Assumed: a node that crashes keeps its copy and comes back. Messages can be slow or lost. A read is one step: copies
-/// only get newer, so slow answers would not make it miss more.
+/// Assumptions: a node that crashes keeps its copy and comes back. Messages can be slow or lost. A read is one step:
+/// copies only get newer, so slow answers would not make it miss more.
 ///
 /// A single client writes, and the number of its writes is bounded. ``MultiLeaderReplication`` has concurrent writes.
 struct QuorumReplication<let nodes: Int>: Specification {
@@ -26,10 +27,10 @@ struct QuorumReplication<let nodes: Int>: Specification {
   /// Whether stand-ins take the place of nodes that are down.
   var isSloppy = false
   var hasHintedHandoff = true
-  /// Whether a node that crashes stays down for ever. Progress is then checked, which needs fair actions.
+  /// Whether a node that crashes stays down forever. Progress is then checked, which needs fair actions.
   var staysDown = false
 
-  /// In the background, as in Dynamo, or blocking, as in Cassandra: before the read returns.
+  /// When read repair happens: never, in the background (as in Dynamo), or before the read returns (as in Cassandra).
   enum ReadRepair: Enumeration { case none, background, blocking }
 
   typealias Node = ID<Nodes, nodes>

@@ -6,18 +6,19 @@ import DistCheck
 /// follows their abstract, and the summary in Colyer's blog The Morning Paper. Under the assumptions below, a read misses
 /// the last k writes with the k-th power of the probability that it misses one.
 ///
-/// Assumed: quorums are drawn uniformly, and a write never spreads beyond its quorum. ``QuorumRace`` lets it spread.
+/// Assumptions: quorums are drawn uniformly, and a write never spreads beyond its quorum. ``QuorumRace`` lets it
+/// spread.
 struct PartialQuorums<let replicas: Int>: Specification {
   var readQuorum = 1
   var writeQuorum = 1
-  /// A read is stale if it has none of the last so many writes.
+  /// A read is stale if it misses this many of the latest writes.
   var versions = 1
 
   typealias Replica = ID<Nodes, replicas>
 
   struct State: Variables {
     var chance = Chance()
-    /// Who has one of those writes.
+    /// The replicas that have one of those writes.
     var fresh = Replica.Set()
     var writes: Bounded<0, 255> = 0
     var isStale: Bool?
@@ -66,11 +67,11 @@ struct PartialQuorums<let replicas: Int>: Specification {
 /// Staleness in time: a race between a write and a later read, on three replicas. The write goes to all, and returns after
 /// some acknowledgements. The read goes to all, and returns the first response.
 ///
-/// Assumed: a write takes 1 to 6 ticks to a replica, and every other message 1 or 2. Of two responses that come together,
-/// that of the lower replica counts.
+/// Assumptions: a write takes 1 to 6 ticks to a replica, and every other message 1 or 2. If two responses arrive
+/// together, the lower-numbered replica's is used.
 struct QuorumRace: Specification {
   var writeQuorum = 1
-  /// The ticks between the end of the write and the start of the read.
+  /// The number of ticks between the end of the write and the start of the read.
   var pause = 0
 
   typealias Replica = ID<Nodes, 3>

@@ -8,16 +8,16 @@ import DistCheck
 /// A handler only lists its writes, syncs and replies. The server then performs them in that order, and can crash
 /// between any two.
 ///
-/// Assumptions: a single write is atomic, and a sync does not lie. Before a sync, the keys and the log reach the disk in
-/// any order, or not at all. Messages are lost. Progress also needs timeouts that do not compete, at most one crash,
-/// and that a message which is sent again and again arrives in the end.
+/// Assumptions: a single write is atomic, and a sync does not lie. Before a sync, the keys and the log reach the disk
+/// in any order, or not at all. Messages are lost. Progress also needs timeouts that do not compete, at most one crash,
+/// and that a message which is sent repeatedly arrives eventually.
 ///
-/// Bounds: terms, one entry in each term, and one message on its way. While a server works through its list, the others
+/// Bounds: terms, one entry in each term, and one message in flight. While a server works through its list, the others
 /// wait, since they cannot see its disk. A request carries the leader's whole log, and refusals are not sent: ``Raft``
 /// has the consistency check and reordered messages.
 struct RaftDisk<let servers: Int>: Specification {
   var maxTerm = 2
-  /// How many servers may stop for ever, at any moment.
+  /// How many servers may stop forever, at any moment.
   var maxStopped = 0
   /// Whether a timeout waits until an election is needed. Only then must an election succeed.
   var isCalm = false
@@ -29,7 +29,7 @@ struct RaftDisk<let servers: Int>: Specification {
   typealias Server = ID<Servers, servers>
   typealias Term = Bounded<0, 4>
   typealias Index = Bounded<0, 4>
-  /// An entry is nothing but its term.
+  /// An entry is represented by its term alone.
   typealias Entries = Log<4, Term>
   enum Role: Enumeration { case follower, candidate, leader }
 
@@ -50,9 +50,9 @@ struct RaftDisk<let servers: Int>: Specification {
     var from: Server
     var to: Server
     var term: Term
-    /// Of a request: the sender's log.
+    /// In a request, the sender's log.
     var log = Entries()
-    /// Of a success: up to where the logs agree.
+    /// In a successful reply, the index up to which the logs agree.
     var matchIndex: Index = 0
   }
 
@@ -67,7 +67,7 @@ struct RaftDisk<let servers: Int>: Specification {
     case acknowledge(Index, to: Server)
   }
 
-  /// What a crash erases.
+  /// The part of a server's state that is lost in a crash.
   struct Memory: BitwiseCopyable {
     var role = Role.follower
     var votesGranted = Server.Set()
@@ -363,7 +363,7 @@ struct RaftDisk<let servers: Int>: Specification {
     Model("entries are not synced", RaftDisk<3>(maxTerm: 1, syncsEntries: false)).symmetric()
       .refutes("what is committed is on a majority of disks")
 
-    // No state constraint cuts these short: to run out of terms would violate the property.
+    // These models have no state constraint, so running out of terms would violate the property.
     Model("one of three stops or restarts", RaftDisk<3>(maxStopped: 1, isCalm: true))
       .faults([.crash: 1, .loss: .max]).symmetric()
     // A calm election picks the best log, so only competing timeouts leave a follower with entries to replace.

@@ -9,7 +9,7 @@ import DistCheck
 /// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014, section 5.2. There are no logs: the
 /// test of a candidate's log only withholds votes, and a server here may always withhold its vote.
 ///
-/// Assumed: messages can be lost, delayed, reordered and received again. The term and the vote survive a restart.
+/// Assumptions: messages can be lost, delayed, reordered and duplicated. The term and the vote survive a restart.
 struct RaftElectionProof<let servers: Int, let maxTerm: Int>: Specification {
   typealias Server = ID<Servers, servers>
   typealias Term = Bounded<0, maxTerm>

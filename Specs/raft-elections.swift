@@ -1,50 +1,51 @@
 import DistCheck
 
-/// Elections of Raft, in as many terms as it takes: when a leader is elected, and how votes can be split for ever.
+/// Raft's elections with unbounded terms. This shows when a leader is elected, and how votes can be split forever.
 ///
 /// Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), 2014, sections 5.2 and 5.6;
 /// Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 3. Actions are named as in ``Raft``, which has logs and
 /// messages as well, but bounded terms.
 ///
-/// Terms are kept relative to the lowest. A server that would fall more than `maxLag` terms behind the highest hears of a
-/// newer term first, as by a delayed message. So the states are finitely many, a loop among them is a run in which terms
-/// rise for ever, and each run is one of Raft; left out are those in which a server is out of touch for longer.
+/// Terms are kept relative to the lowest. A server that would fall more than `maxLag` terms behind the highest hears of
+/// a newer term first, as if from a delayed message. So the state space is finite, and a cycle represents a run in
+/// which terms rise forever. Every run is a run of Raft, but runs in which a server stays out of touch for longer are
+/// not covered.
 ///
-/// A request and its reply are one step, as late as it may be: what a candidate asks in one term is not heard once it has
-/// gone on to the next. Logs are left out; all are taken to be equally up-to-date.
+/// A request and its reply are one step, which can be delayed. A candidate's requests are no longer delivered once it
+/// has moved on to the next term. Logs are left out; all are taken to be equally up-to-date.
 ///
-/// Assumed for liveness: a request that is sent again and again is answered in the end, a candidate with a majority of
-/// votes becomes leader, and while there is no leader some election timeout elapses: weak fairness. Of time what section
-/// 5.6 says, broadcastTime ≪ electionTimeout: a candidate does not time out before it has the answers, nor does a server
-/// that hears from a leader (`timeoutsAreLong`). And that timeouts do not compete for ever, which is what randomised ones
-/// are for: from some point on one server times out long before all others. Nor do servers crash for ever.
+/// Liveness assumes weak fairness: a repeated request is eventually answered, a candidate with a majority becomes
+/// leader, and some election timeout expires while there is no leader. It also assumes broadcastTime ≪ electionTimeout,
+/// as in section 5.6. A candidate does not time out before it has its answers, and neither does a server that hears
+/// from a leader (`timeoutsAreLong`). Finally, servers eventually stop crashing, and one server eventually times out
+/// long before all the others. Randomised timeouts exist to make that happen.
 struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
   /// Whether an election timeout is longer than an election takes.
   var timeoutsAreLong = true
   /// How many servers can be down at once.
   var maxDown = (servers - 1) / 2
-  /// Whether it is claimed that a leader is elected even if timeouts compete for ever.
+  /// Whether to check that a leader is elected even if timeouts compete forever.
   var claimsAnyway = false
-  /// Whether it is also claimed that, in the end, all servers that are up follow the leader.
+  /// Whether to also check that all live servers eventually follow the leader.
   var claimsFollowers = false
-  /// Whether it is claimed that the timeouts of server 0 are enough to elect a leader.
+  /// Whether to check that the timeouts of server 0 are enough to elect a leader.
   var claimsOneTimer = false
 
   typealias Server = ID<Servers, servers>
-  /// Counted from the lowest term that a server is in; there is room for one timeout.
+  /// A term, relative to the lowest term of any server. The range leaves room for one more timeout.
   typealias Term = Bounded<0, 8>
   enum Role: Enumeration { case follower, candidate, leader }
 
   struct State: Variables {
     var currentTerm = Server.Map<Term>(0)
-    /// The candidate it voted for in its current term.
+    /// The candidate that each server voted for in its current term.
     var votedFor = Server.Map<Server?>(nil)
     var role = Server.Map<Role>(.follower)
-    /// Of a candidate: who has answered, and who of them voted for it.
+    /// For each candidate, the servers that have answered, and those that have voted for it.
     var answered = Server.Map<Server.Set>(Server.Set())
     var votesGranted = Server.Map<Server.Set>(Server.Set())
     var down = Server.Set()
-    /// History, which only the properties read: who was the last to time out; nil when a server has crashed since.
+    /// The last server to time out, or nil if a server has crashed since. Only the properties read this.
     var lastTimeout: Server? = nil
 
     mutating func becomeFollower(_ i: Server) {
@@ -60,17 +61,17 @@ struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
       votedFor[i] = nil
     }
 
-    /// Whether there is a leader in its term, who does not let it time out.
+    /// Whether server i's term has a leader, whose heartbeats keep i from timing out.
     func hearsFromLeader(_ i: Server) -> Bool {
       Server.all.contains { j in role[j] == .leader && currentTerm[j] == currentTerm[i] }
     }
 
-    /// Whether its election can still succeed.
+    /// Whether server i's election can still succeed.
     func awaitsVotes(_ i: Server) -> Bool {
       role[i] == .candidate && (votesGranted[i].isMajority || answered[i].union(down) != .all)
     }
 
-    /// Makes terms relative to the lowest again, and those too far behind catch up.
+    /// Lets servers that are too far behind catch up, and makes the terms relative to the lowest again.
     mutating func settleTerms() {
       let highest = currentTerm.max
       for i in Server.all where currentTerm[i] < highest - maxLag { updateTerm(i, highest - maxLag) }
@@ -301,7 +302,7 @@ struct RaftElections<let servers: Int, let maxLag: Int>: Specification {
       }
     }
 
-    // `Restart` is not fair, so a server may stay down for ever.
+    // `Restart` is not fair, so a server may stay down forever.
     Model("one of three stops", RaftElections<3, 1>(claimsOneTimer: true)).fairness(.none, of: "Timeout").checking(
       "one timer is enough")
     Model("two of three stop", RaftElections<3, 1>(maxDown: 2, claimsOneTimer: true)).fairness(.none, of: "Timeout")

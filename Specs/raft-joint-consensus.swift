@@ -14,8 +14,8 @@ import DistCheck
 /// ``RaftReplication``, in raft-membership.swift, has the state, the rules that no configuration affects, and the
 /// assumptions. No server restarts here.
 ///
-/// The state constraint bounds terms and logs. Left out: how new servers catch up, when a removed leader steps down, and
-/// how removed servers disrupt the others.
+/// The state constraint bounds terms and logs. Not modelled: how new servers catch up, when a removed leader steps
+/// down, and how removed servers disrupt the others.
 struct RaftJointConsensus<let servers: Int>: Specification {
   typealias Server = ID<Servers, servers>
   /// C_old, C_old,new and C_new in the paper.
@@ -26,9 +26,9 @@ struct RaftJointConsensus<let servers: Int>: Specification {
   var isJoint = true
   var commitsJointFirst = true
   var maxTerm = 2
-  /// The length of the longest log, with the entry that it begins with.
+  /// The maximum length of a log, including its initial entry.
   var maxEntries = 4
-  /// The servers that may stop for ever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
   var failing = Server.Set()
   /// Whether a server that is no longer a member can still be elected (section 4.2.2 of Ongaro's dissertation).
   var electsRemoved = false
@@ -47,7 +47,7 @@ struct RaftJointConsensus<let servers: Int>: Specification {
     }
   }
 
-  /// Who takes part in an election of server i. Only the votes of members count.
+  /// The servers that take part in server i's election. Only the votes of members count.
   func electorate(_ s: State, _ i: Server) -> Server.Set {
     members(s.configuration(i)).union(electsRemoved && old.contains(i) ? [i] : [])
   }

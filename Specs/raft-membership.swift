@@ -15,8 +15,8 @@ import DistCheck
 ///
 /// ``RaftReplication``, below, has the state, the rules that no configuration affects, and the assumptions.
 ///
-/// The state constraint bounds terms and logs. Left out: how new servers catch up (section 4.2.1), and how removed ones
-/// disrupt the others (section 4.2.3).
+/// The state constraint bounds terms and logs. Not modelled: how new servers catch up (section 4.2.1), and how removed
+/// ones disrupt the others (section 4.2.3).
 struct RaftMembership<let servers: Int>: Specification {
   /// Whether a leader commits an entry of its own term before it changes the configuration: the correction.
   var commitsInTermFirst = true
@@ -25,11 +25,11 @@ struct RaftMembership<let servers: Int>: Specification {
   /// Whether a server that is no longer a member can still be elected (section 4.2.2).
   var electsRemoved = true
   var maxTerm = 3
-  /// The length of the longest log, with the entry that it begins with.
+  /// The maximum length of a log, including its initial entry.
   var maxEntries = 4
-  /// The servers that may stop for ever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
   var failing = Server.Set()
-  /// The servers that are no members at first.
+  /// The servers that are not members initially.
   var joining = Server.Set()
 
   typealias Server = ID<Servers, servers>
@@ -204,12 +204,13 @@ struct RaftMembership<let servers: Int>: Specification {
   }
 }
 
-/// Raft with configurations in its log, whatever a configuration is. ``RaftJointConsensus`` builds on it too.
+/// Raft with configurations in its log, generic over the type of configuration. ``RaftJointConsensus`` builds on it
+/// too.
 ///
-/// Assumed: servers crash and restart, but keep their terms and logs. Messages can be lost or late. For fewer states, a
-/// request and its reply are one step, and so is a successful election; others are left out. To commit an entry, a leader
-/// counts only servers that are still in its term. Nothing is lost by that: the same replies could have come before any of
-/// the servers went on to another term.
+/// Assumptions: servers crash and restart, but keep their terms and logs. Messages can be lost or late. To save states,
+/// a request and its reply are one step, and so is a successful election. Failed elections are not modelled. To commit
+/// an entry, a leader counts only servers that are still in its term. Nothing is lost by that: the same replies could
+/// have come before any of the servers went on to another term.
 struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equatable> {
   var maxTerm: Int
   var maxEntries: Int
@@ -229,11 +230,11 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
   struct State: BitwiseCopyable {
     var currentTerm = Server.Map<Term>(0)
     var role = Server.Map<Role>(.follower)
-    /// Begins with the configuration that all servers know from the start.
+    /// Each log begins with the configuration that all servers know from the start.
     var log: Server.Map<Log<5, Entry>>
-    /// Of a leader: the last entry that it knows to be committed.
+    /// The last entry that each leader knows to be committed.
     var commitIndex = Server.Map<Index>(1)
-    /// History, which only the properties read: the entries that were ever committed.
+    /// Every entry that has ever been committed. Only the properties read this.
     var committed: Log<5, Entry>
 
     func configuration(_ i: Server) -> Configuration { log[i].last!.configuration }
@@ -246,14 +247,14 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
       lastTerm(i) > lastTerm(j) || lastTerm(i) == lastTerm(j) && log[i].count >= log[j].count
     }
 
-    /// Up to where two logs agree.
+    /// The index up to which two logs agree.
     func matchIndex(_ i: Server, _ j: Server) -> Int {
       var index = 1
       while log[i].agrees(with: log[j], upTo: index + 1) { index += 1 }
       return index
     }
 
-    /// The first term that is new to all of a group.
+    /// The first term that is new to every server in a group.
     func newTerm(for group: Server.Set) -> Term {
       var latest: Term = 0
       for i in group { latest = max(latest, currentTerm[i]) }
@@ -282,7 +283,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
   var fairness: Fairness { failing.isEmpty ? .none : .weak.each }
   var survivors: Server.Set { failing.complement }
 
-  /// One entry a term is enough: it is there to be committed, and has no content.
+  /// One entry per term is enough. It has no content, and exists only to be committed.
   var clientRequest: Action<State> {
     Action("ClientRequest", for: Server.self, fairness: fairness) { s, i in
       s.role[i] == .leader && s.lastTerm(i) < s.currentTerm[i]
@@ -357,7 +358,7 @@ struct RaftReplication<let servers: Int, Configuration: BitwiseCopyable & Equata
         Server.all.allSatisfy { i in s.log[i].allSatisfy { $0.term <= s.currentTerm[i] } }
       }
       Step("terms never fall") { s, t in Server.all.allSatisfy { i in s.currentTerm[i] <= t.currentTerm[i] } }
-      /// So a follower neither makes entries nor changes the configuration.
+      /// It follows that a follower neither makes entries nor changes the configuration.
       Step("a log grows only towards that of the leader of its term") { s, t in
         Server.all.allSatisfy { j in
           s.log[j] == t.log[j]

@@ -1,39 +1,41 @@
 import DistCheck
 
-/// Elections of Raft where some servers cannot reach each other: what pre-vote and check-quorum are for.
+/// Raft's elections when some servers cannot reach each other. This shows why pre-vote and check-quorum are needed.
 ///
-/// Ongaro, Consensus: Bridging Theory and Practice, 2014, sections 9.6 (pre-vote) and 6.2 (a leader without a majority steps
-/// down, which etcd calls check-quorum). Howard and Abraham, "Raft does not Guarantee Liveness in the face of Network
-/// Faults", 2020, on a failure at Cloudflare in which etcd had no stable leader for hours.
+/// Ongaro, Consensus: Bridging Theory and Practice, 2014, sections 9.6 (pre-vote) and 6.2 (a leader without a majority
+/// steps down, which etcd calls check-quorum). Howard and Abraham, "Raft does not Guarantee Liveness in the face of
+/// Network Faults", 2020, analyse a failure at Cloudflare in which etcd had no stable leader for hours.
 ///
 /// A server that does not reach the leader times out. Without pre-vote its newer term deposes the leader, through a server
 /// that both of them reach. The old leader then does the same to the new one. With pre-vote a server first asks the others,
 /// and starts an election only if a majority has lost the leader. But a leader that reaches too few servers to commit
 /// anything can still reach enough of them to prevent an election. So it has to step down by itself.
 ///
-/// Assumed: a link works in both directions or not at all. Election timeouts are long (section 5.6 of the Raft paper): a
-/// server has the answers of all that it reaches before anybody else times out. So the pre-vote, the election and the
-/// winner's first heartbeat are one step. Weak fairness: a server that does not hear from its leader times out in the end,
-/// and a leader goes on sending.
+/// Assumptions: a link works in both directions or not at all. Election timeouts are long (section 5.6 of the Raft
+/// paper): a server has the answers of all that it reaches before anybody else times out. So the pre-vote, the election
+/// and the winner's first heartbeat are one step. Weak fairness: a server that does not hear from its leader times out
+/// eventually, and a leader goes on sending.
 ///
-/// A leader appends one entry when it is elected, and a request carries its whole log. Nothing has to be bounded.
+/// A leader appends one entry when it is elected, and a request carries its whole log. No bounds are needed.
 struct RaftPreVote<let servers: Int>: Specification {
   var preVote = true
   var checkQuorum = true
-  /// The servers that may stop for ever. To the others, such a server is one that has lost all its links.
+  /// The servers that may stop forever. To the others, such a server is one that has lost all its links.
   var failing = Server.Set()
-  /// Whether a leader is claimed as soon as one server reaches a majority, whose members need not reach each other.
+  /// Whether to require a leader as soon as one server can reach a majority, even if its members cannot reach each
+  /// other.
   var claimsOneIsEnough = false
 
   typealias Server = ID<Servers, servers>
-  /// Only the order of terms counts, and that of logs. They are numbered from 0 without gaps, so in a trace a rank can fall.
+  /// Only the relative order of terms, and of logs, matters. They are renumbered from 0 without gaps, so a rank can
+  /// decrease in a trace.
   typealias Rank = Bounded<0, servers>
 
   struct State: Variables {
     var currentTerm = Server.Map<Rank>(0)
-    /// How up-to-date its log is.
+    /// How up-to-date each server's log is.
     var log = Server.Map<Rank>(0)
-    /// The leader of its term, if it has heard from that leader since its last timeout. A leader names itself.
+    /// The leader of each server's term, if the server has heard from it since its last timeout. A leader names itself.
     var leader = Server.Map<Server?>(nil)
     /// The servers that each can reach, itself included.
     var links = Server.Map<Server.Set>(.all)
@@ -142,12 +144,12 @@ struct RaftPreVote<let servers: Int>: Specification {
     Always("election safety") { s in
       Rank.all.allSatisfy { term in Server.all.count { i in s.leader[i] == i && s.currentTerm[i] == term } <= 1 }
     }
-    // What pre-vote is for.
+    // These are the guarantees that pre-vote adds.
     if preVote {
       Step("nobody is elected while a majority follows a leader") { s, t in
         !Server.all.contains { s.leads($0) } || Server.all.allSatisfy { i in s.leader[i] == i || t.leader[i] != i }
       }
-      /// A new term shows in that a server no longer has the latest one.
+      /// With ranks, we can tell that a new term has begun when some server no longer has the latest one.
       Step("only a winner begins a new term") { s, t in
         let latest = t.currentTerm.keys { $0 == t.currentTerm.max }
         return s.currentTerm.keys { $0 == s.currentTerm.max }.isSubset(of: latest)
@@ -184,7 +186,7 @@ struct RaftPreVote<let servers: Int>: Specification {
       .expects(.violates("a leader stays once links do"))
     Model("neither", RaftPreVote<3>(preVote: false, checkQuorum: false))
       .expects(.violates("a leader stays once links do"))
-    // Only one server reaches a majority, and its log is behind. It asks for pre-votes for ever.
+    // Only one server reaches a majority, and its log is behind. It asks for pre-votes forever.
     Model("one server reaches a majority", RaftPreVote<4>(claimsOneIsEnough: true)).symmetric()
       .refutes("a leader stays once links do")
 

@@ -10,8 +10,8 @@ import DistCheck
 /// does in a term depends on nothing that happens in later ones. So each run can be put in the order of terms, and there
 /// a request is answered before its sender goes on.
 ///
-/// Assumed: servers crash and restart, but do not lie. Left out: commitment, and that voters compare logs (section
-/// 3.6.1). Neither property needs that. Bounded: terms, and the length of logs.
+/// Assumptions: servers crash and restart, but do not lie. Not modelled: commitment, and that voters compare logs
+/// (section 3.6.1). Neither property needs that. Bounds: terms, and the length of logs.
 struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specification {
   /// Whether a server still knows after a crash for whom it voted.
   var persistsVote = true
@@ -29,12 +29,12 @@ struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specificati
 
   struct State: Variables {
     var currentTerm = Server.Map<Term>(0)
-    /// The candidate it voted for in its current term.
+    /// The candidate that each server voted for in its current term.
     var votedFor = Server.Map<Server?>(nil)
     /// The term of each entry; 0 where there is none. A term's leader puts one command at an index.
     var log = Server.Map<Map<Index, entries, Term>>(Map(0))
     var role = Server.Map<Role>(.follower)
-    /// Of a candidate or leader: who voted for it.
+    /// The votes that each candidate or leader has received.
     var votesGranted = Server.Map<Server.Set>([])
 
     /// Whether server i can still vote in a term for whoever asks first.
@@ -98,7 +98,8 @@ struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specificati
       s.log[i][n] = s.currentTerm[i]
     }
 
-    /// Leader i sends its entry at index n to server j. There it replaces a conflicting one, and all that follow that.
+    /// Leader i sends its entry at index n to server j. If j has a conflicting entry, it removes that entry and all
+    /// later ones.
     Action("AppendEntries", for: Server.self, Server.self, Index.self) { s, i, j, n in
       s.role[i] == .leader && i != j && s.currentTerm[i] == s.currentTerm[j] && s.log[i][n] != 0
         && s.reaches(j, before: n) && (s.agree(i, j, before: n) || !checksPreviousEntry)
@@ -124,7 +125,7 @@ struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specificati
         }
       }
     }
-    /// Two logs with the same entry at an index have the same just before it, and so all the way down.
+    /// If two logs have the same entry at an index, they also agree on the previous entry, and so on all earlier ones.
     Always("log matching") { s in
       Server.all.allSatisfy { i in
         Server.all.allSatisfy { j in
@@ -133,7 +134,7 @@ struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specificati
       }
     }
 
-    // What it takes to prove election safety.
+    // The lemmas needed to prove election safety.
     Inductive("voters remember their vote, or are in a later term") { s in
       Server.all.allSatisfy { i in
         Server.all.allSatisfy { j in
@@ -156,7 +157,7 @@ struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specificati
       Server.all.allSatisfy { i in s.role[i] != .leader || s.votesGranted[i].isMajority }
     }
 
-    // What it takes beyond that to prove log matching.
+    // The additional lemmas needed to prove log matching.
     Inductive("a log has no gaps") { s in
       Server.all.allSatisfy { i in Index.all.allSatisfy { n in s.log[i][n] == 0 || s.reaches(i, before: n) } }
     }

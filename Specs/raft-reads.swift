@@ -20,22 +20,22 @@ import DistCheck
 /// case for that read. The reader learns of commitments only while it leads. Its clock is slow, and all others are
 /// fast. Other leaders send no heartbeats, which could only depose the reader sooner or delay an election.
 ///
-/// Left out: restarts, after which a server has to wait an election timeout before it votes; transfer of leadership;
-/// reads on followers.
+/// Not modelled: restarts, after which a server has to wait an election timeout before it votes; transfer of
+/// leadership; reads on followers.
 struct RaftReads<let servers: Int>: Specification {
   enum Method { case readIndex, lease }
   var method = Method.readIndex
   var maxTerm = 2
   var maxWrites = 1
-  /// How many heartbeats and acknowledgements can be on their way at once.
+  /// How many heartbeats and acknowledgements can be in flight at once.
   var maxMessages = 1
-  /// In ticks.
+  /// The election timeout, in ticks.
   var electionTimeout = 2
-  /// How many times as fast as a leader's clock the others can run.
+  /// The maximum factor by which other clocks can run faster than the leader's.
   var drift = 1
-  /// What the leaders assume of `drift`.
+  /// The bound on `drift` that leaders assume.
   var driftBound = 1
-  /// The servers that may stop for ever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
   var failing = Server.Set()
   /// Whether a new round of heartbeats can replace the one for which a read waits. That can starve the read.
   var abandonsRounds = true
@@ -71,7 +71,7 @@ struct RaftReads<let servers: Int>: Specification {
     var offered: Duration = 0, lease: Duration = 0
     /// How many ticks in a row the reader's clock has missed.
     var lag: Duration = 0
-    /// Of the read that is waiting.
+    /// The read index of the pending read.
     var readIndex: Index?
     var answer: Int?
 
@@ -279,7 +279,7 @@ struct RaftReads<let servers: Int>: Specification {
       Check("s0 has a lease") { s in s.lease > 0 }
     }
 
-    // A message to a server that has stopped is lost in the end, which makes room for the next.
+    // A message to a server that has stopped is lost eventually, which makes room for the next.
     Model("one of three stops", RaftReads<3>(maxWrites: 0, failing: [0], abandonsRounds: false))
       .fairness(.weak, of: "Lose").checking("the read is answered")
     Model("two of three stop", RaftReads<3>(maxWrites: 0, failing: [0, 1], abandonsRounds: false))

@@ -19,12 +19,12 @@ struct RaftSnapshots<let servers: Int>: Specification {
   var maxTerm = 2
   /// The largest index of an entry.
   var maxEntries = 2
-  /// How many messages can be on their way at once. With a single one there is no reordering.
+  /// How many messages can be in flight at once. With a single one there is no reordering.
   var maxMessages = 1
   /// Whether servers crash and restart, any number of times.
   var restarts = false
   var sendsSnapshots = true
-  /// The servers that may stop for ever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
   var failing = Server.Set()
 
   typealias Server = ID<Servers, servers>
@@ -207,7 +207,7 @@ struct RaftSnapshots<let servers: Int>: Specification {
         Server.all.allSatisfy { i in before.log[i].machine.isPrefix(of: after.log[i].machine) }
       }
     }
-    // This one needs all states without symmetry, so only the smallest models have it.
+    // This property needs all states without symmetry, so only the smallest models have it.
     if !restarts && maxTerm == 1 && maxMessages == 1 {
       AlwaysPossible("followers can catch up") { s in
         s.commitIndex.min == maxEntries
@@ -250,13 +250,14 @@ struct RaftSnapshots<let servers: Int>: Specification {
     Model("snapshots are not sent", RaftSnapshots<3>(maxTerm: 1, sendsSnapshots: false))
       .expects(.violates("followers can catch up"))
 
-    // Enough for figure 8: a leader copies its entry of term 1 to a majority, and the leader of term 2 could still win.
+    // This is large enough for figure 8: a leader copies its entry of term 1 to a majority, and the leader of term 2
+    // could still win.
     Model("three terms, one entry", RaftSnapshots<3>(maxTerm: 3, maxEntries: 1)).symmetric()
       .checking(
         "only a complete log could be elected", "acknowledged entries are there", "state machine safety",
         "terms never fall", "no snapshot goes back")
 
-    // A message to a server that has stopped is lost in the end, which makes room for the next.
+    // A message to a server that has stopped is lost eventually, which makes room for the next.
     Model("one of three stops", RaftSnapshots<3>(maxEntries: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("one of three stops, two entries", RaftSnapshots<3>(maxTerm: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("two of three stop", RaftSnapshots<3>(maxTerm: 1, maxEntries: 1, failing: [0, 1])).fairness(.weak, of: "Lose")

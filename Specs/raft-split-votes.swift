@@ -1,21 +1,21 @@
 import DistCheck
 
-/// How often an election of Raft ends without a leader, against the range from which servers draw their time-outs.
+/// How often a Raft election ends without a leader, as a function of the range of the random timeouts.
 ///
-/// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014: random time-outs let one server ask
-/// for votes before the others stand. In their measurements, a little randomness was enough. In this model, all
-/// requests have the same delay, so no server wins unless the range exceeds that delay.
+/// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014: random timeouts let one server
+/// ask for votes before the others become candidates. In their measurements, a little randomness was enough. In this
+/// model, all requests have the same delay, so no server wins unless the range exceeds that delay.
 ///
-/// Time passes in slots. A server stands if its time-out ends before the first request has reached it, and then votes for
-/// itself. Every other live server votes for one of the earliest candidates.
+/// Time passes in slots. A server becomes a candidate if its timeout expires before the first request has reached it,
+/// and then votes for itself. Every other live server votes for one of the earliest candidates.
 ///
-/// Assumed: all logs are equal, no message is lost, and all timers begin together in each term.
+/// Assumptions: all logs are equal, no message is lost, and all timers begin together in each term.
 ///
 ///     distcheck Specs/raft-split-votes.swift -D range=2...10 -D down=0...2 --plot split.svg
 struct RaftSplitVotes<let servers: Int>: Specification {
-  /// Time-outs are drawn from 1 to so many slots.
+  /// Timeouts are drawn from 1 to this many slots.
   var range = 4
-  /// The slots that a request takes.
+  /// The number of slots that a request takes.
   var delay = 2
   var down = 0
   /// Whether the network chooses which of the earliest requests comes first. Otherwise that is a fair draw.
@@ -26,7 +26,7 @@ struct RaftSplitVotes<let servers: Int>: Specification {
 
   struct State: Variables {
     var chance = Chance()
-    /// The candidates whose time-outs ended first. The others get no vote but their own.
+    /// The candidates whose timeouts ended first. The others get no vote but their own.
     var earliest = Server.Set()
     var votes = Server.Map<Count>(0)
     var voters: Count = 0
@@ -83,7 +83,7 @@ struct RaftSplitVotes<let servers: Int>: Specification {
     Model("two are down", RaftSplitVotes<5>(range: 3, delay: 1, down: 2)).expects("split vote", is: 4 / 9)
     Model("an adversary", RaftSplitVotes<5>(range: 3, hasAdversary: true)).expects("split vote", is: 178 / 243)
     Model("a wide range", RaftSplitVotes<3>(range: 10)).expects("split vote", is: 8 / 125)
-    // No request arrives before the last time-out, so everybody stands in every term.
+    // No request arrives before the last timeout, so every server becomes a candidate in every term.
     Model("any randomness will do", RaftSplitVotes<3>(range: 2)).expects("terms", atMost: 100).expects(
       .violates("terms"))
   }

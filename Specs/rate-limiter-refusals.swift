@@ -1,12 +1,12 @@
 import DistCheck
 
-/// What a token bucket saves, and what it refuses. It keeps the backlog of a server below the size of the bucket. In return
-/// it refuses requests that come in bursts, although their mean rate is below the limit.
+/// The benefits and the costs of a token bucket. It keeps the backlog of a server below the size of the bucket. In
+/// return it refuses requests that come in bursts, although their mean rate is below the limit.
 ///
 /// In each tick the bucket gets one token, and the server finishes one request. ``RateLimiter`` checks what such limiters
 /// guarantee.
 ///
-/// Assumed: in each tick two requests come together, or none, independently of other ticks.
+/// Assumptions: in each tick two requests come together, or none, independently of other ticks.
 ///
 ///     distcheck Specs/rate-limiter-refusals.swift -D bucket=1...12 --plot bucket.svg
 struct RateLimiterRefusals: Specification {
@@ -20,7 +20,7 @@ struct RateLimiterRefusals: Specification {
     var chance = Chance()
     var tokens: Count
     var backlog: Count = 0
-    /// In the last tick.
+    /// The number of requests offered, and refused, in the last tick.
     var offered: Count = 0, refused: Count = 0
   }
 

@@ -2,20 +2,20 @@ import DistCheck
 
 /// Several servers that share the counter of a fixed window, in a store such as Redis.
 ///
-/// After the pattern "rate limiter" in the documentation of Redis' command INCR. The store counts the requests of a
-/// client under a key. The key expires at the end of the window, if the server that made it has asked for that.
+/// This follows the pattern "rate limiter" in the documentation of Redis' command INCR. The store counts the requests
+/// of a client under a key. The key expires at the end of the window, if the server that made it has asked for that.
 ///
 /// Each command is atomic, but another server can act between two of them. A script is atomic as a whole.
 ///
-/// Assumed: the store does not fail. Left out: how long a window is, so an EXPIRE that prolongs it changes nothing here.
-/// Nothing has to be bounded.
+/// Assumptions: the store does not fail. Not modelled: how long a window is, so an EXPIRE that prolongs it changes
+/// nothing here. No bounds are needed.
 struct SharedRateLimiter<let servers: Int>: Specification {
   enum Commands: Enumeration {
     /// GET to compare with the limit, then INCR to count the request, then EXPIRE if it is the first.
     case readThenWrite
     /// The answer of INCR is compared with the limit. EXPIRE follows if it is 1.
     case increment
-    /// A script does the same at once.
+    /// A script does the same atomically.
     case script
   }
 
@@ -40,7 +40,7 @@ struct SharedRateLimiter<let servers: Int>: Specification {
         s.step[i] = .hasRead
       }
     }
-    // Lets a request through. A refused one is no step.
+    // Lets a request through. A refused request is not modelled as a step.
     Action("Increment", for: Server.self) { s, i in
       commands == .readThenWrite ? s.step[i] == .hasRead : s.step[i] == .idle && s.count < limit
     } then: { s, i in
@@ -50,7 +50,7 @@ struct SharedRateLimiter<let servers: Int>: Specification {
       if commands == .script { s.expires = true } else { s.step[i] = .mustExpire }
     }
     if commands != .script {
-      // The server that has made the key says when it ends.
+      // The server that created the key sets its expiry.
       Action("Expire", for: Server.self) { s, i in
         s.step[i] == .mustExpire
       } then: { s, i in
@@ -91,7 +91,7 @@ struct SharedRateLimiter<let servers: Int>: Specification {
     // The key never expires, and the client is locked out.
     Model("increment, then expire, a server crashes between", SharedRateLimiter<3>(commands: .increment))
       .faults([.crash: 1]).expects(.violates("there will be another window"))
-    // Why a test with a single server does not show the race.
+    // A test with a single server does not show the race.
     Model("read, then write, one server", SharedRateLimiter<1>(commands: .readThenWrite)).faults(.none)
   }
 }

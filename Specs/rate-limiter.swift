@@ -2,9 +2,9 @@ import DistCheck
 
 /// Rate limiters: how many requests come through, and which ones are refused.
 ///
-/// A client may send `limit` requests in as many ticks, so one a tick on average. Three things are wanted: in no window
-/// of that length are there more requests than the limit. A client that keeps to the limit is never refused. Nobody
-/// waits. Only the limiter that remembers the time of every request has all three:
+/// A client may send `limit` requests in `limit` ticks, which is one per tick on average. We want three things: no
+/// window of that length has more requests than the limit, a client within the limit is never refused, and no request
+/// has to wait. Only the limiter that remembers the time of every request has all three:
 ///
 /// | algorithm              | keeps the limit | refuses only above it | nobody waits |
 /// |------------------------|-----------------|-----------------------|--------------|
@@ -16,10 +16,10 @@ import DistCheck
 /// | leaky bucket           | yes             | yes                   | no           |
 ///
 /// The leaky bucket is the one that Wikipedia's article "Leaky bucket" describes as a queue. The sliding window counter
-/// is Cloudflare's: Desgats, "How we built rate limiting capable of scaling to millions of domains", 2017. It takes the
-/// requests of the previous window for evenly spread.
+/// is Cloudflare's: Desgats, "How we built rate limiting capable of scaling to millions of domains", 2017. It assumes
+/// that the requests of the previous window were evenly spread.
 ///
-/// Assumed: a single client and a single limiter; ``SharedRateLimiter`` is about several. Nothing has to be bounded.
+/// Assumptions: a single client and a single limiter; ``SharedRateLimiter`` is about several. No bounds are needed.
 struct RateLimiter<let limit: Int>: Specification {
   enum Algorithm: Enumeration { case slidingLog, fixedWindow, slidingCounter, tokenBucket, leakyBucket }
 
@@ -28,14 +28,15 @@ struct RateLimiter<let limit: Int>: Specification {
   var bucket = limit
 
   typealias Count = Bounded<0, limit>
-  /// The last ticks: 1 is the one that goes on, 2 the one before.
+  /// A recent tick: 1 is the current tick, and 2 is the previous one.
   typealias Tick = Bounded<1, limit>
 
   struct State: BitwiseCopyable {
-    /// How many requests were accepted in each of the last ticks. The sliding window log decides by it.
+    /// How many requests were accepted in each of the last ticks. The sliding window log bases its decisions on this.
     var accepted = Map<Tick, limit, Count>(0)
 
-    /// Fixed windows: which tick of its window this is, and the requests of this window and of the previous one.
+    /// For fixed windows: the position in the current window, and the request counts of this window and the previous
+    /// one.
     var tick: Tick = 1
     var count: Count = 0
     var previous: Count = 0
@@ -61,7 +62,7 @@ struct RateLimiter<let limit: Int>: Specification {
     switch algorithm {
     case .slidingLog: s.sum(s.accepted) < limit
     case .fixedWindow: s.count < limit
-    // The part of the previous window that the sliding window still covers counts.
+    // Count the part of the previous window that the sliding window still covers.
     case .slidingCounter: s.count + s.previous * (limit - s.tick) / limit < limit
     case .tokenBucket: s.tokens > 0
     case .leakyBucket: s.waiting < bucket
@@ -125,7 +126,7 @@ struct RateLimiter<let limit: Int>: Specification {
   }
 
   static var models: Models {
-    // The table, line by line. Counts are those of rate-limiter.py, an independent search.
+    // These models check the table above, row by row. Counts are those of rate-limiter.py, an independent search.
     Model("sliding window log", RateLimiter<3>()).expects(.holds, distinctStates: 20, generatedStates: 31, depth: 6)
     Model("fixed window, a burst at the border of two windows", RateLimiter<3>(algorithm: .fixedWindow))
       .expects(.violates("keeps the limit"))
@@ -163,7 +164,7 @@ struct LazyTokenBucket: Specification {
   struct State: Variables {
     var tokens = 0
     var sinceRefill = 0
-    /// What a bucket holds that is refilled at every tick. Its unit is the fraction that a tick earns.
+    /// The contents of an ideal bucket that is refilled at every tick, in units of what one tick earns.
     var exact = 0
     var hasRefused = false
   }

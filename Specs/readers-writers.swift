@@ -3,11 +3,11 @@ import DistCheck
 /// Readers and writers: any number may read a resource at once, or a single one may write. A queue serves all requests
 /// in their order, so that nobody starves.
 ///
-/// DeFrain's module `ReadersWriters`; actions and names as there. The problem is due to Courtois, Heymans and Parnas
-/// (1971).
+/// This follows DeFrain's module `ReadersWriters`. We use the same actions and names. The problem is due to Courtois,
+/// Heymans and Parnas (1971).
 ///
-/// Assumed: everybody wants to read, and to write, again and again, even before it has stopped what it is doing. The
-/// queue needs no bound: everybody waits for each at most once.
+/// Assumptions: every actor keeps asking to read and to write, even before it has finished its current access. The
+/// queue needs no bound, because an actor has at most one pending request of each kind.
 struct ReadersWriters<let actors: Int, let requests: Int>: Specification {
   enum Actors {}
   typealias Actor = ID<Actors, actors>
@@ -64,7 +64,7 @@ struct ReadersWriters<let actors: Int, let requests: Int>: Specification {
       }
     }
     if !servesInOrder {
-      // Joins those who read.
+      // A waiting reader skips the queue, and joins the active readers.
       Action("Overtake", for: Actor.self) { s, actor in
         !s.readers.isEmpty && s.waits(actor, for: .read)
       } then: { s, actor in
@@ -95,7 +95,7 @@ struct ReadersWriters<let actors: Int, let requests: Int>: Specification {
     Model("three actors", ReadersWriters<3, 6>())
       .expects(.holds, distinctStates: 21_527, generatedStates: 59_674, depth: 13)
     Model("hasty writer", ReadersWriters<2, 4>(writerWaits: false)).expects(.violates("readers or writers"))
-    // A writer starves: new readers keep joining those who read.
+    // A writer starves: new readers keep joining the active readers.
     Model("readers first", ReadersWriters<2, 4>(servesInOrder: false))
       .expects(.violates("0 writes again and again"))
     Model("nobody writes", ReadersWriters<2, 4>())

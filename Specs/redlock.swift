@@ -2,22 +2,22 @@ import DistCheck
 
 /// Redlock: a client has a lock while most of several independent Redis servers keep a key for it.
 ///
-/// Sanfilippo, "Distributed Locks with Redis", in the documentation of Redis, with its steps. Kleppmann, "How to do
-/// distributed locking", 2016, on what breaks it.
+/// The steps are from Sanfilippo, "Distributed Locks with Redis", in the Redis documentation. Kleppmann, "How to do
+/// distributed locking", 2016, explains what breaks it.
 ///
 /// Keys expire, and a client stops before they do. This is what can go wrong:
 /// - The clock of a server jumps forward, and a key expires too early. Two clients have the lock.
 /// - A server crashes and forgets a key. Two clients have the lock, unless the server waits before it restarts until
 ///   the key would have expired.
 /// - A client pauses. As long as it asks for keys that does no harm, because it looks at the time again before it takes
-///   the lock. Once it has the lock, it works on when another client has the lock too. ``LeaseLock`` shows the remedy,
-///   fencing tokens, which Redlock does not have.
+///   the lock. But if it pauses while it holds the lock, it can resume work after another client has taken the lock.
+///   ``LeaseLock`` shows the remedy, fencing tokens, which Redlock does not have.
 /// - A reply is lost, so that a client has a key and does not know. That is no danger, but the server accepts no other
 ///   key until this one expires. So a client that gives up asks all servers to delete its key. Some of them have the
 ///   key of another client, and must keep it. They tell keys apart by a random value, which each client chooses.
 ///
-/// Assumed: clocks run at the same speed, and a command is one step, as is the release on all servers. Steps take any
-/// time. The state has only the time that is left, so nothing has to be bounded.
+/// Assumptions: clocks run at the same speed, and a command is one step, as is the release on all servers. Steps take
+/// any time. The state has only the time that is left, so nothing has to be bounded.
 struct Redlock<let servers: Int>: Specification {
   /// Whether a server that restarts waits until the keys that it has lost would have expired.
   var delaysRestart = true
@@ -27,7 +27,7 @@ struct Redlock<let servers: Int>: Specification {
   var unlocksAll = true
   /// Whether a server compares the random value, so that it deletes no key of another client.
   var comparesValue = true
-  /// How many servers are down for ever.
+  /// How many servers are down forever.
   var down = 0
   /// Whether an attempt is undisturbed: no other client begins one meanwhile, it takes less than a tick, and the client
   /// does not give up. Progress needs that. In practice, clients retry after random delays until it happens.
@@ -179,7 +179,7 @@ struct Redlock<let servers: Int>: Specification {
     Sometimes("a key lives to its last tick") { s in
       Server.all.contains { i in s.key[i] != nil && s.timeToLive[i] == 1 }
     }
-    // So the other servers may be down.
+    // This shows that the other servers may be down.
     Sometimes("the smallest majority is enough") { s in
       Client.all.contains { c in s.holds(c) && s.confirmed[c].count == servers / 2 + 1 }
     }

@@ -3,7 +3,7 @@ import DistCheck
 /// Replication with a single leader: which acknowledged writes survive its crash, and what that costs.
 ///
 /// Clients write to the leader, and followers copy its log. When the leader crashes, a follower takes its place. Before
-/// the leader acknowledges a write, it can wait for followers to confirm that they have it. Of three nodes:
+/// the leader acknowledges a write, it can wait for followers to confirm that they have it. With three nodes:
 ///
 /// | the leader waits for | called           | acknowledged writes survive | writes go on after |
 /// |----------------------|------------------|-----------------------------|--------------------|
@@ -13,8 +13,8 @@ import DistCheck
 ///
 /// The names are those of Kleppmann, "Designing Data-Intensive Applications", second edition, chapter 6.
 ///
-/// Assumed: a crash is noticed, and nobody takes a slow leader for a crashed one. A node that has crashed does not come
-/// back, and its disk is lost. The number of writes is bounded.
+/// Assumptions: a crash is noticed, and nobody takes a slow leader for a crashed one. A node that has crashed does not
+/// come back, and its disk is lost. The number of writes is bounded.
 struct SingleLeaderReplication<let nodes: Int>: Specification {
   /// How many followers must confirm a write before it is acknowledged.
   var confirmations = 1
@@ -67,7 +67,7 @@ struct SingleLeaderReplication<let nodes: Int>: Specification {
       s.up.remove(n)
       s.log[n] = 0
     }
-    // What the new leader does not have is gone: the other followers remove it from their logs.
+    // Writes that the new leader does not have are lost. The other followers remove them from their logs.
     Action("Failover", for: Node.self, fairness: .weak) { s, n in
       !s.hasLeader && s.up.contains(n) && (!promotesLongestLog || s.log[n] == s.log.max)
     } then: { s, n in

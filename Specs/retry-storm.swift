@@ -7,15 +7,15 @@ import DistCheck
 /// in the article "Metastable Failures in the Wild", 2022. ``MetastableFailure`` shows that such a failure can happen; this
 /// model says how long it lasts.
 ///
-/// Assumed: arrivals are a Poisson process, and times of service are exponential. A client times out exactly if it finds a
-/// long queue. It then sends more copies, which the server works on too.
+/// Assumptions: arrivals are a Poisson process, and service times are exponential. A client times out exactly if it
+/// finds a long queue. It then sends more copies, which the server works on too.
 ///
 ///     distcheck Specs/retry-storm.swift -D retries=0...2 -D arrival=3...9 --plot storm.svg
 struct RetryStorm: Specification {
   var arrival: Fraction = 8
   var service: Fraction = 10
   var retries = 1
-  /// From so many jobs on, clients time out.
+  /// The queue length at which clients start to time out.
   var long = 20
   var room = 40
 

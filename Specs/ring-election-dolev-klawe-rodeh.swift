@@ -1,10 +1,10 @@
 import DistCheck
 
-/// Leader election on a ring whose messages go one way, with few of them: in each phase at least half of the nodes that
-/// are left give up.
+/// Leader election on a unidirectional ring, using few messages. In each phase, at least half of the remaining nodes
+/// give up.
 ///
 /// The algorithm of Dolev, Klawe and Rodeh (1982), as specified in `leader_trace.pml` of the model checker Spin;
-/// messages and variables are called as there.
+/// messages and variables have the same names.
 ///
 /// Each active node stands for a number, its own to begin with. In each phase it sends this number in a message `one`,
 /// and passes on what it receives as a message `two`. So it learns the numbers of the two active nodes behind it. If
@@ -14,8 +14,8 @@ import DistCheck
 /// Of two active neighbours at most one stays. So after at most log n phases a single node is left, and its number
 /// comes back to it. A phase takes two messages from each node.
 ///
-/// Assumed: numbers are unique, messages are neither lost nor reordered, and nodes do not fail. Nothing has to be
-/// bounded.
+/// Assumptions: numbers are unique, messages are neither lost nor reordered, and nodes do not fail. No bounds are
+/// needed.
 struct DolevKlaweRodeh<let nodes: Int>: Specification {
   var transport = Transport.fifo
   var numbersAreUnique = true
@@ -42,7 +42,7 @@ struct DolevKlaweRodeh<let nodes: Int>: Specification {
     }
   }
 
-  /// Numbers stand in any order. As a ring has no beginning, node 0 has the largest.
+  /// The numbers can be in any order. A ring has no beginning, so we can assume that node 0 has the largest.
   var initial: Initial<State> {
     for numbers in Node.Map<Number>.allValues
     where numbers[0] == .max && (!numbersAreUnique || Number.all.allSatisfy { numbers.contains($0) }) {

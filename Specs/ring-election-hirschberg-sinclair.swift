@@ -4,17 +4,17 @@ import DistCheck
 /// distance 2, then 4, and so on.
 ///
 /// The algorithm of Hirschberg and Sinclair (1980), as described in Baliukonis, "Leader Election in Asynchronous
-/// Rings", 2025, in https://github.com/krzysztof-turowski/distributed-framework. Messages are called as there.
+/// Rings", 2025, in https://github.com/krzysztof-turowski/distributed-framework. We use the same message names.
 ///
 /// A candidate sends its value in both directions, as far as `maxnum`. A processor with a larger value answers `no`.
 /// All others lose the election and pass the message on, and the last of them answers `ok`. After two `ok` the
 /// candidate doubles `maxnum`. When its own value comes back to it from around the ring, it has won.
 ///
-/// Whoever gets as far as `maxnum` has beaten all within half of that distance. So there are few candidates left when
-/// messages go far, and O(n log n) messages are enough.
+/// A candidate that reaches `maxnum` has beaten every processor within half that distance. So there are few candidates
+/// left when messages go far, and O(n log n) messages are enough.
 ///
-/// Assumed: values are unique, messages are not lost, and processors do not fail. Messages may overtake each other. All
-/// processors are candidates. Nothing has to be bounded.
+/// Assumptions: values are unique, messages are not lost, and processors do not fail. Messages may overtake each other.
+/// All processors are candidates. No bounds are needed.
 struct HirschbergSinclair<let processors: Int>: Specification {
   var transport = Transport.unordered
   /// Whether no two processors have the same value.
@@ -50,14 +50,14 @@ struct HirschbergSinclair<let processors: Int>: Specification {
       send(.from(myvalue[p], maxnum[p]), from: p, to: p.next)
       send(.from(myvalue[p], maxnum[p]), from: p, to: p.previous)
     }
-    /// Sends a message on, in the direction in which another came.
+    /// Forwards a message in the direction in which the packet was travelling.
     mutating func sendpass(_ message: Message, _ packet: Packet<Processor, Message>) {
       let p = packet.to
       send(message, from: p, to: packet.from == p.previous ? p.next : p.previous)
     }
   }
 
-  /// Values stand in any order. As a ring has no beginning, processor 0 has the largest.
+  /// The values can be in any order. A ring has no beginning, so we can assume that processor 0 has the largest.
   var initial: Initial<State> {
     for values in Processor.Map<Value>.allValues
     where values[0] == .max && (!valuesAreUnique || Value.all.allSatisfy { values.contains($0) }) {
@@ -136,16 +136,16 @@ struct HirschbergSinclair<let processors: Int>: Specification {
     return sum
   }
 
-  /// The end of the election.
+  /// The system stops when the election ends.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {
     Model("three processors", HirschbergSinclair<3>())
       .expects(.holds, distinctStates: 7_776, generatedStates: 33_050, depth: 27)
     Model("four processors", HirschbergSinclair<4>())
-    // Each takes the message of the other for its own.
+    // Each processor mistakes the other's message for its own.
     Model("processors have the same value", HirschbergSinclair<3>(valuesAreUnique: false)).refutes("one winner")
-    // The last candidate waits for an answer for ever.
+    // The last candidate waits for an answer forever.
     Model("a message is lost", HirschbergSinclair<3>(transport: .unordered.losing)).faults([.loss: 1])
       .refutes("somebody wins, and all others lose")
   }

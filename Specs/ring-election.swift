@@ -7,10 +7,11 @@ import DistCheck
 /// https://github.com/tlaplus/Examples. Labels and names are those of the module. As in the module, the smallest name
 /// wins instead of the largest.
 ///
-/// Assumed: messages are not lost, but may overtake each other; names are unique; nodes do not fail. Nothing has to be
-/// bounded. Names rise or fall along the ring. For three nodes, there is no other order.
+/// Assumptions: messages are not lost, but may overtake each other; names are unique; nodes do not fail. No bounds are
+/// needed. Names rise or fall along the ring. For three nodes, there is no other order.
 ///
-/// That there is one leader at most, and the smallest wins, is proved for any number of steps, here with eight nodes:
+/// You can prove, for any number of steps, that there is at most one leader and that the smallest name wins. For eight
+/// nodes:
 ///
 ///     distcheck prove Specs/ring-election.swift -D nodes=8
 struct RingElection<let nodes: Int>: Specification {
@@ -19,7 +20,7 @@ struct RingElection<let nodes: Int>: Specification {
   enum Label: Enumeration { case n0, n1 }
   enum Phase: Enumeration { case cand, lost, won }
 
-  /// Whether no two nodes have the same name. Otherwise the last is called like the first.
+  /// Whether no two nodes have the same name. Otherwise the last node has the same name as the first.
   var namesAreUnique = true
   var passesSmaller = true
   /// Whether names rise in the direction in which messages travel. Otherwise they fall.
@@ -29,7 +30,7 @@ struct RingElection<let nodes: Int>: Specification {
     /// The names that are waiting at each node.
     var msgs = Node.Map<Subset<Name>>([])
     var pc = Node.Map<Label>(.n0)
-    /// Who stands for election.
+    /// Whether each node stands for election.
     var initiator: Node.Map<Bool>
     var state: Node.Map<Phase>
   }
@@ -80,7 +81,7 @@ struct RingElection<let nodes: Int>: Specification {
             && Node.all.allSatisfy { m in m == n || s.state[m] == .lost && (!s.initiator[m] || name(m) > name(n)) }
       }
     }
-    // What it takes to prove that.
+    // The lemmas that the proof of this property needs.
     Inductive("whoever does not stand has lost") { s in
       Node.all.allSatisfy { n in s.initiator[n] || s.state[n] == .lost }
     }
@@ -116,7 +117,7 @@ struct RingElection<let nodes: Int>: Specification {
     Model("three nodes", RingElection<3>()).expects(.holds, distinctStates: 137, generatedStates: 227, depth: 10)
     Model("five nodes", RingElection<5>())
     Model("nodes that may stop", RingElection<3>()).fairness(.none).expects(.violates("a leader is elected"))
-    // Every step is one towards the end.
+    // Every step brings the election closer to its end, so joint fairness is enough.
     Model("somebody moves", RingElection<3>()).fairness(.weak.together("node"))
     Model("namesakes", RingElection<3>(namesAreUnique: false))
       .expects(.violates("the smallest wins, all others know that they have lost"))

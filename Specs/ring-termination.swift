@@ -2,11 +2,11 @@ import DistCheck
 
 /// Termination detection on a ring: a token that goes around tells node 0 whether all nodes have been passive.
 ///
-/// The algorithm of Dijkstra, Feijen and van Gasteren (1983, EWD 840), as specified in Merz's module `EWD840`; actions
-/// and names as there.
+/// The algorithm of Dijkstra, Feijen and van Gasteren (1983, EWD 840), as specified in Merz's module `EWD840`. We use
+/// the same actions and names.
 ///
-/// Assumed: a message activates its receiver at once, the token is not lost. Only the nodes that hold the token are
-/// fair. Nothing has to be bounded.
+/// Assumptions: a message activates its receiver immediately, and the token is not lost. Only the nodes that hold the
+/// token are fair. No bounds are needed.
 struct RingTermination<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   /// Why the token may be passed.
@@ -14,9 +14,9 @@ struct RingTermination<let nodes: Int>: Specification {
 
   /// Whether a node that activates one behind the token becomes black.
   var blackens = true
-  /// Whether to claim more: that it is enough if each node is passive again and again.
+  /// Whether to also check the false claim that termination is detected if each node is passive infinitely often.
   var claimsFalseLiveness = false
-  /// Whether to claim more: that all nodes become passive if no more messages are sent.
+  /// Whether to also check that all nodes become passive if no more messages are sent.
   var claimsPassivity = false
 
   struct State: BitwiseCopyable {
@@ -49,7 +49,7 @@ struct RingTermination<let nodes: Int>: Specification {
   }
 
   var actions: Actions<State> {
-    // As in TLC, a successor for each reason to pass the token.
+    // As in TLC, there is one successor for each reason to pass the token.
     Action("InitiateProbe", for: Reason.self, fairness: .weak.together("System")) { s, reason in
       s.tpos == 0 && reason != .nodeIsPassive && s.mayPass(reason)
     } then: { s, _ in
@@ -80,7 +80,7 @@ struct RingTermination<let nodes: Int>: Specification {
 
   var allArePassive: Formula<State> { now { s in s.active.isEmpty } }
   var detected: Formula<State> { now { s in s.terminationDetected } }
-  /// The next step is no message that has an effect.
+  /// The next step does not send a message that changes the state.
   var noMessage: Formula<State> {
     step { before, after in after.active.isSubset(of: before.active) && after.black.isSubset(of: before.black) }
   }
@@ -112,14 +112,14 @@ struct RingTermination<let nodes: Int>: Specification {
   func mayStop(_ s: State) -> Bool { s.terminationDetected }
 
   static var models: Models {
-    // The 10 levels of the module's manifest are those of several workers; breadth first there are 9.
+    // The module's manifest reports 10 levels, from a run with several workers. A strict breadth-first search has 9.
     Model("three nodes", RingTermination<3>())
       .expects(.holds, distinctStates: 302, generatedStates: 2_001, depth: 9)
     Model("four nodes", RingTermination<4>())
       .expects(.holds, distinctStates: 1_566, generatedStates: 15_986, depth: 12)
     Model("token that may stay", RingTermination<3>()).fairness(.none).expects(.violates("termination is detected"))
     Model("never black", RingTermination<3>(blackens: false)).expects(.violates("what is detected has terminated"))
-    // They wake each other.
+    // The nodes keep waking each other.
     Model("asleep by turns", RingTermination<3>(claimsFalseLiveness: true))
       .expects(.violates("whoever sleeps again and again is seen asleep"))
     // No node has to become passive, unless steps as a whole are fair, as in the next model.

@@ -6,12 +6,12 @@ import DistCheck
 /// The new program reads two formats, and the old one only its own. So at first the new program goes on writing the old
 /// format, and a node can still be rolled back. The administrator activates the new format when all nodes can read it.
 ///
-/// To ask the nodes for their versions is not enough, because somebody can roll a node back after it has answered. So a
+/// Asking the nodes for their versions is not enough, because somebody can roll a node back after it has answered. So a
 /// node that answers yes also pins its version, and refuses a rollback from then on. The pin is this model's addition.
 ///
-/// Assumed: nodes stop only for the upgrade, and start again. A rollback and the copying of a record take one step each.
-/// No call is lost, and an agent beside each node answers also while the node is down.
-/// Only the number of rollbacks is bounded.
+/// Assumptions: nodes stop only for the upgrade, and start again. A rollback and the copying of a record take one step
+/// each. No call is lost, and an agent beside each node answers even while the node is down. Only the number of
+/// rollbacks is bounded.
 ///
 ///     distcheck fallacies Specs/rolling-upgrade.swift --model "no pin, and no rollback"
 struct RollingUpgrade<let nodes: Int>: Specification {
@@ -31,7 +31,7 @@ struct RollingUpgrade<let nodes: Int>: Specification {
     var program = Version.old
     var isPinned = false
     var writes = Version.old
-    /// The format of the latest record that it has got.
+    /// The format of the latest record that the node has received.
     var record = Version.old
   }
   struct Administrator: Variables { var versions = Node.Answers<Version>() }

@@ -7,8 +7,9 @@ import DistCheck
 ///
 /// Merz, "TLA+ Case Study: A Resource Allocator", 2004; actions and names as in his module `SchedulingAllocator`.
 ///
-/// Assumed: clients and allocator act on shared variables at once. Requests can be met in parts, and out of order where
-/// nobody earlier in the schedule wants the same. Nothing has to be bounded, but there are at most four clients.
+/// Assumptions: clients and allocator act on shared variables atomically. Requests can be met in parts, and out of
+/// order where nobody earlier in the schedule wants the same. Nothing has to be bounded, but there are at most four
+/// clients.
 struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification {
   typealias Client = ID<Clients, clients>
   typealias Simple = SimpleAllocator<clients, resources>
@@ -16,7 +17,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
   /// One of the orders in which up to four clients can be arranged.
   typealias Order = Bounded<0, 23>
 
-  /// Whether resources are kept for those who are earlier in the schedule.
+  /// Whether resources are reserved for clients that are earlier in the schedule.
   var keepsToSchedule = true
 
   struct State: Variables {
@@ -24,7 +25,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
     var unsat = Client.Map<Resource.Set>([])
     /// What each client holds.
     var alloc = Client.Map<Resource.Set>([])
-    /// In which order clients are served.
+    /// The order in which clients are served.
     var sched = Queue<clients, Client>()
 
     var simple: Simple.State { Simple.State(unsat: unsat, alloc: alloc) }
@@ -36,12 +37,13 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
 
     func place(of c: Client) -> Int { (0..<sched.count).first { sched[$0] == c } ?? sched.count }
 
-    /// What those before a place in the schedule are still waiting for.
+    /// The resources that the clients before this place in the schedule are still waiting for.
     func wanted(before place: Int) -> Resource.Set {
       sched.prefix(place).reduce([]) { all, c in all.union(unsat[c]) }
     }
 
-    /// What there will be for a place in the schedule, once those before have got theirs and returned it.
+    /// The resources that will be available at this place in the schedule, once earlier clients have received and
+    /// returned theirs.
     func prevResources(_ place: Int) -> Resource.Set {
       let before = sched.prefix(place).reduce(simple.available) { all, c in all.union(unsat[c]).union(alloc[c]) }
       return scheduled.complement.reduce(before) { all, c in all.union(alloc[c]) }
@@ -84,7 +86,7 @@ struct SchedulingAllocator<let clients: Int, let resources: Int>: Specification 
       s.alloc[c].formUnion(given)
       s.unsat[c].subtract(given)
     }
-    // The module's Return, in two: the part in which a client does its duty, and what it may return besides.
+    // The TLA+ module's Return is split in two: the return that a client must make, and optional early returns.
     Action("Return", for: Client.self, fairness: .weak.each) { s, c in
       s.unsat[c].isEmpty && !s.alloc[c].isEmpty
     } then: { s, c in

@@ -3,16 +3,16 @@ import DistCheck
 /// The Byzantine generals with signed messages: a commander sends an order to his lieutenants. Loyal lieutenants have
 /// to obey the same order, although some of the generals are traitors, perhaps the commander himself.
 ///
-/// Lamport, Shostak and Pease, "The Byzantine Generals Problem", 1982, section 4; names as there. In algorithm SM(m) a
-/// lieutenant signs each new order that he receives, and sends it on. So a traitor cannot tell different things to
-/// different generals without their noticing it. That copes with m traitors among any number of generals. Of fewer than
-/// m + 2 there is nothing to claim; ``OralMessages`` needs 3m + 1.
+/// Lamport, Shostak and Pease, "The Byzantine Generals Problem", 1982, section 4. We use the same names. In algorithm
+/// SM(m) a lieutenant signs each new order that he receives, and sends it on. So a traitor cannot tell different things
+/// to different generals without their noticing it. That copes with m traitors among any number of generals. With fewer
+/// than m + 2 generals the problem is trivial. ``OralMessages`` needs 3m + 1.
 ///
-/// Assumed: every message arrives, and nobody can forge the signature of a loyal general. A traitor signs what he
+/// Assumptions: every message arrives, and nobody can forge the signature of a loyal general. A traitor signs what he
 /// likes, sends it to whom he likes, and all traitors work together.
 ///
 /// Rounds stand for the paper's timeouts: a message with r signatures counts in round r, and is ignored if it comes
-/// later. Nothing has to be bounded.
+/// later. No bounds are needed.
 struct SignedMessages<let n: Int, let m: Int>: Specification {
   var traitors = m
   /// Orders of the commander arrive in the first round, and are then sent on in m more.
@@ -29,24 +29,24 @@ struct SignedMessages<let n: Int, let m: Int>: Specification {
     /// What the commander wants, if he is loyal.
     var order: Order
     var round: Bounded<1, n> = 1
-    /// Who had signed an order when a loyal lieutenant first received it; nobody if he has not. The orders that he has
-    /// received are the paper's V.
+    /// The generals who had signed each order when a loyal lieutenant first received it. The set is empty if he has not
+    /// received it. The orders that he has received are the paper's V.
     var signatures = Order.Map<General.Map<General.Set>>(General.Map([]))
-    /// What the loyal lieutenants do in the end.
+    /// The order that each loyal lieutenant finally obeys.
     var obeyed = General.Map<Order?>(nil)
 
     var isOver: Bool { obeyed.contains { $0 != nil } }
     var loyalLieutenants: General.Set { General.Set { i in i != 0 && !traitors.contains(i) } }
 
-    /// The signatures under an order that loyal general i sends; none if he does not send it.
+    /// The signatures on an order that loyal general i sends. The set is empty if he does not send it.
     func sent(_ i: General, _ v: Order) -> General.Set {
       if traitors.contains(i) { return [] }
       if i == 0 { return v == order ? [0] : [] }
       return signatures[v][i].isEmpty ? [] : signatures[v][i].union([i])
     }
 
-    /// Whether traitors can put their signatures under an order so that these are all: theirs alone, or theirs added to
-    /// those under a message of a loyal general.
+    /// Whether the traitors can produce an order with exactly these signatures. They can sign it alone, or add their
+    /// signatures to a loyal general's message.
     func canSign(_ v: Order, _ signers: General.Set) -> Bool {
       signers.contains(0) && signers.isSubset(of: traitors)
         || General.all.contains { i in
@@ -165,7 +165,7 @@ struct SignedMessages<let n: Int, let m: Int>: Specification {
       .refutes("IC1: loyal lieutenants obey the same order")
     Model("SM(1) with two traitors", SignedMessages<4, 1>(traitors: 2))
       .refutes("IC1: loyal lieutenants obey the same order")
-    // Silence alone does no harm, however many traitors there are. One traitor too many has to lie.
+    // Silence alone does no harm, however many traitors there are. The extra traitor has to lie to break the algorithm.
     Model("SM(1) with two silent traitors", SignedMessages<4, 1>(traitors: 2)).faults(.none).mayStopAnywhere().checking(
       "all loyal lieutenants act as one")
     Model("SM(1) with two traitors who lie", SignedMessages<4, 1>(traitors: 2)).refutes(

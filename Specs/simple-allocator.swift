@@ -1,12 +1,12 @@
 import DistCheck
 
-/// An allocator of resources that gives out what is free to whoever has asked for it, in no particular order.
+/// A resource allocator that grants free resources to the clients that have asked for them, in no particular order.
 ///
 /// Merz, "TLA+ Case Study: A Resource Allocator", 2004; actions and names as in his module `SimpleAllocator`. Its
 /// successor is ``SchedulingAllocator``.
 ///
-/// Assumed: clients and allocator act on shared variables at once. Requests can be met in parts. Nothing has to be
-/// bounded.
+/// Assumptions: clients and allocator act on shared variables atomically. Requests can be met in parts. No bounds are
+/// needed.
 struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
   typealias Client = ID<Clients, clients>
   enum Resources {}
@@ -15,7 +15,7 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
   /// Whether a client has to return what it holds even before it has got all that it asked for. The module's
   /// `SimpleAllocator` demands it, its `SimpleAllocator2` does not.
   var returnsUnsatisfied = true
-  /// Whether the allocator looks for what is free.
+  /// Whether the allocator checks that a resource is free before it grants it.
   var looksForFree = true
 
   struct State: Variables {
@@ -38,14 +38,14 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
     } then: { s, c, wanted in
       s.unsat[c] = wanted
     }
-    // The allocator serves every client that can be served again and again.
+    // Strong fairness: a client that can be served infinitely often is eventually served.
     Action("Allocate", for: Client.self, Resource.Set.self, fairness: .strong.each(0)) { s, c, given in
       !given.isEmpty && given.isSubset(of: s.unsat[c]) && (given.isSubset(of: s.available) || !looksForFree)
     } then: { s, c, given in
       s.alloc[c].formUnion(given)
       s.unsat[c].subtract(given)
     }
-    // The module's Return, in two: the part in which a client does its duty, and what it may return besides.
+    // The TLA+ module's Return is split in two: the return that a client must make, and optional early returns.
     Action("Return", for: Client.self, fairness: .weak.each) { s, c in
       mustReturn(s, c)
     } then: { s, c in
@@ -103,10 +103,10 @@ struct SimpleAllocator<let clients: Int, let resources: Int>: Specification {
   static var models: Models {
     Model("three clients, two resources", SimpleAllocator<3, 2>())
       .expects(.holds, distinctStates: 400, generatedStates: 1_633, depth: 6)
-    // Resources are free again and again, but each time others get them.
+    // Resources are free repeatedly, but each time others get them.
     Model("weakly fair allocator", SimpleAllocator<3, 2>()).fairness(.weak.each(0), of: "Allocate")
       .expects(.violates("client 0 will obtain resource 0"))
-    // Each has half of what both want.
+    // Each client holds one of the two resources that both want.
     Model("keeping half", SimpleAllocator<2, 2>(returnsUnsatisfied: false))
       .expects(.violates("client 0 will obtain resource 0"))
     Model("nothing returned", SimpleAllocator<2, 2>()).fairness(.none, of: "Return")

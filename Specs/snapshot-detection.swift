@@ -1,22 +1,22 @@
 import DistCheck
 
 /// How an observer finds out that a system has terminated, or that processes are in a deadlock. If it asks one process
-/// after the other, it can find a deadlock that never was. With a snapshot it cannot.
+/// after the other, it can find a deadlock that never existed. With a snapshot it cannot.
 ///
-/// Chandy and Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems", 1985.
-/// Termination and deadlock are stable: once true, they stay true. The recorded state lies between the beginning and
-/// the end of the snapshot. So what was true in the beginning is found, and what is found is true in the end.
+/// Chandy and Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems", 1985. Termination and
+/// deadlock are stable: once true, they stay true. The recorded state lies between the beginning and the end of the
+/// snapshot. So a property that holds when the snapshot begins is detected, and a detected property holds when it ends.
 ///
 /// The observed processes ask each other questions. While a process waits for an answer, it answers nobody. In a
-/// deadlock each process owes an answer to another one, in a circle. In a system that has terminated all processes are
-/// idle. Then no message is on its way, since the sender of a question waits for the answer. So the observer need not
+/// deadlock each process owes an answer to another one, in a cycle. In a system that has terminated all processes are
+/// idle. Then no message is in flight, since the sender of a question waits for the answer. So the observer need not
 /// know the channels.
 ///
 /// The snapshot is that of ``LaiYang``. Messages are red if their sender has already recorded its state. A process that
 /// has not yet recorded its own does so before it receives a red message. Without this rule the snapshot is a mere
 /// poll.
 ///
-/// Assumed: messages are not lost, but can overtake each other. Nothing has to be bounded.
+/// Assumptions: messages are not lost, but can overtake each other. No bounds are needed.
 struct SnapshotDetection<let processes: Int>: Specification {
   /// Whether a process records its state before it receives a red message. Otherwise it waits for the observer.
   var recordsBeforeRed = true
@@ -34,7 +34,7 @@ struct SnapshotDetection<let processes: Int>: Specification {
 
   struct ProcessState {
     var activity = Activity.running
-    /// The processes whose questions it has not answered yet.
+    /// The processes whose questions this process has not answered yet.
     var owes = Process.Set()
   }
 
@@ -91,8 +91,8 @@ struct SnapshotDetection<let processes: Int>: Specification {
 
   func hasTerminated(_ states: Process.Map<ProcessState>) -> Bool { states.allSatisfy { $0.activity == .idle } }
 
-  /// The processes that never get their answer, because the one that owes it never gets its own. They form a circle, or
-  /// wait for one that does.
+  /// The processes that never get their answer, because the one that owes it never gets its own. They are on a cycle,
+  /// or wait for a process that is.
   func deadlocked(_ states: Process.Map<ProcessState>) -> Process.Set {
     var set = Process.Set.all
     for _ in Process.all {
@@ -107,14 +107,14 @@ struct SnapshotDetection<let processes: Int>: Specification {
       (!hasTerminated(before.now) || hasTerminated(after.now))
         && deadlocked(before.now).isSubset(of: deadlocked(after.now))
     }
-    // What is found is true, and stays so.
+    // Soundness: whatever the snapshot detects is true, and stays true.
     Always("a termination that is found is real") { s in
       s.red != .all || !hasTerminated(s.recorded) || hasTerminated(s.now)
     }
     Always("a deadlock that is found is real") { s in
       s.red != .all || deadlocked(s.recorded).isSubset(of: deadlocked(s.now))
     }
-    // What is true before the snapshot is found.
+    // Completeness: whatever is true before the snapshot begins is detected.
     LeadsTo("termination is found") { s in
       s.red.isEmpty && hasTerminated(s.now)
     } then: { s in

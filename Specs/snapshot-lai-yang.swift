@@ -12,15 +12,15 @@ import DistCheck
 /// received before the snapshot and sent after it.
 ///
 /// White processes keep lists of the messages that they have sent and received. A message that is in the sender's list
-/// and not in the receiver's was on its way: it belongs to the state of the channel.
+/// and not in the receiver's was in flight: it belongs to the state of the channel.
 ///
-/// Assumed: channels lose nothing. Coins are all alike, so a list is just a number. These numbers are bounded, and so
-/// is what happens during a snapshot.
+/// Assumptions: channels lose nothing. Coins are all alike, so a list is just a number. These numbers are bounded, and
+/// so is what happens during a snapshot.
 struct LaiYang<let processes: Int>: Specification {
   var coins = 2
-  /// A white process sends at most so many coins to each other process.
+  /// A white process sends at most this many coins to each other process.
   var maxSent = 3
-  /// After so many events during a snapshot no more coins are sent.
+  /// After this many events during a snapshot no more coins are sent.
   var maxEvents = 8
   /// Whether a white process records its state before it receives a red message.
   var recordsBeforeRed = true
@@ -31,7 +31,7 @@ struct LaiYang<let processes: Int>: Specification {
 
   struct State: BitwiseCopyable {
     var purse: Process.Map<Coins>
-    /// Coins on their way, with their colours.
+    /// Coins in flight, with their colours.
     var network = Network<3, Packet<Process, Colour>>(.unordered)
 
     var red = Process.Set()

@@ -1,7 +1,7 @@
 import DistCheck
 
 /// A snapshot of a running system. Processes record their own states at different times, and go on working meanwhile.
-/// They also record the messages that are on their way. Together this is a state that the system could have been in.
+/// They also record the messages that are in flight. Together this is a state that the system could have been in.
 ///
 /// Chandy and Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems", 1985. Actions are
 /// named as in the proof by Fiedler and Traytel in Isabelle's Archive of Formal Proofs, `Chandy_Lamport`, 2020.
@@ -15,11 +15,11 @@ import DistCheck
 /// not yet recorded their states. ``Payments`` reorders each execution in this way. It checks that every event is still
 /// possible there, and that both states are reached.
 ///
-/// Assumed: channels lose nothing and keep the order. Any process can begin, also several of them. The observed system
-/// moves coins. How much it does during a snapshot is bounded.
+/// Assumptions: channels lose nothing and keep the order. Any process can start the snapshot, and several can do so at
+/// once. The observed system moves coins. How much it does during a snapshot is bounded.
 struct ChandyLamport<let processes: Int>: Specification {
   var coins = 1
-  /// After so many events during a snapshot no more coins are sent.
+  /// After this many events during a snapshot no more coins are sent.
   var maxEvents = 12
   var transport = Transport.fifo
 
@@ -87,7 +87,7 @@ struct ChandyLamport<let processes: Int>: Specification {
     Always("the system could have been in the recorded state") { s in
       !s.isComplete || s.payments.canPass(through: s.snapshot, to: s.now)
     }
-    // So "could have been" is all that can be said.
+    // This shows that "could have been" is the strongest possible claim.
     Sometimes("the system never was in the recorded state") { s in
       s.isComplete && !s.payments.passed(through: s.snapshot)
     }
@@ -96,7 +96,7 @@ struct ChandyLamport<let processes: Int>: Specification {
     }
   }
 
-  /// A snapshot that has begun comes to its end. Otherwise it would be reported as a deadlock.
+  /// A snapshot that has begun must complete. Otherwise it would be reported as a deadlock.
   func mayStop(_ s: State) -> Bool { s.isComplete }
 
   static var models: Models {
@@ -119,7 +119,7 @@ struct Payments<let processes: Int>: BitwiseCopyable {
 
   struct GlobalState: Equatable {
     var purse = Process.Map<Coins>(0)
-    /// The coins on their way: `channel[p][q]` from p to q.
+    /// The coins in flight: `channel[p][q]` from p to q.
     var channel = Process.Map(Process.Map<Coins>(0))
 
     init() {}

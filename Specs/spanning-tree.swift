@@ -1,12 +1,14 @@
 import DistCheck
 
-/// A spanning tree of a graph: nodes come closer and closer to the root, always by way of the neighbour that they take for
-/// their parent.
+/// Builds a spanning tree of a graph. Each node repeatedly lowers its distance to the root, by choosing a closer
+/// neighbour as its parent.
 ///
-/// Lamport's modules `SpanTree` and `SpanTreeTest`, 2019; names as there. They are what a distributed algorithm, in which
-/// nodes tell their neighbours how far they are, is to implement. It is checked for all graphs with so many nodes.
+/// This follows Lamport's modules `SpanTree` and `SpanTreeTest`, 2019, and uses the same names. They are an abstraction
+/// of a distributed algorithm in which nodes send their distances to their neighbours. We check all graphs with the
+/// given number of nodes.
 ///
-/// Assumed: a node reads its neighbours' distances at once. Nothing has to be bounded: no distance is infinite.
+/// Assumptions: a node reads its neighbours' distances atomically. No bounds are needed, because a finite number
+/// represents infinity.
 struct SpanningTree<let nodes: Int, let infinity: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   /// `infinity`, the module's `MaxCardinality`, says that no path to the root is known.
@@ -61,7 +63,7 @@ struct SpanningTree<let nodes: Int, let infinity: Int>: Specification {
   }
 
   var properties: Properties<State> {
-    // So the parents never form a cycle, even before the tree is complete.
+    // This ensures that the parents never form a cycle, even before the tree is complete.
     Always("a parent is a neighbour that is closer to the root") { s in
       Node.all.allSatisfy { n in
         n == 0 || s.dist[n] == .max || s.nbrs[n].contains(s.mom[n]) && s.dist[s.mom[n]] < s.dist[n]
@@ -71,14 +73,14 @@ struct SpanningTree<let nodes: Int, let infinity: Int>: Specification {
     EventuallyAlways("spanning tree for ever") { s in s.postCondition }
   }
 
-  /// The algorithm has come to its end, and the tree has to be there.
+  /// The algorithm may stop only when the tree is complete.
   func mayStop(_ s: State) -> Bool { s.postCondition }
 
   static var models: Models {
     Model("graphs of four nodes", SpanningTree<4, 5>())
       .expects(.holds, distinctStates: 3_984, generatedStates: 21_784, depth: 4)
     Model("nobody has to listen", SpanningTree<3, 3>()).fairness(.none).expects(.violates("spanning tree"))
-    // A node can change parents for ever without coming closer.
+    // A node can change parents forever without coming closer.
     Model("no closer", SpanningTree<4, 5>(comesCloser: false)).expects(.violates("spanning tree"))
   }
 }

@@ -1,23 +1,25 @@
 import DistCheck
 
-/// The checker's own visited set: a table without locks into which workers put the states that they find, and which grows
-/// while they rest.
+/// The checker's own visited set: a lock-free hash table into which workers insert the states that they find. The table
+/// grows while all workers are paused.
 ///
-/// Laarman, van de Pol, Weber, "Boosting Multi-Core Reachability Performance with Shared Hash Tables", 2010, for the
-/// idea; the table's growth is the checker's own. Names are those of `Sources/Engine/Search`: the stores in `Storage`,
+/// The idea is from Laarman, van de Pol, Weber, "Boosting Multi-Core Reachability Performance with Shared Hash Tables",
+/// 2010. The way that the table grows is our own. Names are those of `Sources/Engine/Search`: the stores in `Storage`,
 /// `Expander` and `BreadthFirstSearch`.
 ///
-/// A worker takes a block of work, looks for the state that comes out of it, claims room, and inserts it: it loads a slot,
-/// exchanges it if it is empty, and goes on to the next slot if another state is there. A worker for whom there is no room
-/// asks all to rest at the end of their blocks. Then the table grows, all move entries to the larger one, and go on.
-/// `CompactStore` has the state in the entry. In `FullStore` the entry names the place where the state's words are.
+/// A worker takes a block of work, looks up the resulting state, claims room for it, and inserts it. To insert, it
+/// loads a slot, fills it by compare-and-exchange if it is empty, and tries the next slot if it holds another state. A
+/// worker that finds no room asks all workers to pause (`rest`) at the end of their blocks. They then move the entries
+/// to a larger table together, and resume. `CompactStore` keeps the state in the entry. In `FullStore`, the entry
+/// points to the state's words.
 ///
-/// Assumed: atomic operations are sequentially consistent, each is an action of its own, and words of a state are written
-/// one by one. The real ones acquire and release, which is weaker: that a reader of an entry sees what was written before
-/// it is taken from there. Hashes agree as much as they can, in slot and in tag.
+/// Assumptions: atomic operations are sequentially consistent, each is a separate action, and a state's words are
+/// written one at a time. The real code uses the weaker acquire and release orderings. We rely on them to guarantee
+/// that the reader of an entry sees all earlier writes. Hashes collide as much as possible, in both slot and tag.
 ///
-/// Bounds: blocks with one successor each, any state in any block; a few slots, of which three quarters may be used.
-/// Left out: memory that runs out, and the trees of `CompactStore`, whose nodes are numbered in the same way.
+/// Bounds: each block has one successor, which can be any state. There are a few slots, of which three quarters may be
+/// used. Not modelled: running out of memory, and the trees of `CompactStore`, whose nodes are numbered in the same
+/// way.
 struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specification {
   enum Storage: Enumeration { case compact, full }
 
@@ -26,23 +28,23 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
   var firstSlots = 2
   var blocks = 4
 
-  // What makes it correct, each a point to go wrong at.
+  // The rules that make the table correct. Turning one off introduces a bug.
 
   /// Whether a state is inserted by compare-and-exchange, and not by a store.
   var exchanges = true
-  /// Whether a worker that loses an exchange looks at what has won.
+  /// Whether a worker that loses an exchange examines the winning entry.
   var looksAgain = true
   /// Whether a state's words are written before its entry.
   var writesFirst = true
-  /// Whether a state that lies apart is compared, and not only its hash.
+  /// Whether a state that is stored outside the table is compared in full, and not only by its hash.
   var comparesStates = true
-  /// Whether a claim is counted, and not only compared with what is counted.
+  /// Whether a claim increments the counter, instead of only reading it.
   var countsClaims = true
-  /// Whether the table grows only when all workers rest.
+  /// Whether the table grows only when all workers are paused.
   var waitsForRest = true
   /// Whether entries are moved by compare-and-exchange, and not by a store.
   var movesByExchange = true
-  /// Whether workers look into the new table after that.
+  /// Whether workers switch to the new table after it has grown.
   var renewsProbes = true
 
   typealias Worker = ID<Workers, workers>
@@ -51,7 +53,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
   enum Spots {}
   typealias Slot = ID<Spots, slots>
   enum Tables {}
-  /// Two are in memory at most; they are used in turn.
+  /// At most two tables are in memory, and they are used alternately.
   typealias Table = ID<Tables, 2>
   enum Places {}
   /// Where a worker can put a state's words; it has as many places as there are states.
@@ -61,11 +63,11 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     case empty
     /// The state itself.
     case key(Key)
-    /// The place where a worker has put it.
+    /// The place where a worker has stored the state.
     case item(Worker, Place)
   }
 
-  /// A state of two words, either of which tells which state it is of.
+  /// A stored state of two words. Either word identifies the state.
   struct Item {
     var first: Key? = nil
     var second: Key? = nil
@@ -95,18 +97,18 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
 
   enum Answer: Enumeration { case none, inserted, present }
 
-  /// What a worker knows and does.
+  /// A worker's local state.
   struct Probe {
     var site = Site.atBlocksEnd
     var table: Table = 0
-    /// What it looks for, or inserts, and what it was told.
+    /// The state that the worker is looking up or inserting, and the result.
     var key: Key? = nil
     var answer = Answer.none
     var slot: Slot = 0
-    /// What it has loaded to compare, or moves.
+    /// The entry that the worker is comparing or moving.
     var entry = Entry.empty
     var wantsRoom = false
-    /// How many states it has put into places of its own; the next one's place.
+    /// The number of states that the worker has stored, which is also the index of its next place.
     var inserted = Bounded<0, states>(0)
   }
 
@@ -125,10 +127,11 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
 
     func threshold(_ count: Int) -> Int { count * 3 / 4 }
 
-    /// The same for two states.
+    /// A hash function under which states collide in pairs.
     func hash(_ key: Key) -> Int { key.index / 2 }
 
-    /// Where the search for a state begins: for the first ones in the last slot, so that they run past it.
+    /// The slot at which probing for a state begins. The first states begin in the last slot, so that probing wraps
+    /// around.
     func home(_ key: Key, _ table: Table) -> Slot {
       let count = tables[table].count.value
       return Slot(count - 1 - hash(key) % count)
@@ -138,7 +141,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       slot.index + 1 == tables[table].count ? 0 : Slot(slot.index + 1)
     }
 
-    /// Whether an entry is one of the state.
+    /// Whether an entry represents this state.
     func isEntry(_ entry: Entry, of key: Key) -> Bool {
       switch entry {
       case .empty: false
@@ -147,7 +150,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       }
     }
 
-    /// The state that a mover enters.
+    /// The state that an entry represents, as read by the worker that moves it.
     func key(_ entry: Entry) -> Key? {
       switch entry {
       case .empty: nil
@@ -156,7 +159,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       }
     }
 
-    /// Begins to look for a state, from its home.
+    /// Starts probing for the worker's state at its home slot.
     mutating func seek(_ w: Worker, _ site: Site) {
       guard let key = probes[w].key else { return }
       probes[w].slot = home(key, probes[w].table)
@@ -178,7 +181,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       if answer == .inserted, let key = probes[w].key { news[key] += 1 }
     }
 
-    /// Has those who rest go on, after the table has grown.
+    /// Resumes the paused workers after the table has grown.
     mutating func resume(renewing: Bool) {
       rest = false
       for w in Worker.all where probes[w].site == .resting {
@@ -189,7 +192,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       }
     }
 
-    /// What is to be moved under a number; nil when there is no more.
+    /// The entry to move in the stripe with this number, or nil if there are no more stripes.
     func stripe(_ number: Int, _ storage: Storage) -> Entry? {
       if storage == .compact {
         let old = tables[current.next]
@@ -203,7 +206,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       return nil
     }
 
-    /// Whether a search in the current table comes upon the state before an empty slot.
+    /// Whether a search in the current table reaches the state before an empty slot.
     func isFound(_ key: Key) -> Bool {
       var slot = home(key, current)
       for _ in 0..<tables[current].count.value {
@@ -214,7 +217,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       return false
     }
 
-    /// How many entries of a table are of the state.
+    /// The number of entries in a table that represent this state.
     func entries(_ table: Table, _ key: Key) -> Int { tables[table].entries.count { isEntry($0, of: key) } }
   }
 
@@ -305,7 +308,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
       s.rest = true
       s.probes[w].site = .resting
     }
-    /// Gives back what it has claimed, less what it has used of it.
+    /// The worker gives back the unused part of its claim.
     Action("Settle", for: Worker.self) { s, w in
       s.probes[w].site == .settle
     } then: { s, w in
@@ -365,7 +368,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
 
     // MARK: Growth
 
-    /// All have come back from their work, and some of them want room.
+    /// All workers have paused, and some of them need room.
     Action("BeginGrowth") { s in
       !s.isGrowing && s.probes.contains { $0.site == .resting && $0.wantsRoom }
         && (s.probes.allSatisfy { $0.site == .resting } || !waitsForRest)
@@ -420,7 +423,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
         s.probes[w].site = .enterLoad
       }
     }
-    /// All movers have come back.
+    /// All workers have finished moving entries.
     Action("EndGrowth") { s in
       s.isGrowing && !s.probes.contains { isMoving($0.site) }
     } then: { s in
@@ -431,7 +434,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     }
   }
 
-  /// Loads a slot to insert at, and decides by what is there.
+  /// Loads the current slot during an insertion, and chooses the next step from its contents.
   func look(_ s: inout State, _ w: Worker) {
     let entry = s.tables[s.probes[w].table].entries[s.probes[w].slot]
     switch entry {
@@ -444,7 +447,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
     }
   }
 
-  /// Whether a state that lies apart is taken for the one that is looked for.
+  /// Whether an entry that points to a stored state is accepted as a match for `key`.
   func agrees(_ s: State, _ entry: Entry, _ key: Key) -> Bool {
     if comparesStates { return s.isEntry(entry, of: key) }
     guard let other = s.key(entry) else { return false }
@@ -455,7 +458,7 @@ struct StateStore<let workers: Int, let states: Int, let slots: Int>: Specificat
   func usesTable(_ site: Site) -> Bool { ([.findLoad, .load, .exchange] as Subset).contains(site) }
 
   var properties: Properties<State> {
-    /// Read as what it is not, or read while it is written: what is stored is wrong, whoever asks.
+    /// An entry must never point to a state that is only partly written.
     Always("whoever sees an entry sees the whole state") { s in
       Table.all.allSatisfy { t in
         s.tables[t].entries.allSatisfy { entry in

@@ -4,9 +4,9 @@ import DistCheck
 /// pings the crashed member stays below e / (e - 1) periods, however large the group is.
 ///
 /// Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", 2002.
-/// Members choose at random, or go through the others in a random order of their own, which bounds the time.
+/// Members choose at random, or go through the others in their own random order, which bounds the time.
 ///
-/// Assumed: no message is lost, and all members begin their orders just after the crash.
+/// Assumptions: no message is lost, and all members begin their orders just after the crash.
 struct SWIMDetection: Specification {
   var members = 6
   var isRoundRobin = false
@@ -47,7 +47,7 @@ struct SWIMDetection: Specification {
 /// How often SWIM suspects a live member: only if the ping or its answer is lost, and so is one of the four messages by way
 /// of each helper.
 ///
-/// Assumed: messages are lost independently. A member that is merely slow breaks that assumption.
+/// Assumptions: messages are lost independently. A member that is merely slow breaks that assumption.
 struct SWIMSuspicion: Specification {
   var helpers = 2
   var loss: Fraction = 1 / 20

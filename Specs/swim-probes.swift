@@ -10,8 +10,8 @@ import DistCheck
 /// other members. Each of them pings the target, and passes the ack on. That takes two more round trips. If no ack at
 /// all has come by the end of the period, the prober suspects the target. Each message has the number of its period.
 ///
-/// Assumed: a message takes one tick, unless a fault loses or delays it. A crashed member does not return. Bounded: the
-/// first member probes the second, for two periods.
+/// Assumptions: a message takes one tick, unless a fault loses or delays it. A crashed member does not return. Bounds:
+/// the first member probes the second, for two periods.
 struct SWIMProbes<let members: Int>: Specification {
   /// How many members are asked for an indirect ping.
   var k = 1
@@ -140,7 +140,7 @@ struct SWIMProbes<let members: Int>: Specification {
     Model("a bad link", SWIMProbes<3>()).faults([.partition: 1])
     Model("a bad link, no indirect pings", SWIMProbes<3>(k: 0)).faults([.partition: 1])
       .refutes("a live member is not suspected")
-    // The ack is still on its way back through the other member.
+    // The ack is still travelling back through the other member.
     Model("a period of less than three round trips", SWIMProbes<3>(periodLength: 5)).faults([.partition: 1])
       .refutes("a live member is not suspected")
 

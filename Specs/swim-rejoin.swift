@@ -11,9 +11,9 @@ import DistCheck
 /// its accusation again. That rule is proposed in https://github.com/hashicorp/memberlist/pull/345. Without it, only a
 /// later push/pull brings the member back. With more faults, the group needs periodic push/pull in any case.
 ///
-/// Assumed: a member gossips each piece of news once to every other address, even to that of a dead member. A suspicion
-/// may expire at any time. A crashed member may stay down for ever. Bounded: every member can crash, but the state has
-/// only the news about the first one, the *subject*. The budget for faults bounds the incarnation numbers.
+/// Assumptions: a member gossips each piece of news once to every other address, even to that of a dead member. A
+/// suspicion may expire at any time. A crashed member may stay down forever. Bounds: every member can crash, but the
+/// state has only the news about the first one, the *subject*. The fault budget bounds the incarnation numbers.
 struct SWIMRejoin<let members: Int>: Specification {
   /// Whether a member that hears an outdated "alive" gossips its "suspect" or "dead" again.
   var repeatsAccusations = true
@@ -97,7 +97,7 @@ struct SWIMRejoin<let members: Int>: Specification {
       pushPull(&s, i, seed)
     }
     if hasPeriodicPushPull {
-      // A member picks the subject only while it takes the subject for alive.
+      // A member picks the subject only while it believes that the subject is alive.
       Action("PushPull", for: Member.self, Member.self, fairness: .weak.each) { s, i, j in
         s.up.contains(i) && s.up.contains(j) && (j != subject || s.known[i]?.status == .alive)
       } then: { s, i, j in

@@ -4,21 +4,22 @@ import DistCheck
 /// suspected at first. So it has time to object before it is declared dead.
 ///
 /// Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", 2002.
-/// `Probe` and `Expire` are called as in Halterman's TLA+ module `SWIM`.
+/// `Probe` and `Expire` are named as in Halterman's TLA+ module `SWIM`.
 ///
 /// A probe and its answer also carry what the two members know of all others. So a suspect hears of the suspicion, and
 /// answers that it is alive. An incarnation number tells this new "alive" from those before the suspicion. Only the
 /// member itself raises its number, and only when it is suspected.
 ///
-/// Assumed: all members know each other from the beginning, and a crashed member does not return. A probe stands for a
-/// ping and for the pings by way of other members, and is lost if all of them are; ``SWIMProbes`` has these messages.
-/// Members probe the others in turn, so the time that a suspect has is counted in probes.
-/// ``SWIMRejoin`` has members that return.
+/// Assumptions: all members know each other from the beginning, and a crashed member does not return. A probe stands
+/// for a ping and for the pings by way of other members, and is lost if all of them are; ``SWIMProbes`` has these
+/// messages. Members probe the others in turn, so the time that a suspect has is counted in probes. ``SWIMRejoin`` has
+/// members that return.
 struct SWIM<let members: Int>: Specification {
-  /// After how many more probes a suspect is declared dead. With 0 nobody is suspected: one lost probe means death.
+  /// The number of further probes after which a suspect is declared dead. With 0 nobody is suspected: one lost probe
+  /// means death.
   var patience = 1
   var raisesIncarnation = true
-  /// Whether "suspect" counts more than "alive" if both have the same incarnation number.
+  /// Whether "suspect" overrides "alive" if both have the same incarnation number.
   var suspicionWins = true
   /// Whether only member 0 probes, and does not crash. The others can then learn of a crash only from that member.
   var onlyFirstProbes = false
@@ -146,7 +147,7 @@ struct SWIM<let members: Int>: Specification {
           return new == old || s.opinions.contains { $0[j] == .suspect(old) }
         }
       }
-      // So what a member knows does not depend on the order in which it has heard the news.
+      // This ensures that what a member knows does not depend on the order in which it has heard the news.
       Always("of two opinions, exactly one overrides the other") { s in
         s.opinions.allSatisfy { a in
           s.opinions.allSatisfy { b in
@@ -165,7 +166,7 @@ struct SWIM<let members: Int>: Specification {
   /// Each lost probe can lead to another incarnation.
   func constraint(_ s: State) -> Bool { Member.all.allSatisfy { i in s.opinions[i][i] != .alive(.max) } }
 
-  /// Whoever is left alone has nobody to probe.
+  /// The last surviving member has nobody to probe.
   func mayStop(_ s: State) -> Bool { s.crashed.count >= members - 1 }
 
   static var models: Models {
@@ -180,7 +181,7 @@ struct SWIM<let members: Int>: Specification {
     // The suspect answers, but its "alive" looks like the old one.
     Model("no incarnations", SWIM<3>(raisesIncarnation: false)).faults([.loss: 1])
       .expects(.violates("no live member is declared dead"))
-    // Members that have not noticed a crash yet clear the suspicion of those that have, again and again.
+    // Members that have not noticed a crash yet clear the suspicion of those that have, repeatedly.
     Model("no incarnations, and alive wins", SWIM<3>(raisesIncarnation: false, suspicionWins: false))
       .faults([.crash: 1]).refutes("everybody knows who is alive")
     Model("two crashes", SWIM<3>()).faults([.crash: 2]).checking(

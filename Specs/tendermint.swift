@@ -1,25 +1,26 @@
 import DistCheck
 
-/// Tendermint: processes agree on a value by two steps of votes, although some of them are faulty and may do anything.
-/// At the end of a round they wait until everybody knows what somebody may have locked.
+/// Tendermint: processes agree on a value in two voting steps, although some of them are faulty and may do anything. At
+/// the end of a round they wait until everybody knows what somebody may have locked.
 ///
 /// Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus", 2018, algorithm 1; names and line numbers as
 /// there. The TLA+ module TendermintAcc by Milosevic and Konnov follows the same lines.
 ///
-/// A process locks a value when a quorum has prevoted for it, and then precommits. A quorum of precommits decides. So
-/// many processes are locked then that no other value gets a quorum of prevotes. A process gives up its lock only for a
-/// proof-of-lock change: a proposal whose validRound is not before its lockedRound, with the prevotes of that round.
+/// A process locks a value when a quorum has prevoted for it, and then precommits. A quorum of precommits decides. By
+/// then, so many processes are locked that no other value can get a quorum of prevotes. A process gives up its lock
+/// only for a proof-of-lock change: a proposal whose validRound is not before its lockedRound, with the prevotes of
+/// that round.
 ///
 /// A proposer has to know the latest lock, or else the locked process rejects its proposal. That is what validValue is
-/// for. Whoever has precommitted nil still notes which value got a quorum of prevotes, until the round ends.
+/// for. A process that has precommitted nil still notes which value got a quorum of prevotes, until the round ends.
 /// ``HotStuff`` has a third phase instead, and need not wait.
 ///
-/// Assumed: at most f of 3f + 1 processes are faulty, and nobody can sign for another. Faulty processes have no state.
-/// What they sign is an action. They vote for anything, and faulty proposers propose anything.
+/// Assumptions: at most f of 3f + 1 processes are faulty, and nobody can sign for another. Faulty processes have no
+/// state. Their votes are modelled by an action. They vote for anything, and faulty proposers propose anything.
 ///
 /// There is one height, with two values, both valid. Rounds are bounded, and end for all processes at once. As in
 /// ``HotStuff``, nothing is lost by that. Timeouts need not wait for votes, as lines 34 and 47 do. A vote for nil is a
-/// step without a vote. Who has decided goes on voting.
+/// step without a vote. A process keeps voting after it has decided.
 ///
 /// Liveness: timeouts grow with each round, until they are longer than messages take. In the last round none expires.
 struct Tendermint<let correct: Int>: Specification {
@@ -34,13 +35,13 @@ struct Tendermint<let correct: Int>: Specification {
   var checksProof = true
   /// Whether a proposer proposes its validValue. Otherwise it proposes its lockedValue.
   var proposesValidValue = true
-  /// How many more processes are down for ever, besides the f that are tolerated.
+  /// How many more processes are down forever, besides the f that are tolerated.
   var down = 0
 
   /// The correct processes.
   typealias Process = ID<Participants, correct>
   typealias Value = ID<Values, 2>
-  /// -1 stands for none.
+  /// A round number, or -1 for no round.
   typealias Round = Bounded<-1, 2>
   enum Step: Enumeration { case propose, prevote, precommit }
 
@@ -53,9 +54,9 @@ struct Tendermint<let correct: Int>: Specification {
     /// The rounds in which a value got a quorum of prevotes. -1 stands for a new value, which needs none.
     var proofs = Value.Map<Subset<Round>>([-1])
 
-    // The rest is about the current round.
+    // The remaining variables describe the current round.
     var round: Round = 0
-    /// nil when the proposer is faulty.
+    /// The round's proposer, or nil if it is faulty.
     var proposer: Process?
     /// The values that are proposed, each with the validRound of its proposal.
     var proposals = Value.Map<Round?>(nil)
@@ -97,7 +98,7 @@ struct Tendermint<let correct: Int>: Specification {
       s.step[p] = .prevote
       if s.lockedRound[p] <= validRound || s.lockedValue[p] == v { s.prevotes[v].insert(p) }
     }
-    // Lines 36 to 43: it has received a quorum of prevotes. After its timeout it is too late to lock the value.
+    // Lines 36 to 43: a process has received a quorum of prevotes. After its timeout it is too late to lock the value.
     Action("Precommit", for: Process.self, Value.self, fairness: .weak) { s, p, v in
       s.step[p] != .propose && s.validRound[p] < s.round && hasQuorum(s, v, s.prevotes)
     } then: { s, p, v in
@@ -110,7 +111,7 @@ struct Tendermint<let correct: Int>: Specification {
       s.validValue[p] = v
       s.validRound[p] = s.round
     }
-    // Lines 49 to 54: it has received a quorum of precommits.
+    // Lines 49 to 54: a process has received a quorum of precommits.
     Action("Decide", for: Process.self, Value.self, fairness: .weak) { s, p, v in
       s.decision[p] == nil && hasQuorum(s, v, s.precommits)
     } then: { s, p, v in
@@ -156,7 +157,7 @@ struct Tendermint<let correct: Int>: Specification {
     }
   }
 
-  /// There is no round after the last.
+  /// Stopping is not a deadlock, because the model runs out of rounds.
   func mayStop(_ s: State) -> Bool { true }
 
   var lastProposerIsCorrect: Formula<State> { always { s in s.round < lastRound || s.proposer != nil } }
@@ -208,7 +209,7 @@ struct Tendermint<let correct: Int>: Specification {
             && s.lockedRound[p] <= s.validRound[p]
         }
       }
-      // Every quorum of prevotes contains one of them.
+      // Every quorum of prevotes contains one of these locked processes.
       Always("n - 2f correct processes are locked on a decided value") { s in
         s.decision.allSatisfy { v in v == nil || s.lockedValue.count { $0 == v } >= correct - f }
       }
@@ -224,7 +225,7 @@ struct Tendermint<let correct: Int>: Specification {
   }
 
   static var models: Models {
-    // Numbers of orbits, from tendermint.py, an independent search.
+    // The expected numbers of orbits come from tendermint.py, an independent search.
     Model("four processes", Tendermint<3>()).symmetric()
       .expects(.holds, distinctStates: 3_982, generatedStates: 15_029, depth: 22)
     // Agreement does not depend on time.

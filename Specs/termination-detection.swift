@@ -1,15 +1,15 @@
 import DistCheck
 
-/// What termination detection is, whatever the algorithm: nodes work, send each other messages, and are activated by
-/// those they receive; at some time after all is quiet, this is detected.
+/// The termination detection problem, independent of any algorithm. Nodes work, send each other messages, and are
+/// activated by the messages that they receive. Once all activity has ended, this is eventually detected.
 ///
-/// The module `AsyncTerminationDetection` by Kuppe and Merz, 2021, which goes with their specification of Safra's
-/// algorithm (EWD 998); actions and names as there. ``RingTermination`` solves the problem for messages that arrive at
-/// once.
+/// This follows the module `AsyncTerminationDetection` by Kuppe and Merz, 2021, which goes with their specification of
+/// Safra's algorithm (EWD 998). We use the same actions and names. ``RingTermination`` solves the problem for messages
+/// that arrive at once.
 ///
-/// Assumed: messages are not lost. How many are on the way to each node is bounded by a constraint.
+/// Assumptions: messages are not lost. A state constraint bounds the number of messages in flight to each node.
 ///
-/// - `limit`: how many messages on their way to one node are too many.
+/// - `limit`: the number of messages in flight to one node at which the constraint cuts off the search.
 struct TerminationDetection<let nodes: Int, let limit: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
 

@@ -3,8 +3,8 @@ import DistCheck
 /// Three-phase commit: sites that are up can decide without those that have crashed.
 ///
 /// Skeen's protocol (1981), as described in Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in
-/// Database Systems", 1987, section 7.5. There a backup first collects the states of all sites. Here it goes by its
-/// own.
+/// Database Systems", 1987, section 7.5. There a backup first collects the states of all sites. Here it decides from
+/// its own state alone.
 ///
 /// In two-phase commit a site that has voted yes must wait. The coordinator may have committed or aborted, and if it
 /// crashes, nobody else may know which. Three-phase commit has a phase in between. Nobody commits before all sites are
@@ -15,10 +15,10 @@ import DistCheck
 /// 1. It brings all others into its own state.
 /// 2. If it is prepared, it commits. Otherwise it aborts.
 ///
-/// Assumed: sites fail only by crashing, and stay down. Messages between sites that are up arrive in time, so a timeout
-/// is always right. A message and its answer are therefore one step. A partition breaks that assumption, and so does a
-/// single late message: then there are two coordinators, and one commits what the other aborts. ``PaxosCommit`` needs
-/// no such assumption. Nothing has to be bounded.
+/// Assumptions: sites fail only by crashing, and stay down. Messages between sites that are up arrive in time, so a
+/// timeout is always right. A message and its answer are therefore one step. A partition breaks that assumption, and so
+/// does a single late message: then there are two coordinators, and one commits what the other aborts. ``PaxosCommit``
+/// needs no such assumption. No bounds are needed.
 struct ThreePhaseCommit<let sites: Int>: Specification {
   /// Whether sites are prepared before anybody commits. Otherwise this is two-phase commit.
   var hasThirdPhase = true
@@ -43,7 +43,7 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
     func hasDecided(_ i: Site) -> Bool { phase[i] == .committed || phase[i] == .aborted }
   }
 
-  /// Whether site i is the coordinator, or takes itself for the backup because no lower site answers.
+  /// Whether site i is the coordinator, or acts as the backup because no lower site answers.
   func leads(_ s: State, _ i: Site) -> Bool {
     s.up.contains(i) && (i == 0 || hasBackups && s.reached(by: i).allSatisfy { j in j.index >= i.index })
   }
@@ -81,7 +81,7 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
     } then: { s, i in
       s.phase[i] = .aborted
     }
-    // Whoever has decided tells the others.
+    // A site that has decided tells the others.
     Action("Learn", for: Site.self, Site.self, fairness: .weak) { s, i, j in
       s.up.contains(i) && !s.hasDecided(i) && s.reached(by: i).contains(j) && s.hasDecided(j)
     } then: { s, i, j in
@@ -94,7 +94,7 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
       s.up.remove(i)
     }
     Action("Partition", splitting: \.links)
-    // A message between two sites comes after the timeout: each takes the other for crashed.
+    // A message between two sites arrives after the timeout, so each believes that the other has crashed.
     Action("Delay", for: Site.self, Site.self, fault: .delay) { s, i, j in
       i.index < j.index && s.links.connects(i, j)
     } then: { s, i, j in
@@ -127,7 +127,7 @@ struct ThreePhaseCommit<let sites: Int>: Specification {
     Sometimes("a backup commits") { s in s.phase[0] == .prepared && s.phase.contains(.committed) }
   }
 
-  /// That somebody waits for ever is not a deadlock here, but violates "whoever is up decides".
+  /// Waiting forever is reported as a violation of "whoever is up decides", not as a deadlock.
   func mayStop(_ s: State) -> Bool { true }
 
   static var models: Models {

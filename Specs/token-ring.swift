@@ -1,12 +1,12 @@
 import DistCheck
 
-/// A token ring that stabilises itself: from whatever state, there is exactly one token from some time on.
+/// A self-stabilising token ring: from any initial state, it eventually has exactly one token, and stays that way.
 ///
 /// Dijkstra, "Self-stabilizing Systems in Spite of Distributed Control", 1974 (EWD 426); actions and names as in the module
 /// `TokenRing` by Kuppe and Demirbas.
 ///
-/// Assumed: a node reads its predecessor's counter at once, whenever it acts. The number of values is bounded because the
-/// algorithm computes modulo it; one less than there are nodes is enough.
+/// Assumptions: a node reads its predecessor's counter atomically. The counters are bounded because the algorithm uses
+/// modular arithmetic. For n nodes, n - 1 values are enough.
 struct TokenRing<let nodes: Int, let highest: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   typealias Counter = Bounded<0, highest>
@@ -14,10 +14,10 @@ struct TokenRing<let nodes: Int, let highest: Int>: Specification {
   struct State: BitwiseCopyable {
     var c: Node.Map<Counter>
 
-    /// Node 0 has a token when its counter is the one of its predecessor, others when it is not.
+    /// Node 0 has a token when its counter equals its predecessor's. Any other node has one when the two differ.
     func hasToken(_ i: Node) -> Bool { (c[i] == c[i.previous]) == (i == 0) }
 
-    /// Whether the counters up to some node are that of node 0, and all others one behind.
+    /// Whether the counters up to some node equal node 0's counter, and all the others are one behind.
     var uniqueToken: Bool {
       let behind = (c[0] + highest) % (highest + 1)
       let followers = Node.all.count { i in c[i] == c[0] }

@@ -10,13 +10,13 @@ import DistCheck
 /// 3. The latest proposal is the final timestamp. So a message can only move back in a queue.
 /// 4. A process delivers the front of its queue as soon as the timestamp there is final.
 ///
-/// No message can get before that one any more. Those in the queue only move back. Those that are still to come get a
-/// later timestamp, because the process sets its clock forward to every final one.
+/// No other message can overtake the delivered one. Those in the queue only move back. Those that are still to come get
+/// a later timestamp, because the process sets its clock forward to every final one.
 ///
-/// Assumed: messages are slow, but not lost, and processes do not fail. Each process sends at most one message. So
+/// Assumptions: messages are slow, but not lost, and processes do not fail. Each process sends at most one message. So
 /// nothing has to be bounded.
 struct SkeenBroadcast<let processes: Int>: Specification {
-  /// How many processes send a message: the first ones.
+  /// The number of processes that send a message. They are the lowest-numbered ones.
   var senders = 2
   /// Whether a message with a final timestamp waits for those before it in the queue.
   var waitsForFront = true
@@ -29,7 +29,7 @@ struct SkeenBroadcast<let processes: Int>: Specification {
   typealias Message = Process
   typealias Time = Bounded<0, 12>
 
-  /// Of equal times, the process decides.
+  /// A timestamp. The process ID breaks ties between equal times.
   struct Timestamp: Comparable {
     var time: Time
     var process: Process
@@ -49,7 +49,7 @@ struct SkeenBroadcast<let processes: Int>: Specification {
     var clock = Process.Map<Time>(0)
     /// What each process has proposed for each message; 0 before that.
     var localTime = Process.Map(Message.Map<Time>(0))
-    /// The proposals that have reached each process: by message, and by who proposes.
+    /// The proposals that have reached each process, by message and then by proposer.
     var proposals = Process.Map(Message.Map(Process.Map<Time>(0)))
     var delivered = Process.Map(Log<processes, Message>())
     var network: Network<18, Packet<Process, Body>>
@@ -122,7 +122,7 @@ struct SkeenBroadcast<let processes: Int>: Specification {
       .expects(.holds, distinctStates: 954, generatedStates: 2_445, depth: 15)
     Model("messages overtake each other", SkeenBroadcast<2>(transport: .unordered))
 
-    // A message whose timestamp is still open can get before it.
+    // A message whose timestamp is not final yet can end up ahead of the delivered one.
     Model("a final timestamp is enough to deliver", SkeenBroadcast<2>(waitsForFront: false))
       .expects(.violates("all deliver in the same order"))
     // A later message gets an earlier timestamp than one that was delivered.

@@ -3,7 +3,7 @@ import DistCheck
 /// Total order broadcast: all processes deliver the same messages in the same order. So copies of a state machine that
 /// apply them stay the same.
 ///
-/// The approach with a single leader in Kleppmann's lecture notes "Distributed Systems", section 4.2. There senders
+/// This is the single-leader approach in Kleppmann's lecture notes "Distributed Systems", section 4.2. There senders
 /// send to the leader; here they send to everybody, and the leader announces only the order. ``SkeenBroadcast`` has no
 /// sequencer.
 ///
@@ -15,8 +15,8 @@ import DistCheck
 /// takes consensus. Total order broadcast and consensus are equally hard. (Chandra and Toueg, "Unreliable Failure
 /// Detectors for Reliable Distributed Systems", 1996.)
 ///
-/// Assumed: messages are slow and reordered, and not lost, not even when their sender crashes. A message is on its way
-/// to everybody who has not delivered it. How a process knows what comes before a message is shown in
+/// Assumptions: messages are slow and reordered, and not lost, not even when their sender crashes. A message is on its
+/// way to everybody who has not delivered it. How a process knows what comes before a message is shown in
 /// ``CausalBroadcast``. Only the number of messages is bounded.
 struct SequencerBroadcast<let processes: Int, let messages: Int>: Specification {
   /// Whether the others follow the sequencer, which is process 0. Otherwise the order is only causal.

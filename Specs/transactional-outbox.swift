@@ -13,8 +13,8 @@ import DistCheck
 /// sends the rows later. If it crashes before it has deleted a row, it sends that row again. So the warehouse has to
 /// remember what it has shipped.
 ///
-/// Assumed: database and broker do not lose what they have accepted. The shop does not repeat an order after a crash.
-/// Bounded: the number of crashes.
+/// Assumptions: database and broker do not lose what they have accepted. The shop does not repeat an order after a
+/// crash. Bounds: the number of crashes.
 struct TransactionalOutbox<let orders: Int>: Specification {
   enum Method: Enumeration { case outbox, databaseFirst, brokerFirst }
 
@@ -31,7 +31,7 @@ struct TransactionalOutbox<let orders: Int>: Specification {
   struct Message: NetworkMessage { var order: Order }
 
   struct State: Variables {
-    /// The orders that the shop has dealt with, those included that it forgot in a crash.
+    /// The orders that the shop has dealt with, including those that it forgot in a crash.
     var handled = Order.Set()
 
     // The shop's database.
@@ -39,7 +39,7 @@ struct TransactionalOutbox<let orders: Int>: Specification {
     /// A row is numbered when its transaction begins, here like its order. It appears when that commits, which may be
     /// after a row with a higher number.
     var outbox = Order.Set()
-    /// Where the relay goes on, if it does not delete rows.
+    /// The row at which the relay resumes, if it does not delete rows.
     var nextRow: Row = 0
 
     var broker = Network<4, Message>(.unordered)

@@ -8,9 +8,10 @@ import DistCheck
 /// No clock is exact, and TrueTime admits it: `TT.now()` is an interval in which the true time lies. A transaction
 /// takes the end of that interval as its timestamp. Its leader then waits until that time has passed for certain. Only
 /// then can anybody see the result. So if one transaction is over before another starts, it has the smaller timestamp.
-/// This is external consistency. Who reads the data as of some timestamp never sees an effect without its cause.
+/// This is external consistency. A client that reads the data as of some timestamp never sees an effect without its
+/// cause.
 ///
-/// Assumed: each clock is within ε of the true time, so no two are further apart than 2ε. Each leader has one
+/// Assumptions: each clock is within ε of the true time, so no two are further apart than 2ε. Each leader has one
 /// transaction. Locks and replication are left out. Time is bounded.
 struct TrueTime<let leaders: Int>: Specification {
   /// ε: how far a clock can be from the true time.

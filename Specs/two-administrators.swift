@@ -1,18 +1,19 @@
 import DistCheck
 
-/// Two administrators change one configuration. Each change is right by itself, and together they can be an outage.
+/// Two administrators change one configuration. Each change is correct by itself, but together they can cause an
+/// outage.
 ///
-/// The configuration lies in a store such as etcd, and lists the sites to which a load balancer sends traffic. Each
+/// The configuration is kept in a store such as etcd, and lists the sites to which a load balancer sends traffic. Each
 /// administrator takes one site off the list, repairs it, and puts it back. The rule is that another site stays listed.
 ///
-/// An administrator who writes back an edited copy can undo the other's change: a lost update. Compare-and-set finds the
-/// conflict. But to repeat the edit on the newer list is not enough, since the rule was checked on the older one: a write
-/// skew. These are the anomalies of transactions in `isolation.swift`; the model follows no particular system.
+/// An administrator who writes back an edited copy can undo the other's change: a lost update. Compare-and-set finds
+/// the conflict. But repeating the edit on the newer list is not enough, since the rule was checked on the older one: a
+/// write skew. These are the anomalies of transactions in `isolation.swift`; the model follows no particular system.
 ///
-/// None of this stops somebody who edits the balancer by hand. A balancer that keeps comparing its routes with the store
-/// undoes such an edit. One that only listens for changes of the store can keep it for ever.
+/// None of this stops somebody who edits the balancer by hand. A balancer that keeps comparing its routes with the
+/// store undoes such an edit. One that only listens for changes of the store can keep it forever.
 ///
-/// Assumed: the store is linearizable, no call is lost, and nobody crashes. Bounded: one repair of each site.
+/// Assumptions: the store is linearizable, no call is lost, and nobody crashes. Bounds: one repair of each site.
 ///
 ///     distcheck fallacies Specs/two-administrators.swift
 struct TwoAdministrators<let sites: Int>: Specification {

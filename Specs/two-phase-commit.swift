@@ -4,14 +4,15 @@ import DistCheck
 /// (TM) decides once every RM has prepared.
 ///
 /// Gray's protocol (1978), as specified in Lamport's module `TwoPhase`, from Gray and Lamport, "Consensus on
-/// Transaction Commit", 2006; actions and names as there.
+/// Transaction Commit", 2006. We use the same actions and names.
 ///
-/// Assumed: messages are never forged, but can be lost, delayed, reordered and received again: they form a set that
-/// only grows. RMs do not fail; one that does is taken for one that is slow. Nothing has to be bounded.
+/// Assumptions: messages can be lost, delayed, reordered and duplicated, but never forged. They are modelled as a set
+/// that only grows. RM failures are not modelled, because a failed RM looks the same as a slow one. No bounds are
+/// needed.
 ///
-/// That is all that safety needs. For liveness neither the TM nor the RMs may stop while there is something for them to
-/// do: what has been sent is received in the end, a TM that has not decided does, and so does an RM that is working.
-/// Then every RM decides. A TM that can die does not (`managerCanFail`), and an RM that has prepared waits for ever.
+/// Safety needs no other assumptions. For liveness, the TM and the RMs must keep working: every message is eventually
+/// received, the TM eventually decides, and a working RM eventually prepares or aborts. Then every RM decides. If the
+/// TM dies first (`managerCanFail`), an RM that has prepared waits forever.
 struct TwoPhaseCommit<let resourceManagers: Int>: Specification {
   enum ResourceManager {}
   typealias RM = ID<ResourceManager, resourceManagers>
@@ -26,14 +27,14 @@ struct TwoPhaseCommit<let resourceManagers: Int>: Specification {
   var managerCanFail = false
 
   struct State: BitwiseCopyable {
-    /// How far each RM is.
+    /// The phase of each RM.
     var phase = RM.Map<Phase>(.working)
-    /// What the TM has decided; dead when it never will.
+    /// The TM's decision, or `dead` if it will never decide.
     var manager = Manager.undecided
-    /// The RMs of which the TM knows that they have prepared.
+    /// The RMs that the TM knows to have prepared.
     var tmPrepared = RM.Set()
 
-    // The messages that have been sent. Whatever TwoPhase can send is Prepared from some RM, Commit, or Abort.
+    // The messages that have been sent. The only messages are Prepared (from an RM), Commit and Abort.
     var sentPrepared = RM.Set()
     var sentCommit = false
     var sentAbort = false
@@ -43,8 +44,8 @@ struct TwoPhaseCommit<let resourceManagers: Int>: Specification {
 
   var interchangeable: Interchangeable { RM.self }
 
-  // Weak fairness of all steps of the TM together, and of all steps of the RMs together. As an RM takes at most two steps
-  // that change anything, none is passed over for ever.
+  // The TM's steps are weakly fair as a group, and so are the RMs' steps. An RM takes at most two steps that change
+  // anything, so no RM is starved.
   var actions: Actions<State> {
     Action("TMRcvPrepared", for: RM.self, fairness: .weak.together("TM")) { s, rm in
       s.manager == .undecided && s.sentPrepared.contains(rm)
@@ -96,7 +97,7 @@ struct TwoPhaseCommit<let resourceManagers: Int>: Specification {
 
   var properties: Properties<State> {
     Always("consistent") { s in !(s.phase.contains(.committed) && s.phase.contains(.aborted)) }
-    // What it takes to prove that: distcheck prove Specs/two-phase-commit.swift
+    // These lemmas let you prove consistency: distcheck prove Specs/two-phase-commit.swift
     Inductive("whoever has prepared aborts only if told to") { s in
       RM.all.allSatisfy { rm in
         !s.sentPrepared.contains(rm) || s.phase[rm] != .working && (s.phase[rm] != .aborted || s.sentAbort)
@@ -115,7 +116,7 @@ struct TwoPhaseCommit<let resourceManagers: Int>: Specification {
     Eventually("every RM decides") { s in s.phase.allSatisfy { $0 == .committed || $0 == .aborted } }
   }
 
-  /// Two-phase commit is over when every RM has decided. One that has prepared and hears nothing more is blocked.
+  /// Two-phase commit is over when every RM has decided. An RM that has prepared and hears nothing more is blocked.
   func mayStop(_ s: State) -> Bool {
     s.phase.allSatisfy { $0 == .committed || $0 == .aborted }
   }
@@ -132,7 +133,7 @@ struct TwoPhaseCommit<let resourceManagers: Int>: Specification {
     Model("nine", TwoPhaseCommit<9>()).nightly()
       .expects(.holds, distinctStates: 10_340_352, generatedStates: 123_558_402, depth: 29)
 
-    // The dead manager again: now not the deadlock is looked for, but an RM that waits for ever.
+    // The dead manager again, but this time we look for an RM that waits forever instead of a deadlock.
     Model("blocked", TwoPhaseCommit<3>(managerCanFail: true)).mayStopAnywhere()
       .expects(.violates("every RM decides"))
     Model("no fairness", TwoPhaseCommit<3>()).fairness(.none).expects(.violates("every RM decides"))
@@ -141,7 +142,7 @@ struct TwoPhaseCommit<let resourceManagers: Int>: Specification {
     Model("deaf to the decision", TwoPhaseCommit<3>()).fairness(.none, of: "RMRcvCommitMsg", "RMRcvAbortMsg")
       .expects(.violates("every RM decides"))
 
-    // One state of each orbit; numbers of orbits by brute force.
+    // With symmetry, the search keeps one state per orbit. The expected counts were computed by brute force.
     Model("five alike", TwoPhaseCommit<5>()).symmetric().expects(.holds, distinctStates: 314)
     Model("seven alike", TwoPhaseCommit<7>()).symmetric().expects(.holds, distinctStates: 920)
     Model("nine alike", TwoPhaseCommit<9>()).symmetric().expects(.holds, distinctStates: 2_232)

@@ -9,20 +9,20 @@ import DistCheck
 /// keeps both values, as siblings, until somebody reads them and replaces them by one. So a server has to know what the
 /// client of each value had read. The value carries that as a vector, which counts the writes that came before.
 ///
-/// Whose writes have a count of their own?
-/// - **Those of each server.** Two clients can write through one server without having read each other's value. These
-///   are its writes 1 and 2, and "2" in a vector means "1 and 2". So the second value seems to replace the first, which
-///   is lost. That cannot happen where every write replaces what its server has.
-/// - **Those of each client.** Nothing is lost, but a store has many more clients than servers.
-/// - **Those of each server, with a dot beside the vector.** The dot is the number of the write itself, and the vector
-///   has only what its client had read. So a value can say "2, but not 1".
+/// There are three ways to count writes:
+/// - **Per server.** Two clients can write through one server without having read each other's value. These are its
+///   writes 1 and 2, and "2" in a vector means "1 and 2". So the second value seems to replace the first, which is
+///   lost. That cannot happen where every write replaces what its server has.
+/// - **Per client.** Nothing is lost, but a store has many more clients than servers.
+/// - **Per server, with a dot beside the vector.** The dot is the number of the write itself, and the vector has only
+///   what its client had read. So a value can say "2, but not 1".
 ///
-/// Assumed: clients remember what they have read, and servers forget nothing. A request and its answer are one step.
-/// Only the number of writes is bounded.
+/// Assumptions: clients remember what they have read, and servers forget nothing. A request and its answer are one
+/// step. Only the number of writes is bounded.
 struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Specification {
   enum Entries: Enumeration { case servers, clients }
 
-  /// Who has an entry in a vector.
+  /// Whether a vector has one entry per server, or one per client.
   var entries = Entries.servers
   /// Whether the write itself is a dot beside the vector. Otherwise the vector counts it.
   var dots = true
@@ -31,7 +31,7 @@ struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Spec
 
   typealias Server = ID<Servers, servers>
   typealias Client = ID<Clients, clients>
-  /// It has room for an entry for each client. Where servers have the entries, they use the first ones.
+  /// A vector has room for one entry per client. With per-server entries, only the first ones are used.
   typealias VersionVector = Client.VectorClock<writes>
   /// Values are numbered in the order in which they are written.
   typealias Value = ID<Values, writes>
@@ -58,7 +58,8 @@ struct VersionVectors<let servers: Int, let clients: Int, let writes: Int>: Spec
     var context = Client.Map<VersionVector>(VersionVector())
     var written: Bounded<0, writes> = 0
 
-    // The same without vectors, for the properties only: all values that each has heard of, and those replaced by each.
+    // The same information without vectors, for the properties: the values that each server has heard of, that each
+    // client has read, and that each value replaces.
     var heard = Server.Map<Value.Set>([])
     var read = Client.Map<Value.Set>([])
     var replaced = Value.Map<Value.Set>([])

@@ -1,22 +1,22 @@
 // distcheck: with consensus.swift
 import DistCheck
 
-/// Voting: how acceptors choose a value by casting votes in ballots, before there is any talk of messages. It implements
+/// Voting: how acceptors choose a value by casting votes in ballots, described without messages. It implements
 /// ``Consensus``, and ``Paxos`` implements it.
 ///
-/// The module of the same name that goes with Lamport's lectures "The Paxos Algorithm, or How to Win a Turing Award",
-/// 2019; actions and names as there.
+/// This follows the TLA+ module of the same name from Lamport's lectures "The Paxos Algorithm, or How to Win a Turing
+/// Award", 2019. We use the same actions and names.
 ///
-/// Assumed: an acceptor sees the votes and promises of all others. Only the ballots are bounded.
+/// Assumptions: an acceptor sees the votes and promises of all others. Only the ballots are bounded.
 struct Voting<let acceptors: Int, let values: Int, let maxBallot: Int>: Specification {
-  /// How many acceptors are a quorum.
+  /// The number of acceptors in a quorum.
   var quorumSize = acceptors / 2 + 1
   /// Whether an acceptor votes only for values that a quorum shows to be safe.
   var votesSafely = true
 
   typealias Acceptor = ID<Acceptors, acceptors>
   typealias Value = Consensus<values>.Value
-  /// Ballots begin with 0; -1 stands for none.
+  /// Ballots are numbered from 0, and -1 means no ballot.
   typealias Ballot = Bounded<-1, maxBallot>
 
   struct State: Variables {
@@ -31,15 +31,15 @@ struct Voting<let acceptors: Int, let values: Int, let maxBallot: Int>: Specific
 
     func cannotVoteAt(_ a: Acceptor, _ b: Ballot) -> Bool { maxBal[a] > b && didNotVoteAt(a, b) }
 
-    /// Whether the last vote that q has cast before ballot b is one for v, by `last`; nil when q has cast none. If q is
-    /// a quorum and has come as far as b, no other value has been, or will be, chosen before b.
+    /// Whether the latest vote in q before ballot b was cast by `last`, for v. A `last` of nil means that no member of
+    /// q has voted. If q is a quorum whose members have all reached b, then only v can be chosen before b.
     func showsSafeAt(_ q: Acceptor.Set, _ b: Ballot, _ v: Value, last: Acceptor?) -> Bool {
       guard q.allSatisfy({ a in maxBal[a] >= b }) else { return false }
       guard let last else { return silent(q, after: -1, before: b) }
       return q.contains(last) && votes[last][v].contains { c in c < b && silent(q, after: c, before: b) }
     }
 
-    /// Whether none of q has voted in a ballot between c and b.
+    /// Whether no member of q has voted in a ballot between c and b.
     func silent(_ q: Acceptor.Set, after c: Ballot, before b: Ballot) -> Bool {
       Ballot.all.allSatisfy { d in d <= c || d >= b || q.allSatisfy { a in didNotVoteAt(a, d) } }
     }
@@ -60,7 +60,7 @@ struct Voting<let acceptors: Int, let values: Int, let maxBallot: Int>: Specific
     } then: { s, a, b in
       s.maxBal[a] = b
     }
-    // As in TLC, a successor for each quorum and last voter that show v to be safe.
+    // As in TLC, there is one successor for each quorum and last voter that show v to be safe.
     Action("VoteFor", for: Acceptor.self, Ballot.self, Value.self, Acceptor.Set.self, Acceptor?.self) {
       s, a, b, v, q, last in
       b >= 0 && b >= s.maxBal[a] && q.count == quorumSize && s.didNotVoteAt(a, b)
@@ -106,7 +106,7 @@ struct Voting<let acceptors: Int, let values: Int, let maxBallot: Int>: Specific
       }
     }
     Always("agreement") { s in chosen(s).count <= 1 }
-    // The theorem of the module: each step chooses a value as Consensus does, or none.
+    // The TLA+ module's theorem: each step either is a step of Consensus, or leaves the chosen values unchanged.
     Refines("consensus", Consensus<values>()) { s in Consensus<values>.State(chosen: chosen(s)) }
     Sometimes("a value is chosen") { s in !chosen(s).isEmpty }
     // The rule for safe votes must not be stricter than it has to be.

@@ -7,21 +7,21 @@ extension ReplicatedRegister {
     Model("consistency, no partition", ReplicatedRegister<2>(canPartition: false))
       .expects(.holds, distinctStates: 1_907, generatedStates: 5_398, depth: 16)
     Model("three nodes, no partition", ReplicatedRegister<3>(canPartition: false))
-    // A node repeats its request for ever, and the network loses it each time.
+    // A node repeats its request forever, and the network loses it each time.
     Model("consistency, partition", ReplicatedRegister<2>()).expects(.violates("available"))
     Model("consistency, partition that heals", ReplicatedRegister<2>())
       .checking("consistent", "available once the partition heals")
       .expects(.holds, distinctStates: 5_158, generatedStates: 29_289, depth: 18)
 
-    // Time-outs in an asynchronous network: a reply that is only slow does as much harm as a lost one.
+    // Timeouts in an asynchronous network: a reply that is only slow does as much harm as a lost one.
     Model("availability, no partition", ReplicatedRegister<2>(canPartition: false, timesOut: true))
       .expects(.violates("consistent"))
     Model("availability, partition", ReplicatedRegister<2>(timesOut: true)).expects(.violates("consistent"))
 
-    // Time-outs with a bound on delays: a node times out only if a message was lost.
+    // Timeouts with a bound on delays: a node times out only if a message was lost.
     Model("clocks, no partition", ReplicatedRegister<2>(canPartition: false, timesOut: true, hasClocks: true))
       .expects(.holds, distinctStates: 5_630, generatedStates: 21_228, depth: 15)
-    // The same algorithm, and the theorem again.
+    // With a partition, the same algorithm loses consistency, as the theorem predicts.
     Model("clocks, partition", ReplicatedRegister<2>(timesOut: true, hasClocks: true)).expects(.violates("consistent"))
     Model(
       "clocks, consistent until a loss",
@@ -31,7 +31,7 @@ extension ReplicatedRegister {
       .expects(.violates("consistent"))
     Model("latency, partition", ReplicatedRegister<2>(answersAtOnce: true)).expects(.violates("consistent"))
 
-    // What is left to those who give up linearizability.
+    // A service that gives up linearizability can still be eventually consistent.
     Model(
       "availability, eventual consistency", ReplicatedRegister<2>(timesOut: true, operations: 2, consistency: .eventual)
     )

@@ -5,7 +5,7 @@ extension FLP {
   @ModelsBuilder static var models: Models {
     Model("one may crash", FLP<3>())
       .expects(.violates("termination"), distinctStates: 4_171, generatedStates: 14_138, depth: 15)
-    // Everybody hears from everybody else again and again.
+    // Every process hears from every other process infinitely often.
     Model("one may crash, with all the fairness there is", FLP<3>()).fairness(.strong.each, of: "Receive")
       .expects(.violates("termination"))
 
@@ -21,7 +21,7 @@ extension FLP {
     Model("nobody crashes", FLP<3>(waitsForAll: true, canCrash: false))
       .expects(.holds, distinctStates: 848, generatedStates: 2_504, depth: 13)
     Model("failure detector", FLP<3>(waitsForAll: true, hasFailureDetector: true))
-    // With an even number of processes, half of them must not pass for a majority.
+    // With an even number of processes, half of them must not count as a majority.
     Model("four processes", FLP<4>(canCrash: false)).symmetric().checking("agreement", "decides 0", "decides 1")
 
     Scenario("a slow process is suspected", FLP<3>(waitsForAll: true, hasFailureDetector: true)) {
@@ -31,7 +31,7 @@ extension FLP {
     }
 
     let isSplit = { (s: FLP<3>.State) in Set([s.reporting(0), s.reporting(1)]) == [[0, 1], [2]] }
-    // Only p1 sees the majority. Its one proposal is too few to decide, and p2 does not wait for it.
+    // Only p1 sees the majority. A single proposal is not enough for a decision, and p2 does not wait for it.
     Scenario("a round that ends as it began", FLP<3>()) {
       Check("p2 disagrees with the others") { s in isSplit(s) }
       "Receive(p0, p2)"
@@ -43,7 +43,7 @@ extension FLP {
       Check("it still does") { s in isSplit(s) }
     }
 
-    // To wait for all tolerates no crash at all.
+    // A protocol that waits for all processes cannot tolerate even one crash.
     Model("one crash too many", FLP<3>(waitsForAll: true)).mayStopAnywhere().refutes("termination")
   }
 }

@@ -48,7 +48,7 @@ extension PaxosLearner {
       s.synod.msgs.send(.phase2b(bal: b, val: v, acc: a))
     }
     if maxDown > 0 {
-      // Acceptors are alike, so it is enough that they crash in the order of their numbers.
+      // Acceptors are symmetric, so it is enough to let them crash in numerical order.
       Action("Crash", for: Acceptor.self, fault: .crash) { s, a in
         a.index < maxDown && a.index == s.synod.down.count
       } then: { s, a in

@@ -1,6 +1,6 @@
 import DistCheck
 
-// The models of `paxos.swift`, and what only its checks need.
+// The models of `paxos.swift`, and the definitions that only its checks need.
 extension Paxos {
   @ModelsBuilder static var models: Models {
     Model("two ballots", Paxos<3, 2, 1>()).expects(.holds, distinctStates: 3_921, generatedStates: 23_563, depth: 17)
@@ -33,7 +33,7 @@ extension Paxos {
     Model("all sizes", Paxos<3, 2, 1>()).checking("agreement", "votes are for proposals").onlyProved()
   }
 
-  /// Agreement at all sizes, by induction.
+  /// The lemmas for an inductive proof of agreement at all sizes.
   @PropertiesBuilder<State> var proof: Properties<State> {
     Inductive("a vote is for a proposal, and is remembered") { s in
       s.msgs.allSatisfy { message in
@@ -64,7 +64,7 @@ extension Paxos {
     Acceptor.all.count { a in s.maxBal[a] <= b || s.msgs.contains(.phase2b(bal: b, val: v, acc: a)) } >= quorumSize
   }
 
-  /// Once a value is chosen, it is fine if every message has been sent.
+  /// Running out of steps is not a deadlock once a value is chosen.
   func mayStop(_ s: State) -> Bool { !chosen(s).isEmpty }
 
   @AssumptionsBuilder var assumptions: Assumptions {
@@ -97,7 +97,7 @@ extension Paxos {
     return highest
   }
 
-  /// The models reach the cases that matter, and a crash does stop an acceptor.
+  /// Checks that the models reach the interesting cases, and that a crash really stops an acceptor.
   @PropertiesBuilder<State> var sanityChecks: Properties<State> {
     Sometimes("a value is chosen") { s in !chosen(s).isEmpty }
     Sometimes("two ballots choose") { s in

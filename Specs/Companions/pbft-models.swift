@@ -17,8 +17,9 @@ extension PBFT {
     Request.self
   }
 
-  /// What correct replica i does for request d in its view v. It has to take the step if the messages of correct
-  /// replicas suffice. If it needs those of faulty replicas, the step is a fault, and need never happen.
+  /// Makes the actions for a rule, which says what correct replica i does for request d in its view v. The step is fair
+  /// if messages from correct replicas enable it. If it needs messages from faulty replicas, it counts as a fault and
+  /// may never happen.
   @ActionsBuilder<State>
   func rule(
     _ name: String,
@@ -46,7 +47,7 @@ extension PBFT {
     return assumesEnoughReplicas ? [Assume("there are at least 3f + 1 replicas") { n >= 3 * f + 1 }] : []
   }
 
-  /// Agreement at all sizes, by induction.
+  /// The lemmas for an inductive proof of agreement at all sizes.
   @PropertiesBuilder<State>
   var proof: Properties<State> {
     Inductive("at most f are faulty") { s in s.faulty.count <= f }
@@ -91,13 +92,13 @@ extension PBFT {
 
   @ModelsBuilder
   static var models: Models {
-    // Numbers of orbits, from an independent search.
+    // The expected numbers of orbits come from an independent search.
     Model("four replicas", PBFT<4, 1, 2>()).symmetric()
       .expects(.holds, distinctStates: 9_781, generatedStates: 23_538, depth: 19)
     Model("seven replicas, two faulty", PBFT<7, 2, 2>()).symmetric()
       .expects(.holds, distinctStates: 331_634, generatedStates: 1_305_908, depth: 31)
 
-    // Only in a third view can two certificates differ, so that the one of the highest view has to be taken.
+    // It takes three views for a primary to see two different certificates, and to have to pick the later one.
     Model("three views", PBFT<4, 1, 3>()).symmetric()
     Model("three views, faulty primaries", PBFT<4, 1, 3>(hasOnlyFaultyPrimaries: true)).symmetric()
       .checking(
@@ -107,7 +108,7 @@ extension PBFT {
     // With more than 3f + 1 replicas, a quorum is more than 2f + 1.
     Model("five replicas", PBFT<5, 1, 1>()).symmetric()
 
-    // n = 3f: two quorums can have nothing but faulty replicas in common. Larger ones would wait for faulty replicas.
+    // With n = 3f, two quorums may share only faulty replicas. Larger quorums would have to wait for faulty replicas.
     Model("three replicas", PBFT<3, 1, 1>()).symmetric().refutes("agreement")
     Model("six replicas, two faulty", PBFT<6, 2, 1>()).symmetric().refutes("agreement")
     Model("three replicas that wait for all", PBFT<3, 1, 1>(prepareQuorum: 3, commitQuorum: 3)).symmetric()
@@ -115,7 +116,7 @@ extension PBFT {
 
     // Two requests are prepared in one view, and the next view keeps the one that was not executed.
     Model("too few prepare", PBFT<4, 1, 2>(prepareQuorum: 2)).symmetric().refutes("agreement")
-    // In these two, the quorum of the new view can miss all replicas that have prepared the executed request.
+    // In these two models, the quorum of the new view can miss all replicas that have prepared the executed request.
     Model("too few commit", PBFT<4, 1, 2>(commitQuorum: 2)).symmetric().refutes("agreement")
     Model("too few change the view", PBFT<4, 1, 2>(viewChangeQuorum: 2)).symmetric().refutes("agreement")
     // A faulty replica invents a prepared request.

@@ -1,10 +1,11 @@
 import DistCheck
 
-/// Trace logs of etcd's Raft in Go, of go.etcd.io/raft built with the tag `with_tla`: what they say of ``EtcdRaft``.
+/// Maps the trace logs of etcd's Raft to ``EtcdRaft``. They come from go.etcd.io/raft, built with the tag `with_tla`.
 ///
-/// A line is an event of one server, and its state. Events that send or receive a message show the message, too:
-/// `{…, "event": {"name": "Ready", "nid": "1", "state": {"term": 1, "vote": "0", "commit": 5}, "role": "StateFollower",
-/// "log": 5, "conf": [["1", "2", "3"], []]}}`. Each line stands for one step, in the order in which they were written.
+/// Each line records an event at one server, and that server's state. Events that send or receive a message show the
+/// message, too:
+/// `{…, "event": {"name": "Ready", "nid": "1", "state": {"term": 1, "vote": "0", "commit": 5}, "role": "StateFollower", "log": 5, "conf": [["1", "2", "3"], []]}}`.
+/// Each line corresponds to one step, and the lines are in order.
 ///
 /// The log was made for a specification in TLA+, Traceetcdraft.tla, which reads the same fields. Every server starts within
 /// the log, with nothing stored: it bootstraps with its peers in ascending order, or it joins later. ``EtcdRaft`` has no
@@ -108,7 +109,7 @@ struct EtcdRaftLog<
     }
     require("name", try entry["name"].string, toBe: "Send" + eventName(of: kind), &event)
     try readMessage(m, .sent(by: i), &event)
-    // What a leader knows of itself.
+    // The leader's record of its own progress.
     let progress = entry["prop"]
     if progress.isPresent {
       event.after("prop.match", is: try progress["match"].integer) { s in s.progress[i][i].match.value }
@@ -169,12 +170,12 @@ struct EtcdRaftLog<
     show("msg.commit", try m["commit"].integer, place, &event) { m in m.commit.value }
     show("msg.reject", try m["reject"].boolean, place, &event) { m in m.reject }
     show("msg.rejectHint", try m["rejectHint"].integer, place, &event) { m in m.rejectHint.value }
-    // It belongs to the storage of etcd.
+    // Only etcd's storage messages use this field.
     require("msg.vote", try m["vote"].string, toBe: "0", &event)
   }
 
-  /// Where a message is: the last one in the outbox of its sender, the next one of a server's own, or the parameter of the
-  /// step.
+  /// Where to find a message: at the end of its sender's outbox, at the front of a server's messages to itself, or in
+  /// the step's parameter.
   private enum Place {
     case sent(by: Server)
     case next(of: Server)
@@ -206,7 +207,7 @@ struct EtcdRaftLog<
     show("conf[1]", try entry["conf"][1].as(Server.Set.self), old, &event) { s in s.config[i].outgoing }
   }
 
-  /// What is logged before the step changes it; the rest is logged after it.
+  /// The fields that are logged before the step changes them. All other fields are logged after the step.
   private func fieldsBefore(_ entry: LogValue) throws -> [String] {
     let name = try entry["name"].string
     switch name {
@@ -242,9 +243,9 @@ struct EtcdRaftLog<
   }
 }
 
-/// What one pass over a log finds out: who takes part, and how much room the specification needs.
+/// The result of a first pass over a log: the servers that take part, and the capacities that the specification needs.
 struct EtcdLogSurvey {
-  /// A number of messages, and the highest that it has been.
+  /// A message count that remembers its maximum.
   struct Gauge {
     private var count = 0
     private(set) var most = 0
@@ -268,8 +269,9 @@ struct EtcdLogSurvey {
   private var commands = 0
   private var changes = 0
   private var longestLog = 0
-  // Term 1 has no leader, so its lines show the bootstrap alone. They repeat it many times. Taking what most of them say
-  // keeps one wrong line from changing the initial state, which would get an earlier line rejected.
+  // Term 1 has no leader, so its lines show the bootstrap alone. They repeat it many times. We take the majority of
+  // those lines, because otherwise one wrong line could change the initial state, and cause an earlier line to be
+  // rejected.
   private var bootstrapLengths: [Int: Int] = [:]
   private var bootstrapMentions: [String: Int] = [:]
 
@@ -323,7 +325,7 @@ struct EtcdLogSurvey {
   /// The length of the longest log. No log is longer than all entries that were ever made, whatever a line claims.
   var entries: Int { min(max(longestLog, servers.count), founders.count + changes + commands) }
 
-  /// The most runs in a log: only a change or a new term begins one.
+  /// The maximum number of runs in a log. Only a configuration change or a new term starts a run.
   var runs: Int { founders.count + changes + elections }
 
   /// The initial voters. A bootstrap makes one entry for each.

@@ -1,6 +1,6 @@
 import DistCheck
 
-/// Logs of the Java program in `specifications/ewd998` of tlaplus/Examples: what they say of ``SafraTermination``.
+/// Maps the logs of the Java program in `specifications/ewd998` of tlaplus/Examples to ``SafraTermination``.
 ///
 /// The first line has the number of nodes: `{"N": 5}`. In each other line a node sends a packet (`>`), receives one (`<`)
 /// or becomes passive (`d`): `{"event": ">", "node": 1, "pkt": {"snd": 1, "rcv": 0, "msg": {"type": "pl"}, "vc": {"1": 1}}}`.

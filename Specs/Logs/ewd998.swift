@@ -6,9 +6,11 @@ import DistCheck
 /// counts the messages that it has sent, less those that it has received. The token reads these counters at different
 /// times, so their sum can mislead. A node that receives a message therefore turns black, which spoils the probe.
 ///
-/// Beyond the note, node 0 announces the result, and the nodes stop. ``SafraLog`` maps the logs of a program.
+/// In addition to the steps in Dijkstra's note, node 0 announces the result, and the nodes stop. ``SafraLog`` maps the
+/// logs of a program.
 ///
-/// Assumed: neither messages nor the token are lost. A state constraint bounds the counters and the messages in transit.
+/// Assumptions: neither messages nor the token are lost. A state constraint bounds the counters and the messages in
+/// transit.
 struct SafraTermination<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   enum Colour: Enumeration { case white, black }
@@ -34,9 +36,9 @@ struct SafraTermination<let nodes: Int>: Specification {
     var active: Node.Set
     var counter = Node.Map<Int>(0)
     var colour = Node.Map<Colour>(.white)
-    /// The number of messages on their way, by sender and then by receiver.
+    /// The number of messages in flight, by sender and then by receiver.
     var channel = Node.Map<Node.Map<Int>>(Node.Map<Int>(0))
-    /// It is black at first, so that node 0 has to begin a probe.
+    /// The token starts out black, so that node 0 has to begin a probe.
     var token = Token(position: 0, colour: .black)
     /// The nodes to which node 0 has sent the result.
     var told = Node.Set()

@@ -1,9 +1,10 @@
 import DistCheck
 
-/// Logs of lbinria/KeyValueStore, a key-value store with snapshot isolation in Java: what they say of ``KeyValueStore``.
+/// Maps the logs of lbinria/KeyValueStore, a Java key-value store with snapshot isolation, to ``KeyValueStore``.
 ///
-/// A line is an event, its arguments, and updates of variables, each of which may be missing; a variable that is named is
-/// updated as a whole. The configuration names keys, values and transactions: `{"Key": [1, 2], "Val": ["V1"], "TxId": ["0"]}`.
+/// A line has an event, its arguments and variable updates, any of which may be missing. If a line names a variable, it
+/// describes the whole change to that variable. The configuration names keys, values and transactions:
+/// `{"Key": [1, 2], "Val": ["V1"], "TxId": ["0"]}`.
 struct KeyValueStoreLog<let transactions: Int, let keys: Int, let values: Int>: LogMapping {
   typealias Spec = KeyValueStore<transactions, keys, values>
   typealias TxId = Spec.TxId

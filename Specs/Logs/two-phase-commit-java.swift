@@ -1,10 +1,10 @@
 import DistCheck
 
-/// Logs of lbinria/TwoPhase, a two-phase commit in Java: what they say of ``TwoPhaseCommit``.
+/// Maps the logs of lbinria/TwoPhase, a Java implementation of two-phase commit, to ``TwoPhaseCommit``.
 ///
-/// A line is an event, its arguments, and updates of variables, each of which may be missing:
-/// `{"tmPrepared": [{"op": "AddElement", "path": [], "args": ["rm-0"]}], "event": "TMRcvPrepared"}`. The configuration names
-/// the resource managers: `{"RM": ["rm-0", "rm-1"]}`.
+/// A line has an event, its arguments and variable updates, any of which may be missing:
+/// `{"tmPrepared": [{"op": "AddElement", "path": [], "args": ["rm-0"]}], "event": "TMRcvPrepared"}`. The configuration
+/// names the resource managers: `{"RM": ["rm-0", "rm-1"]}`.
 struct TwoPhaseCommitLog<let resourceManagers: Int>: LogMapping {
   typealias Spec = TwoPhaseCommit<resourceManagers>
   typealias RM = Spec.RM
@@ -47,7 +47,7 @@ struct TwoPhaseCommitLog<let resourceManagers: Int>: LogMapping {
     case "tmState" where value == "init":
       event.after("tmState", is: .undecided) { s in s.manager }
     case "tmState":
-      // The log calls it done, whatever was decided.
+      // The log says "done" for both a commit and an abort.
       guard value == "done" else { throw value.error("\(value.shown) is no state of the TM") }
       event.after("tmState done", is: true) { s in s.manager == .committed || s.manager == .aborted }
     case "tmPrepared" where update["op"] == "Clear":
