@@ -1,6 +1,6 @@
 import DistCheckSystem
 
-/// Waits between polls: it only yields at first, and then sleeps for longer and longer.
+/// Waits between polls. It yields at first, and then sleeps for increasingly long periods.
 package struct Backoff {
   private var pauses = 0
 

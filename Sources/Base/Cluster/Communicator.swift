@@ -59,7 +59,7 @@ package final class Communicator {
     if size > 1 { watcher = SystemThread { self.watch(patience) } }
   }
 
-  /// A world of one rank.
+  /// Creates a communicator with a single rank.
   package static func alone() -> Communicator {
     Communicator(MemoryTransport.world(of: 1)[0]) { _ in preconditionFailure("a single rank has lost another") }
   }
@@ -147,7 +147,8 @@ package final class Communicator {
     }
   }
 
-  /// The first collective. If the ranks are incompatible, it closes the communicator and throws.
+  /// Exchanges introductions, which must be the first collective operation. If the ranks are incompatible, it closes
+  /// the communicator and throws.
   package func introduce(_ own: Introduction) throws(ClusterError) {
     let all = allGather(own.words).map { Introduction($0) }
     host = own.host
@@ -159,7 +160,7 @@ package final class Communicator {
     throw obstacle
   }
 
-  /// The last collective.
+  /// Closes the communicator, which must be the last collective operation.
   package func close() {
     allGather([])
     // MPI complains about unreceived messages. After the next collective, no heartbeat is in flight.

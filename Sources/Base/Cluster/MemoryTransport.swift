@@ -1,6 +1,7 @@
 import Synchronization
 
-/// Ranks that are threads of one process. A world of one rank resumes a distributed search without MPI.
+/// A transport whose ranks are threads of one process. With a single rank, it can resume a distributed search without
+/// MPI.
 package final class MemoryTransport: RankTransport {
   private final class Mailbox {
     let envelopes = Mutex<ArraySlice<RankMessage>>([])

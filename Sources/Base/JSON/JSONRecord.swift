@@ -57,7 +57,7 @@ package struct JSONKey<Root>: @unchecked Sendable {
     }
   }
 
-  /// A key that stored reports of an earlier release lack, or whose value can be written as null.
+  /// A key that may be null, or missing from reports that an earlier release stored.
   package static func later(_ name: String, _ path: KeyPath<Root, some JSONRepresentable>) -> Self {
     let key = key(name, path)
     return Self(name: name, write: key.write) { $1.isNull || key.read(&$0, $1) }

@@ -1,6 +1,6 @@
 extension Range<Int> {
-  /// The first number that passes a test, or the upper bound if none does. All later numbers must pass too. Takes O(log
-  /// n) time.
+  /// The first number that passes a test, or the upper bound if none does. The test must be monotonic. Takes O(log n)
+  /// time.
   @inlinable @inline(__always) package func bisect(where isPast: (Int) -> Bool) -> Int {
     var low = lowerBound
     var high = upperBound

@@ -1,5 +1,5 @@
-/// Multiplies to 128 bits and folds: two to three cycles a word, and every input bit reaches every output bit.
-/// (The mixing step of wyhash, Wang Yi 2019.)
+/// Multiplies to 128 bits and folds the halves together, as in the mixing step of wyhash (Wang Yi 2019). This takes two
+/// to three cycles per word, and every input bit affects every output bit.
 @inlinable @inline(__always)
 package func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
   let product = (hash ^ word).multipliedFullWidth(by: 0xD6E8_FEB8_6659_FD93)

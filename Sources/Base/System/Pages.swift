@@ -1,6 +1,6 @@
 /// Zeroed memory straight from the operating system.
 package enum Pages {
-  /// 4 kB on x86-64. Systems on arm64 also use 16 kB and 64 kB.
+  /// The page size, which is 4 kB on x86-64. Systems on arm64 also use 16 kB and 64 kB.
   package static let size = Int(sysconf(Int32(_SC_PAGESIZE)))
 
   /// Maps memory, or returns nil if the system refuses.

@@ -7,7 +7,7 @@ package struct SystemProcess: Sendable {
     case connected(Descriptor)
   }
 
-  /// How little a new process inherits. Each level includes the previous ones.
+  /// How far a new process is isolated from this one. Each level includes the previous ones.
   package enum Isolation: Comparable {
     case inheritsAll
     /// The process starts with no signals blocked. The threads that run tasks block most signals.

@@ -59,7 +59,7 @@ public struct ModelRun {
 
   /// The path of the file, as it was given.
   public var specification: String
-  /// Nil if the whole file could not be checked.
+  /// The model's name, or nil if the whole file could not be checked.
   public var model: String?
   public var constants: [JSON.Member] = []
   /// In a sweep, the constants that differ from those of the model: `servers=5`.

@@ -5,10 +5,11 @@ import DistCheckReporting
 public struct SequenceDiagram: Equatable {
   public struct Message: Equatable {
     public var text: String
-    /// Indices into `processes`.
+    /// The sender and the receiver, as indices into `processes`.
     public var sender: Int
     public var receiver: Int
-    /// Indices of steps. `receivedAt` is nil if the trace ends before the message is received.
+    /// The indices of the steps that send and receive the message. `receivedAt` is nil if the trace ends before the
+    /// message is received.
     public var sentAt: Int
     public var receivedAt: Int?
     /// Whether the step that removes the message from the network loses it.

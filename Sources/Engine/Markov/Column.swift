@@ -21,7 +21,7 @@ struct Column<Element: BitwiseCopyable> {
   }
 
   @inline(__always) var count: Int { header.pointee.count }
-  /// Valid until the next element is added.
+  /// The address of the first element, which is valid until the next element is added.
   @inline(__always) var start: UnsafeMutablePointer<Element> { header.pointee.elements.unsafelyUnwrapped }
   var all: UnsafeBufferPointer<Element> { UnsafeBufferPointer(start: start, count: count) }
 

@@ -9,13 +9,15 @@ extension MarkovSearch {
     .tables,
   ]
 
-  /// Whether a search of the system has the same states, and would look for nothing but states without steps.
+  /// Whether this exploration can replace a search, because the search would visit the same states and only look for
+  /// deadlocks.
   package static func canReplaceSearch(of system: TransitionSystem, with plan: SearchPlan) -> Bool {
     system.properties.isEmpty && !system.actions.contains(where: \.isCrash)
       && neutralFeatures.isSuperset(of: plan.features) && !plan.wishes.circumstances.contains(.versionComparison)
   }
 
-  /// The result that a search would have. Nil if states are left or something is wrong; then a search has to run.
+  /// The result that a search would give. It is nil if states are left unexplored or something went wrong, and then a
+  /// real search has to run.
   package var result: CheckResult? {
     guard fault == nil, stopReason == nil, !graph.marks.all.contains(.outside), !hasStuckState else { return nil }
     var result = CheckResult(whole, graph.coverage.all.map(\.coverage))
@@ -44,7 +46,7 @@ extension MarkovSearch {
     return (first..<end).allSatisfy { graph.branches[$0].target == state }
   }
 
-  /// Whether the system may stop in all of some states. An evaluation error counts as false.
+  /// Whether the system may stop in all the given states. An evaluation error counts as false.
   private func mayStop(in numbers: some Sequence<Int>) -> Bool {
     let state = UnsafeMutablePointer<UInt64>.allocate(capacity: whole.packing.stateWords)
     state.initialize(repeating: 0, count: whole.packing.stateWords)

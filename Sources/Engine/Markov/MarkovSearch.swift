@@ -10,7 +10,7 @@ import DistCheckSystem
 /// Threads expand states and look up their successors. One thread then numbers the new states in their order, so the model is
 /// the same for any number of threads.
 package final class MarkovSearch {
-  /// With whole states.
+  /// The system with all the fields of its state.
   let whole: TransitionSystem
   private(set) var graph: MarkovGraph
   /// Why states are left unexplored.
@@ -21,9 +21,9 @@ package final class MarkovSearch {
   private let onProgress: ((Progress) -> Void)?
   private let deadline: ContinuousClock.Instant?
 
-  /// The most states that a thread expands between two rendezvous.
+  /// The maximum number of states that a thread expands before the threads synchronise.
   private static let statesAtOnce = 2048
-  /// The random permutations under which a state of the sample is compared.
+  /// The number of random permutations that are tried on each sampled state.
   private static let shuffles = 24
 
   package init(
@@ -73,7 +73,7 @@ package final class MarkovSearch {
       ? .memory : nil
   }
 
-  /// - Returns: What has failed.
+  /// - Returns: The failure that ended the exploration, if any.
   private func explore(_ pool: WorkerPool) -> CheckResult.Fault? {
     let graph = graph
     let states = graph.states
@@ -82,7 +82,7 @@ package final class MarkovSearch {
     faults.initialize(repeating: nil)
     defer { faults.deinitialize().deallocate() }
 
-    // Some states have thousands of successors, and what is recorded should stay in the cache.
+    // Some states have thousands of successors, and the recorded rows should stay in the cache.
     var share = 1
     var levelEnd = states.count
     var depth = 1
@@ -167,7 +167,8 @@ package final class MarkovSearch {
 
   // MARK: Symmetry
 
-  /// Compares a state with others of its orbit. The search has done that for all but weights and quantities.
+  /// Compares a state with other members of its orbit. The search has already compared everything except weights and
+  /// quantities.
   private func asymmetry(at state: Int, _ recorder: ChoiceRecorder) -> CheckResult.Fault? {
     guard let (symmetry, permuter) = recorder.orbits else { return nil }
     let packing = graph.system.packing
@@ -182,7 +183,7 @@ package final class MarkovSearch {
       }
     }
     recorder.removeAll()
-    // An evaluation error in an image is an asymmetry too, since the state itself had none.
+    // An evaluation error in a permuted state also counts as an asymmetry, because the original state had none.
     guard differs ?? true else { return nil }
     let message =
       "a weight, a rate or a quantity is not symmetric: swapping identities changes its value; "

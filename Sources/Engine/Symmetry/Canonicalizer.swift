@@ -120,7 +120,7 @@ package struct Canonicalizer {
       for k in 0..<count where !(omitted?[k] ?? false) { canonicalize(states + k &* words, number: k) }
       return packing.pack(states, into: packed, count: count, omitted: omitted)
     }
-    // Most steps leave the identities in their order.
+    // Most steps do not change the order of the identities.
     if !arePacked { packing.pack(states, into: packed, count: count, omitted: omitted) }
     fingerprints.take(of: packed, count: count)
     for k in 0..<count {

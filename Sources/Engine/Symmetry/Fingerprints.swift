@@ -155,7 +155,7 @@ struct Fingerprints {
     return orders <= limit
   }
 
-  /// Writes the permutation that puts the identities in their order.
+  /// Writes the permutation that sorts the identities by their fingerprints.
   ///
   /// - Returns: Whether the permutation moves any identity.
   @inline(__always)

@@ -42,7 +42,7 @@ struct PermutationTable {
   /// Lookup tables of 256 entries. The first maps each byte to itself. Then each kind has one for identities and one
   /// for sets of them.
   let bytes: UnsafeMutableBufferPointer<UInt8>
-  /// Moves of eight bytes and of two.
+  /// The eight-byte moves and the two-byte moves.
   let words: UnsafeMutableBufferPointer<Move>
   let pairs: UnsafeMutableBufferPointer<Move>
   let lookups: UnsafeMutableBufferPointer<Lookup>

@@ -95,7 +95,7 @@ final class PermutationTables {
     var isInMap: [Bool]
     var replacements: [[Lookup]]
     var calls: [PermutationTable.Call] = []
-    /// No earlier byte is written by a call, or replaced in several cases of an enum.
+    /// The first byte that a call writes, or that several cases of an enum replace.
     var firstOpaqueByte: Int
 
     init(program: [SymmetryOperation], images: [UInt8], bytes: Int) {

@@ -9,7 +9,7 @@ struct Permuter {
   let words: Int
   let identityCount: Int
   let tables: SymmetryTables
-  /// Nil for a large group.
+  /// The compiled permutation tables, or nil if the group is too large.
   let compiled: PermutationTables?
   private var program: UnsafeMutablePointer<SymmetryOperation>
   private let memory: ScratchMemory = ScratchMemory()

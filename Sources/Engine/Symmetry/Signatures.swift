@@ -317,7 +317,7 @@ private struct SignatureWalk {
 
   @inline(never)
   private func hashOfPooled(_ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer) -> UInt64 {
-    // No permutation changes the number of a content without identities.
+    // A pooled value without identities keeps its number under every permutation.
     guard tables.elements(of: operation, at: field) != nil else { return field.loadUnaligned(as: UInt64.self) }
     var sum: UInt64 = 0
     forEachPooledElement(operation, field) { _, _, _, hash in sum &+= hash }

@@ -34,6 +34,6 @@ package struct StatePacker {
 }
 
 extension TransitionSystem {
-  /// Nil unless the states are explored under symmetry.
+  /// The symmetry, or nil if the search does not use symmetry reduction.
   package var symmetry: Symmetry? { isSymmetric ? Symmetry(self) : nil }
 }

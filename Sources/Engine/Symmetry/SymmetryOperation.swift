@@ -9,11 +9,11 @@ struct SymmetryOperation {
   enum Code: UInt8 {
     /// A byte that is an identity.
     case identity
-    /// Eight bytes, a bit for each identity.
+    /// A set of identities, stored as one bit each in eight bytes.
     case subset
-    /// `count` values, one for each identity; the program is for a value.
+    /// A map with `count` values, one per identity. The nested program handles one value.
     case map
-    /// A counted run of elements; the program is for an element.
+    /// A list of elements with a count. The nested program handles one element.
     case list
     /// A case of an enum. The nested program applies if a byte has a certain value.
     case when
@@ -90,7 +90,7 @@ final class SymmetryTables {
   var pooled: [[ElementProgram]] = []
 
   struct ElementProgram {
-    /// Empty if the elements have no identities.
+    /// The operations for one element. There are none if the elements contain no identities.
     var operations: UnsafeMutableBufferPointer<SymmetryOperation> = .init(start: nil, count: 0)
     var stride: Int = 1
     var isSorted: Bool = false

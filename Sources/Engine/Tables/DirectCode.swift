@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// The functions of a `TracedSystem` that the tables leave to the compiled code. The other functions keep their rows.
+/// The functions of a `TracedSystem` that bypass the transition cache, and run as compiled code. All other functions
+/// are still cached.
 package struct DirectCode {
   /// The actions and predicates whose traces reached unknown code, numbered as in `TracedSystem.part(of:)`.
   var untraceable: Set<Int> = []

@@ -36,7 +36,7 @@ final class PartNumbers {
   let partCount: Int
   let projectionCount: Int
   let imageCount: Int
-  /// The parts as the descent in C reads them.
+  /// The parts, in the layout that the C lookup code reads.
   let parts: UnsafeMutablePointer<ce_part>
   /// The bits of two groups of parts, once numbered states have more than `directBits`.
   let halves = UnsafeMutablePointer<(ce_numbers, ce_numbers)>.filled(with: (ce_numbers(), ce_numbers()))
@@ -227,7 +227,7 @@ final class PartNumbers {
   // MARK: Under the lock of an orbit
 
   private func findOrAdd(of part: Int, in state: UnsafePointer<UInt64>) -> Int? {
-    // Once the numbers are exhausted, a value may have been added without its images.
+    // If the numbers have run out, a value may have been added without its permuted images.
     if imageCount > 0 && isExhausted.load(ordering: .relaxed) { return nil }
     return values[part].number(in: state) ?? add(part, state)
   }

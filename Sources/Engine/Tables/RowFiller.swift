@@ -137,7 +137,7 @@ struct RowFiller {
     if ce_trace_is_incomplete(), let list = ce_unlisted_element(&element) {
       filler.pointee.numbers.note(unknown: element, of: list.pointee)
     } else if ce_trace_is_in_scan() {
-      // The next tables keep their lists whole, and may be able to trace this code.
+      // The replacement cache will not split lists, so it may be able to trace this code.
       filler.pointee.tables.giveUp()
     } else if ce_trace_is_incomplete() {
       filler.pointee.wish(.untraced(function: filler.pointee.tracer.running))

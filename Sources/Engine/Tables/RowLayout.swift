@@ -3,7 +3,7 @@ import DistCheckRuntime
 
 // Typed access to the words of the tables. `tables.h` draws their layout.
 
-/// A row as the index holds it: two offsets into the array of words.
+/// A row's entry in the index, which consists of two offsets into the array of words.
 struct Row {
   let word: UInt64
   var pattern: Int { Int(UInt32(truncatingIfNeeded: word)) }

@@ -30,7 +30,7 @@ package final class TableComparison {
     case postponed
   }
 
-  /// A step as the compiled code takes it.
+  /// A step computed by the compiled code.
   private struct Step {
     var choice: Path.Choice
     var target: [UInt64]

@@ -44,7 +44,7 @@ package final class TableTrial {
   ///
   /// - Parameter isTypical: Whether the time of this level says anything about later ones.
   package func beginLevel(size: Int, storedStates: Int, work: Int, isTypical: Bool) -> Bool {
-    // A search that begins with many states was resumed.
+    // If many states are already stored at the start, the search was resumed from a checkpoint.
     if levelSize == 0 && storedStates > 32 * thresholds.leastStates { nextAttempt = lateAttempt }
     // Once the levels shrink, too little of the search is left to pay for converting its states.
     let isDue = nextAttempt == .zero || plainTimes.count > 1 && plain * work >= nextAttempt && size > levelSize

@@ -28,7 +28,7 @@ package final class TransitionTables {
   let numbers: PartNumbers
   let classes = ChangeClasses()
   let thresholds: TableThresholds
-  /// The tables as the descent in C reads them.
+  /// The tables, in the layout that the C lookup code reads.
   package let shared = UnsafeMutablePointer<ce_tables>.allocate(capacity: 1)
   /// For each byte of a state, a bit for each dimension that includes the byte: first the parts, then the projections.
   let dimensionsOfByte: UnsafeMutableBufferPointer<UInt64>
@@ -178,8 +178,8 @@ package final class TransitionTables {
   package var directNames: [String] { directCode.names(in: code) }
   package var valueCount: Int { numbers.valueCount }
 
-  /// Whether the tables can no longer produce successors. States can still be numbered, unless the numbers are
-  /// exhausted.
+  /// Whether the tables can no longer produce successors. States can still be numbered, unless the numbers have run
+  /// out.
   package var isGivenUp: Bool {
     givesUp.load(ordering: .acquiring) || wideProjections & ~(shared.pointee.askedPredicates) != 0 || isExhausted
   }
@@ -187,7 +187,7 @@ package final class TransitionTables {
   package var obstacle: TableObstacle { cause.withLock { $0 } ?? .noRoom }
   package var isExhausted: Bool { numbers.isExhausted.load(ordering: .acquiring) }
 
-  /// Numbered states below 2 to this power are short enough to be keys of a store.
+  /// The maximum number of bits in a numbered state that a store can use directly as a key.
   package var directBits: Int { numbers.directBits }
   /// The bits of two groups of parts, fewer than 64 for each. The groups are chosen once a numbered state exceeds `directBits`.
   package var halves: UnsafePointer<(ce_numbers, ce_numbers)> { UnsafePointer(numbers.halves) }

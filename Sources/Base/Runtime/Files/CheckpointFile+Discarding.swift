@@ -16,7 +16,7 @@ package struct CheckpointHead {
     _ = try reader.readWords()  // the identity of the system
     _ = try reader.readText()  // the folder of its spilled files
     spillHeader = WordFile.Header(search: try reader.read())
-    // Lengths and checksums of two spilled files, the depth, and the numbers of stored and explored states.
+    // Skip the lengths and checksums of two spilled files, the depth, and the numbers of stored and explored states.
     for _ in 0..<7 { _ = try reader.read() }
     generatedStates = try reader.readNumber("the number of generated states")
   }

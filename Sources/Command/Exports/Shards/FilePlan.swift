@@ -8,7 +8,7 @@ struct FilePlan: ReflectedCodable {
     var name: String
     /// The number of the search in its file. Nil for a model that the whole job skips.
     var search: Int?
-    /// The raw value of the reason why the job skips it.
+    /// The raw value of the reason why the job skips the model.
     var skipped: String?
   }
 
@@ -17,7 +17,7 @@ struct FilePlan: ReflectedCodable {
   var path: String
   var models: [Model]
 
-  /// Nil if another shard writes the plan of this file.
+  /// Returns nil if another shard writes the plan of this file.
   init?(_ entry: Ledger.Entry) {
     guard let number = entry.number, entry.closing != .skipped(.anotherShard) else { return nil }
     file = number

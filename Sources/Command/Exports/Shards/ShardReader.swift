@@ -21,7 +21,7 @@ package struct ShardReader {
     var job: ShardedJob
     var leftOut: Int
     var status: Status
-    /// Nil in the shards of earlier releases.
+    /// The plans of the shard's files, or nil if an earlier release wrote the shard.
     var plans: [FilePlan]?
   }
 

@@ -5,7 +5,7 @@ extension FileResults {
   /// The verdicts of all models of a file on one property.
   package struct PropertyResult {
     package var name: String
-    /// Nil for the absence of deadlocks, which all specifications share.
+    /// The specification that declares the property. It is nil for deadlock freedom, which all specifications share.
     var specification: String?
     var rank: Rank
     /// The mark for each model. Nil if the model does not check the property.
@@ -197,7 +197,7 @@ extension FileResults {
 /// The verdict of one model on a property, or on a quantity with a bound.
 private struct Claim {
   var name: String
-  /// Nil for a quantity.
+  /// The kind of property, or nil for a quantity.
   var kind: CheckResult.Property.Kind?
   var outcome: Ledger.Outcome
   var isVacuous = false
@@ -206,7 +206,7 @@ private struct Claim {
 
 extension FileResults.Model {
   fileprivate var claims: [Claim] {
-    // A scenario is one execution, which shows that a property fails, but not that it holds.
+    // A scenario is a single execution, so it can refute a property but cannot confirm it.
     guard let report, report.scenario?.trace != nil || report.scenario == nil else { return [] }
     let properties = report.properties.filter { property in
       (report.scenario == nil || property.verdict == .violated) && !(property.kind == .deadlock && mayStop)

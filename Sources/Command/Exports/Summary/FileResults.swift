@@ -23,7 +23,7 @@ package struct FileResults {
 
   package struct Model {
     package var name: String
-    /// Nil if the model could not be checked.
+    /// The model's report, or nil if the model could not be checked.
     package var report: Report?
     package var context: RunEvent.Context
     var constants: [JSON.Member]
@@ -38,7 +38,7 @@ package struct FileResults {
       constants = report.constants
       entry = context.entry
 
-      // A caller that keeps no ledger gets the same outcomes from an entry of its own.
+      // If the caller keeps no ledger, create a standalone entry with the same outcomes.
       if entry == nil {
         entry = Ledger.Entry(.model, report.model)
         entry?.close(with: report, context.traits)

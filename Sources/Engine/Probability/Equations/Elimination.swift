@@ -7,7 +7,7 @@
 /// numbers of one equation are off by k roundings, every `x` is off by at most 2k (O'Cinneide 1993). `roundings` adds that up.
 struct Elimination<Number: Weight> {
   struct Equation {
-    /// Sorted by target. Each target occurs once, and the state itself does not occur.
+    /// The equation's terms, sorted by target. Each target occurs once, and the state itself does not occur.
     var entries: [(target: Int32, weight: Number)] = []
     /// The weight of leaving the chain.
     var exit = Number.zero
@@ -135,7 +135,7 @@ struct Elimination<Number: Weight> {
     try budget.spend(work)
   }
 
-  /// Summed in halves, so that the roundings grow only with the logarithm of the number of entries.
+  /// Sums the weights pairwise, so that the roundings grow only with the logarithm of the number of entries.
   private static func sum(_ entries: ArraySlice<(target: Int32, weight: Number)>) -> Number {
     guard entries.count > 1 else { return entries.first?.weight ?? .zero }
     let middle = entries.startIndex + entries.count / 2

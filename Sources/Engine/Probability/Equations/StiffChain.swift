@@ -108,7 +108,8 @@ final class StiffChain {
     let rounding = Rounding(count: rows.map(\.count).max()! + 8)
     var isSettled = true
 
-    // Whatever state a run was in one period ago, its mean now lies between those of all states.
+    // Whichever state a run was in one period ago, its mean is now between the smallest and the largest mean of any
+    // state.
     func mean(_ value: (Int) -> Double) -> Enclosure {
       let all = (0..<transientCount).map(value)
       guard let most = all.max(), most > 0 else { return Enclosure(0) }

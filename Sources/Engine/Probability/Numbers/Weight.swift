@@ -13,7 +13,7 @@ protocol Weight {
 ///
 /// The probability of a full queue can be 10⁻⁷⁰⁰, and a bound on relative errors is void once a `Double` has underflowed.
 struct WideDouble: Weight {
-  /// Either zero, or between 2⁻²⁵⁶ and 2²⁵⁶.
+  /// The significand is either zero, or between 2⁻²⁵⁶ and 2²⁵⁶.
   private var significand: Double
   /// The exponent, with base 2⁵¹².
   private var exponent: Int

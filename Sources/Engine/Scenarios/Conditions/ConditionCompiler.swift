@@ -33,7 +33,7 @@ struct ConditionCompiler {
     case .name("true"), .name("false"): return boolean { [isTrue = "\(syntax)" == "true"] _ in isTrue }
     case .name(let digits) where Int128(digits) != nil: return Expression(shape: .integer) { _ in .name(digits) }
     case .name(let name): return try variable(name)
-    // `[n0, n1].contains(leader)`
+    // Matches a call such as `[n0, n1].contains(leader)`.
     case .call(.member(.elements(let elements, _)?, "contains"), let arguments) where arguments.count == 1:
       let tests = try elements.map { element throws(Mistake) in try test(.binary(arguments[0].value, "==", element)) }
       return boolean { scopes in tests.contains { $0(scopes) } }

@@ -6,19 +6,19 @@ indirect enum ConditionSyntax: CustomStringConvertible {
   case decimal(Double)
   /// A name can consist of several words.
   case name(String)
-  /// A string where one is expected, and otherwise a name.
+  /// Quoted text. It is read as a string where one is expected, and otherwise as a name.
   case quoted(String)
-  /// `[a: 1, b: 2]` or `[:]`.
+  /// A dictionary literal: `[a: 1, b: 2]` or `[:]`.
   case entries([(key: ConditionSyntax, value: ConditionSyntax)])
-  /// `a.b`, or `.b` without a base.
+  /// A member access: `a.b`, or `.b` without a base.
   case member(ConditionSyntax?, String)
   case index(ConditionSyntax, ConditionSyntax)
   case call(ConditionSyntax, [Argument])
   case closure(parameter: String, ConditionSyntax)
   case tuple([Argument])
-  /// `[a, b]` or `{a, b}`.
+  /// An array or set literal: `[a, b]` or `{a, b}`.
   case elements([ConditionSyntax], isBraced: Bool)
-  /// `n0→n1 vote`.
+  /// A packet with its sender and receiver: `n0→n1 vote`.
   case packet(ConditionSyntax, ConditionSyntax, ConditionSyntax)
   case not(ConditionSyntax)
   case binary(ConditionSyntax, String, ConditionSyntax)

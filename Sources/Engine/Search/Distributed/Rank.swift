@@ -64,7 +64,7 @@ final class Rank: SearchPeers {
       if worker.number == 0 { pause() }
       return !control.pointee.wantsRendezvous && !control.pointee.isStopped
     }
-    // A pause can request a rendezvous again and again, so a worker that has finished does not pause.
+    // A finished worker does not pause, because pausing could keep requesting new rendezvous.
     if continues && worker.number == 0 { pause() }
     return continues
   }

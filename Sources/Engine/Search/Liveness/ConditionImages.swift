@@ -6,7 +6,7 @@ import DistCheckSymmetry
 final class ConditionImages {
   private struct Parameter {
     var layout: Layout
-    /// Nil if values are identified by their bytes instead of their ordinals.
+    /// The parameter's domain, or nil if values are identified by their bytes instead of their ordinals.
     var domain: Layout.Domain?
     var permuter: ValuePermuter
   }

@@ -10,7 +10,7 @@ struct EndSearch<Store: NumberedStore> {
   let conditions: FairnessConditions
   /// Called periodically. Returns true if the search should give up.
   let shouldStop: (Int) -> Bool
-  /// Nil for a search by one thread.
+  /// The worker pool, or nil for a single-threaded search.
   let livenessPool: LivenessWorkerPool<Store>?
 
   /// For each property, whether this search proves that it holds. The answer is also false if time ran out.

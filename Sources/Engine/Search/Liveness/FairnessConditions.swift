@@ -20,7 +20,7 @@ package final class FairnessConditions {
   }
 
   package let assumptions: [Assumption]
-  /// For each action, the means to find the condition of one of its instances.
+  /// For each action, a lookup that maps an instance to its fairness condition.
   private let lookups: UnsafeMutablePointer<Lookup>
   private let lookupCount: Int
   /// The assumption that each condition belongs to.
@@ -187,7 +187,7 @@ package final class FairnessConditions {
     }
   }
 
-  /// The condition that an instance is a part of; -1 for none.
+  /// The fairness condition that an instance belongs to, or -1 if there is none.
   @inline(__always)
   package func condition(of action: Int, _ ordinal: Int, in state: UnsafeRawPointer) -> Int {
     let lookup = lookups + action

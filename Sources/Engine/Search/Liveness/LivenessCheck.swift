@@ -20,7 +20,7 @@ struct LivenessCheck<Store: NumberedStore> {
   let frontierRuns: [FrontierRun]
   /// The entry states of the automata for which they have been precomputed.
   var entries: [EntryStates] = []
-  /// Nil for a check by one thread.
+  /// The worker pool, or nil for a single-threaded check.
   var livenessPool: LivenessWorkerPool<Store>?
   /// Called periodically with the bytes in use. Returns true if the check should give up.
   let shouldStop: (Int) -> Bool

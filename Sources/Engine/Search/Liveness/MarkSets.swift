@@ -28,7 +28,7 @@ final class MarkSets {
   private var width: Int
   private var words: UnsafeMutablePointer<UInt64>
   private var capacity = 1 << 8
-  // Only one thread uses the sets. A checked access would be a call into the runtime for each node.
+  // Exclusivity checks are off because only one thread uses the sets. Each check would cost a runtime call per node.
   @exclusivity(unchecked) private(set) var count = 0
   private var table: UnsafeMutablePointer<UInt32>
   private var tableSize = 1 << 10
@@ -82,7 +82,7 @@ final class MarkSets {
 
   // MARK: Making sets
 
-  /// The set of a step.
+  /// The mark set of a step.
   ///
   /// - Parameters:
   ///   - marks: The acceptance marks of the automaton's transition.
@@ -100,7 +100,7 @@ final class MarkSets {
     return intern()
   }
 
-  /// Starts building the set of a state.
+  /// Starts building the mark set of a state.
   @inline(__always)
   func beginState() {
     ensureWidth()

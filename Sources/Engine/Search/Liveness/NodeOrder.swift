@@ -21,7 +21,7 @@ struct NodeOrder {
   private let words: UnsafeMutablePointer<UInt32>
   /// The number of the search, in the bits above the position. It is 0 if the nodes are not shared.
   private let owner: UInt32
-  /// The greatest position that fits.
+  /// The largest path position that a node's status can hold.
   let maxPosition: UInt32
 
   init(nodes: Int) throws(OutOfMemory) {

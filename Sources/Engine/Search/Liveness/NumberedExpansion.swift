@@ -23,7 +23,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   let packing: Packing
   let store: Store
   let probe: Store.Probe
-  /// Stored behind a pointer, because Swift would copy such a large optional for each call.
+  /// The canonicaliser is stored behind a pointer, because Swift would copy such a large optional for each call.
   private let canonicalizer: UnsafeMutablePointer<Canonicalizer>?
   private let isSymmetric: Bool
   private let asksConstraint: Bool

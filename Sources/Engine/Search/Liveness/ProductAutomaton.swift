@@ -13,7 +13,7 @@ final class ProductAutomaton {
   /// For each automaton state, the index of its first transition, followed by the total number of transitions.
   let starts: UnsafeMutablePointer<Int>
   let transitions: UnsafeMutablePointer<BuchiAutomaton.Transition>
-  /// A buffer instead of an array, whose reference count the threads would contend for.
+  /// The automaton's entries. They are kept in a buffer, because threads would contend for an array's reference count.
   let entries: UnsafeMutableBufferPointer<BuchiAutomaton.Entry>
   /// The maximum number of transitions of an automaton state.
   let degree: Int

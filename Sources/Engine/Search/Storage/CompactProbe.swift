@@ -8,7 +8,7 @@ struct CompactProbe: NumberedProbe {
   static let noKey = UInt64.max
 
   private let shape: TreeShape
-  /// Nil unless states are compressed to trees.
+  /// The tree encoder, or nil if states are not compressed to trees.
   private let trees: TreeCoder?
   let partKeys: PartKeys?
   private let table: KeyTable

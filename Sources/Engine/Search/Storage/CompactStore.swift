@@ -36,7 +36,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     var shape: TreeShape
     var nodes: NodeTable?
     var choice: TreeChoice
-    /// Nil if the store is never replaced by one with uncompressed states.
+    /// The review that decides when to switch to uncompressed states, or nil if the store never switches.
     var review: TreeReview?
     /// Tables that give states their keys in place of `shape`. `nodes` then belongs to `PartKeys`.
     var tables: TransitionTables?
@@ -130,7 +130,8 @@ struct CompactStore: NumberedStore, RestorableStore {
     let wanted = shared.pointee.claims.count + workers * shared.pointee.largestClaim
     let old = table
     guard wanted > old.size.capacity else { return }
-    // With tables, moving the entries takes a good part of the time. So the table grows faster while memory is plentiful.
+    // With the transition cache, moving entries takes a large share of the search time. So the hash table grows in
+    // larger steps while memory is plentiful.
     let isAmple = shared.pointee.tables != nil && old.byteCount < mostBytes / 16
     let room =
       if !isAmple {

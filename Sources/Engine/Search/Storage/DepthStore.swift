@@ -174,7 +174,7 @@ struct DepthProbe: StateProbe {
     for k in 0..<width { packed[k] = state[k] }
   }
 
-  /// The key is the hash.
+  /// Computes each state's key, which in this store is its hash.
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>) {
     block.hashStates(width: width, into: keys)
   }

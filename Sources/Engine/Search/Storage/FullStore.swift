@@ -143,7 +143,7 @@ struct FullProbe: NumberedProbe {
     for k in 0..<width { packed[k] = frontierEntry[k] }
   }
 
-  /// The key is the hash.
+  /// Computes each state's key, which in this store is its hash.
   @inline(__always)
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>) {
     block.hashStates(width: width, into: keys)

@@ -9,7 +9,7 @@ import DistCheckTables
 /// The store's table, its nodes and the frontier entries do not change until `exchange` is called.
 final class KeyConversion {
   private var table: KeyTable
-  /// Nil for states that are their own keys.
+  /// The node table, or nil if states are their own keys.
   private var nodes: NodeTable?
   private var tables: TransitionTables?
   private(set) var convertedStates = 0

@@ -39,7 +39,7 @@ struct KeyTable {
       var size = self
       while size.capacity < entries {
         let slots = size.slots + Swift.max(size.slots / 3, QuotientSlots.lineSlots)
-        // Up to twice as many half words take no more memory.
+        // A table of half-word slots can have twice as many slots in the same memory.
         size = Size(keyBits: keyBits, slots: 2 * slots < leastHalved ? slots : Swift.max(slots, leastHalved))
       }
       return size

@@ -66,7 +66,7 @@ struct LossTally {
 struct LossyEntries {
   /// The result of `find` for a known state. It is not a `DepthLabel`, because depths are not stored.
   static let known: UInt64 = 256
-  /// A memo has two numbers: the halves of the number of the state's log entry.
+  /// A memo holds the number of the state's log entry, split into two 32-bit halves.
   static let memoWidth = 2
 
   let width: Int
@@ -97,7 +97,7 @@ extension LossyProbe {
     memo[1] = UInt32(truncatingIfNeeded: frontierEntry[width] &>> 32)
   }
 
-  /// The key is a hash that depends on the seed.
+  /// Computes each state's key, which is a hash that depends on the seed.
   @inline(__always)
   func encode(_ block: EncodingBlock, into keys: UnsafeMutablePointer<UInt64>) {
     let width = entries.width

@@ -33,7 +33,7 @@ struct NodeTable {
     var end = 0
     /// The number of values added since the last claim was settled.
     var made = 0
-    /// Keeps the cursors of two workers apart.
+    /// Padding that keeps different workers' cursors in different cache lines.
     private let gap = CacheLineGap()
   }
 

@@ -39,7 +39,7 @@ struct QuotientSlots {
     fileprivate var tag: UInt32
   }
 
-  /// The smallest table whose remainders are short enough.
+  /// The minimum number of slots at which a hash's remainder fits in a slot.
   static func leastSlots(hashBits: Int) -> Int { lineSlots << max(0, hashBits - Int(remainderBits)) }
 
   /// Returns nil if the operating system refuses memory.
@@ -58,7 +58,7 @@ struct QuotientSlots {
     list = .filled(with: List(memory: memory))
   }
 
-  /// The table itself belongs to the caller.
+  /// Frees everything except the table's own memory, which belongs to the caller.
   func deallocate() {
     list.pointee.memory.release()
     list.deallocate()
@@ -72,7 +72,7 @@ struct QuotientSlots {
 
   @inline(__always)
   func home(_ hash: UInt64) -> LinePosition {
-    // The product is the quotient, or one less.
+    // Multiplying by the reciprocal gives the quotient, or one less than the quotient.
     let line = hash.multipliedFullWidth(by: reciprocal).high
     let remainder = hash &- line &* divisor
     let missing: UInt64 = remainder >= divisor ? 1 : 0

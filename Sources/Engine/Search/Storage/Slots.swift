@@ -9,7 +9,7 @@ import DistCheckRuntime
 struct Slots {
   let base: UnsafeMutablePointer<UInt64>
   let count: Int
-  /// Rounds the first slot of a search down to a cache line, or keeps all bits.
+  /// A mask for the first slot to probe. It either rounds the slot down to a cache line, or leaves it unchanged.
   private let homeMask: Int
 
   /// - Parameter areLines: Whether a probe starts at the first slot of a cache line, so that it seldom needs a second

@@ -14,7 +14,7 @@ final class Spill {
   let states: WordFile
   /// Frontier entries. The file is named `items`, and checkpoints rely on that name.
   let frontier: WordFile
-  /// Frontier entries get the memory divided by this number; the store has the rest.
+  /// The divisor that gives the frontier's share of memory. The store gets the rest.
   var frontierShare = StorageThresholds().itemShare
   /// Identifies the files when a checkpoint reopens them.
   let header: WordFile.Header
@@ -97,7 +97,7 @@ final class Spill {
   }
 
   var hasStates: Bool { states.count > 0 }
-  /// Whether nothing was ever moved here.
+  /// Whether nothing has been spilled to disk.
   var isEmpty: Bool { states.count == 0 && frontier.count == 0 }
   var byteCount: Int { (states.count + frontier.count) * 8 }
 }

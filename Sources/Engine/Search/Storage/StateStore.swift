@@ -61,7 +61,7 @@ protocol StateProbe {
   /// Looks up the keys that a block lists as unknown, and writes the results to its `foundLabels`.
   func findUnknown(_ block: SuccessorBlock, count: Int)
 
-  /// Nil unless the keys are made of the numbers that tables have given to the parts of a state.
+  /// The keys that the transition cache builds from a state's parts, or nil if the store does not use such keys.
   var partKeys: PartKeys? { get }
 
   /// Restores the packed form of a state of the frontier.

@@ -190,7 +190,8 @@ struct TreeCoder {
     }
   }
 
-  /// Looks at four words at a time. The last few words count as changed, which spares narrow states the work.
+  /// Compares four words at a time. Any leftover words are simply treated as changed, so small states skip the
+  /// comparison.
   @inline(__always)
   private func findChangedWords(_ count: Int, orphans: UInt64, _ scratch: TreeScratch) {
     var word = 0

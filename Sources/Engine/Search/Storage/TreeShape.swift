@@ -45,8 +45,8 @@ struct TreeShape {
   let root: (left: Int, right: Int)
   /// The split points in preorder: first the root, then the left subtree, then the right subtree.
   var splitPoints: [Int] { Array(splitPointMemory) }
-  /// A buffer instead of an array, because all workers copy the shape for every block, and an array would be
-  /// reference-counted.
+  /// The split points are kept in a buffer to avoid reference counting, because every worker copies the shape for every
+  /// block.
   private let splitPointMemory: UnsafeMutableBufferPointer<Int>
   private let memory: ScratchMemory
 

@@ -17,8 +17,8 @@ struct DistributedViolation {
   init?(in product: ReversedProduct, assumptions: [Fairness.Strength?]) throws(LivenessOutcome.Obstacle) {
     let core = try FairCore(product, assumptions: assumptions)
     var accepting: [UInt64: [Bool]] = [:]
-    // Indexed by valuation and then by automaton state. An entry is empty if fairness does not let a behaviour stop
-    // there.
+    // Whether the automaton accepts a behaviour that stops, indexed by valuation and then by automaton state. An entry
+    // is empty if fairness does not let a behaviour stop there.
     let acceptsStop = product.graph.valuations.map { valuation -> [Bool] in
       guard !valuation.letters.isEmpty, valuation.enabled.allSatisfy({ core.strengths[$0] == nil }) else { return [] }
       let letter = valuation.finalLetters[product.property]
