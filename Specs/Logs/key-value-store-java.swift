@@ -1,9 +1,10 @@
 import DistCheck
 
-/// Logs of lbinria/KeyValueStore, a key-value store with snapshot isolation in Java: what they say of ``KeyValueStore``.
+/// Maps the logs of lbinria/KeyValueStore, a Java key-value store with snapshot isolation, to ``KeyValueStore``.
 ///
-/// A line is an event, its arguments, and updates of variables, each of which may be missing; a variable that is named is
-/// updated as a whole. The configuration names keys, values and transactions: `{"Key": [1, 2], "Val": ["V1"], "TxId": ["0"]}`.
+/// A line has an event, its arguments and variable updates, any of which may be missing. If a line names a variable, it
+/// describes the whole change to that variable. The configuration names keys, values and transactions:
+/// `{"Key": [1, 2], "Val": ["V1"], "TxId": ["0"]}`.
 struct KeyValueStoreLog<let transactions: Int, let keys: Int, let values: Int>: LogMapping {
   typealias Spec = KeyValueStore<transactions, keys, values>
   typealias TxId = Spec.TxId
@@ -36,12 +37,14 @@ struct KeyValueStoreLog<let transactions: Int, let keys: Int, let values: Int>: 
   }
 
   private func read(_ variable: String, _ update: LogValue, _ event: inout LogEvent<Spec>) throws {
-    let (operation, argument) = (update["op"], update["args"][0])
+    let operation = update["op"]
+    let argument = update["args"][0]
     switch (variable, try operation.string) {
     case ("tx", "AddElement"): event.adds(try argument.as(TxId.self), to: "tx") { s in s.tx }
     case ("tx", "RemoveElement"): event.removes(try argument.as(TxId.self), from: "tx") { s in s.tx }
     case ("written", "AddElement"):
-      let (tx, key) = (try update["path"][0].as(TxId.self), try argument.as(Key.self))
+      let tx = try update["path"][0].as(TxId.self)
+      let key = try argument.as(Key.self)
       event.change("written gains it") { before, after in
         var written = before.written
         written[tx].insert(key)
@@ -56,7 +59,8 @@ struct KeyValueStoreLog<let transactions: Int, let keys: Int, let values: Int>: 
       }
     case ("snapshotStore", "SetKey"):
       let tx = try update["path"][0].as(TxId.self)
-      let (key, value) = (try argument.as(Key.self), try update["args"][1].as(Val.self))
+      let key = try argument.as(Key.self)
+      let value = try update["args"][1].as(Val.self)
       event.change("snapshotStore gets it") { before, after in
         var snapshots = before.snapshotStore
         snapshots[tx][key] = value
