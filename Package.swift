@@ -161,6 +161,7 @@ let package = Package(
     .testTarget(name: "LogsTests", dependencies: ["DistCheckLogs", "TestSupport"], exclude: ["Corpus"]),
     .testTarget(name: "MessagesTests", dependencies: ["DistCheckMessages", "DistCheckReporting", "TestSupport"]),
     .testTarget(name: "ProbabilityTests", dependencies: ["DistCheckProbability", "TestSupport"]),
+    .testTarget(name: "SaturationTests", dependencies: ["DistCheck", "DistCheckSearch", "TestSupport"]),
     // These run the executable. So do the many more tests in the package Tests/Integration.
     .testTarget(name: "SmokeTests", dependencies: ["TestSupport"], exclude: ["Specifications"]),
     .testTarget(

@@ -47,8 +47,9 @@ struct Outline {
         guard outline.follow(cores, search.networks.messages(in: state), search, endsInAction: endsInAction) else {
           continue
         }
+        outline.dropUselessSends()
         self = outline
-        return dropUselessSends()
+        return
       }
     }
     return nil

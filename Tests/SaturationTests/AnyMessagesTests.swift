@@ -1,0 +1,263 @@
+import DistCheck
+import DistCheckKernel
+import DistCheckSearch
+import TestSupport
+import Testing
+
+private enum Note: NetworkMessage { case a, b, c, d }
+
+private struct Board: BitwiseCopyable {
+  var x = 0
+  var y = 0
+  var network: Network<3, Note>
+}
+
+/// Lets each test write its own actions and properties.
+private struct Scratch: Specification {
+  @TaskLocal static var parts = Parts()
+
+  struct Parts: @unchecked Sendable {
+    var actions: Actions<Board> = []
+    var properties: Properties<Board> = []
+  }
+
+  var transport = Transport.unordered
+
+  var initial: Initial<Board> { Board(network: Network(transport)) }
+  var actions: Actions<Board> { Self.parts.actions }
+  var properties: Properties<Board> { Self.parts.properties }
+  static var models: Models { [] }
+}
+
+@Suite(.timed) struct AnyMessagesTests {
+  private func checker(
+    _ transport: Transport = .unordered.losing.duplicating, @ActionsBuilder<Board> actions: () -> Actions<Board>,
+    @PropertiesBuilder<Board> properties: () -> Properties<Board> = { [Always("y is 0") { s in s.y == 0 }] }
+  ) throws -> Checker {
+    let parts = Scratch.Parts(actions: actions() + [Action("Lose", losing: \.network)], properties: properties())
+    var checker = Checker(try Scratch.$parts.withValue(parts) { try Scratch(transport: transport).lowered() })
+    checker.options.anyMessages = true
+    checker.options.searchThresholds.learningEffort = 1_000
+    return checker
+  }
+
+  /// Sends messages while x goes from one value to another.
+  private func step(_ name: String, _ from: Int, _ to: Int, sending notes: Note...) -> Action<Board> {
+    Action(name) { s in
+      s.x == from
+    } then: { s in
+      s.x = to
+      for note in notes { s.network.send(note) }
+    }
+  }
+
+  private func verdicts(_ result: CheckResult) -> [CheckResult.Property.Verdict] { result.properties.map(\.verdict) }
+
+  // MARK: The side condition
+
+  @Test func guardsThatDependOnOtherMessagesAreRefused() throws {
+    let guards: [(Board) -> Bool] = [
+      { $0.network.contains(.a) }, { $0.network.contains(.a) && !$0.network.contains(.b) },
+      { !$0.network.contains(.a) }, { $0.network.count == 2 }, { $0.network.count > 100 }, { $0.network.isFull },
+      { $0.network.allSatisfy { $0 == .a } }, { Array($0.network).count > 1 }, { $0.network.choiceCount > 0 },
+    ]
+    for (index, isEnabled) in guards.enumerated() {
+      let result = try checker {
+        step("Start", 0, 1, sending: .a)
+        Action("Look") { s in
+          s.x == 1 && isEnabled(s)
+        } then: { s in
+          s.network.send(.c)
+        }
+      }.check()
+      #expect(result.isRefused && result.fault?.place == "action Look", "guard \(index)")
+    }
+  }
+
+  @Test func effectsThatDependOnOtherMessagesAreRefused() throws {
+    let effects: [(inout Board) -> Void] = [
+      { $0.y = $0.network.count }, { $0.network.removeAll() }, { $0.network = Network(.unordered) },
+      { if $0.network.contains(.b) { $0.network.send(.c) } }, { precondition($0.network.count < 2) },
+    ]
+    for (index, effect) in effects.enumerated() {
+      let result = try checker {
+        step("Start", 0, 1, sending: .a)
+        Action("Look", receiving: \.network) { s, _ in effect(&s) }
+      }.check()
+      #expect(result.isRefused && result.fault?.place == "action Look", "effect \(index)")
+    }
+  }
+
+  @Test func aConstraintMayOnlyBoundTheMessages() throws {
+    var checker = try checker { step("Start", 0, 1, sending: .a) }
+    checker.system.isWithinConstraint = { $0.load(as: Board.self).network.count >= $0.load(as: Board.self).x }
+    #expect(checker.check().fault?.place == "state constraint")
+
+    checker.system.isWithinConstraint = { $0.load(as: Board.self).network.count <= 0 }
+    #expect(checker.check().facts.coreCount == 2)
+
+    checker.system.isWithinConstraint = { _ in false }
+    #expect(checker.check().stopReason == .constraint)
+  }
+
+  @Test func theSealDoesNotShowInTheTransport() throws {
+    let result = try checker(.unordered) {
+      Action("Compare") { s in
+        s.network.transport == .unordered
+      } then: { s in
+        s.y = 1
+      }
+    }.check()
+    #expect(result.verdict == .violated)
+  }
+
+  @Test func countersInMessagesAreRefused() throws {
+    struct Versions: Specification {
+      struct Update: NetworkMessage { var version: Counter }
+      struct State: Variables { var network = Network<2, Update>(.unordered) }
+      var actions: Actions<State> { Action("Receive", receiving: \.network) { _, _ in } }
+      var properties: Properties<State> { Always("true") { _ in true } }
+      static var models: Models { [] }
+    }
+
+    let result = try check(Model("versions", Versions()).anyMessages())
+    #expect(result.isRefused && result.fault?.fault.message.contains("contain a Counter") == true)
+  }
+
+  // MARK: Properties
+
+  @Test func propertiesThatReadTheNetworkGetNoVerdict() throws {
+    let result = try checker {
+      step("Start", 0, 1, sending: .a)
+    } properties: {
+      Always("quiet") { s in s.x == 0 || s.network.isEmpty }
+      Sometimes("a is in flight") { s in s.network.contains { $0 == .a } }
+      Step("x always grows") { before, after in after.x > before.x }
+      Step("x never falls") { before, after in after.x >= before.x }
+      Eventually("started") { s in s.x == 1 }
+      AlwaysPossible("restart") { s in s.x == 0 }
+    }.check()
+
+    #expect(verdicts(result) == [.inconclusive, .leftOut, .inconclusive, .holds, .leftOut, .leftOut, .leftOut])
+    #expect(result.verdict == .inconclusive && result.remarks.count == 3)
+  }
+
+  @Test func invariantsAreCheckedJustOutsideTheConstraint() throws {
+    var checker = try checker { Action("Up") { s in s.y += 1 } }
+    checker.system.isWithinConstraint = { $0.load(as: Board.self).y == 0 }
+    #expect(checker.check().counterexample?.steps.count == 2)
+  }
+
+  @Test func aStepThatSendsTwoMessagesKeepsBoth() throws {
+    var checker = try checker {
+      step("Start", 0, 1, sending: .a, .b)
+      On("A", \.network, .a) { s in s.x = 2 }
+      On("B", \.network, .b) { s in s.y = s.x - 1 }
+    }
+    checker.system.isWithinConstraint = { $0.load(as: Board.self).network.count <= 1 }
+    #expect(checker.check().counterexample?.steps.compactMap(\.action) == ["Start", "A", "B"])
+  }
+
+  // MARK: Learning
+
+  /// Message b seems dead, or equivalent to a, until the search has gone on for some levels.
+  @Test(arguments: [false, true]) func aWrongGuessIsWithdrawn(isAlive: Bool) throws {
+    let result = try checker {
+      step("Show", 0, -1, sending: .a, .b, .c)
+      step("Short", 0, 10, sending: .a)
+      step("Long", 0, 1)
+      step("Longer", 1, 2)
+      step("Join", 2, 10, sending: .b)
+      for x in 10..<15 { step("Up \(x)", x, x + 1) }
+      Action("Receive", receiving: \.network) { s, note in
+        if isAlive && note != .c { s.network.send(.c) }
+        if s.x == 15 && note == .b { s.y = 1 }
+      }
+    }.check()
+    #expect(result.verdict == .violated, "\(result)")
+  }
+
+  @Test func deadMessagesDoNotMultiplyTheStates() throws {
+    let result = try checker {
+      step("Show", 0, -1, sending: .a, .b)
+      step("Short", 0, 10, sending: .a)
+      step("Long", 0, 1)
+      step("Join", 1, 10, sending: .b)
+    }.check()
+    #expect(result.holds && result.distinctStates == 4)
+  }
+
+  @Test func anErrorCountsOnlyIfItsMessageIsInFlight() throws {
+    for note in [Note.a, .b] {
+      let result = try checker {
+        step("Left", 0, 1, sending: .a)
+        step("Right", 0, 2, sending: .b)
+        On("Fail", \.network, note) { s in if s.x == 1 { specificationFailure("unexpected") } }
+      }.check()
+      #expect(result.verdict == (note == .a ? .specificationError : .holds) && !result.isRefused)
+      #expect(result.counterexample?.steps.compactMap(\.action) == (note == .a ? ["Left", "Fail"] : nil))
+    }
+  }
+
+  // MARK: Counterexamples
+
+  @Test func aDuplicateNeedsATransportThatDuplicates() throws {
+    func counting(over transport: Transport) throws -> Checker {
+      try checker(transport) {
+        step("Start", 0, 1, sending: .a)
+        On("Count", \.network, .a) { s in if s.x == 1 { s.x = 2 } else { s.y = 1 } }
+      }
+    }
+    #expect(try counting(over: .unordered.duplicating).check().counterexample?.steps.count == 4)
+
+    let result = try counting(over: .unordered).check()
+    #expect(result.verdict == .inconclusive && result.remarks.contains { $0.text.contains("needs a duplicate of a") })
+
+    var budgeted = try counting(over: .unordered.duplicating)
+    budgeted.system = budgeted.system.withFaults(.none)
+    #expect(budgeted.check().verdict == .inconclusive)
+  }
+
+  @Test func aGoalThatNeedsReorderingIsNotReachedOverFIFO() throws {
+    let result = try checker(.fifo) {
+      step("Start", 0, 1, sending: .a, .b)
+      Action("Receive", receiving: \.network) { s, note in if s.y == 0 { s.y = note == .a ? 1 : 2 } }
+    } properties: {
+      Sometimes("a first") { s in s.y == 1 }
+      Sometimes("b first") { s in s.y == 2 }
+      Always("small") { s in s.y < 3 }
+    }.check()
+    #expect(verdicts(result) == [.holds, .inconclusive, .holds, .leftOut])
+    #expect(result.remarks.contains { $0.text.contains("reordered") })
+  }
+
+  @Test func aTraceSendsOnlyWhatItNeedsAndMakesRoom() throws {
+    let result = try checker(.unordered.losing) {
+      step("Noise", 0, 0, sending: .d)
+      step("Ask", 0, 0, sending: .a)
+      step("Fill", 0, 1, sending: .d, .d)
+      On("Answer", \.network, .a) { s in
+        s.x == 1
+      } then: { s in
+        s.network.send(.b)
+        s.network.send(.c)
+      }
+      On("Finish", \.network, .b) { s in s.y = 1 }
+    }.check()
+    #expect(result.counterexample?.steps.compactMap(\.action) == ["Ask", "Fill", "Lose", "Answer", "Finish"])
+  }
+
+  @Test func limitsMakeTheResultInconclusive() throws {
+    let limits: [StopReason: Bounds] = [
+      .maxStates: Bounds(maxStates: 5), .maxDepth: Bounds(maxDepth: 5), .memory: Bounds(memory: 10_000),
+      .timeout: Bounds(timeout: .milliseconds(20)),
+    ]
+    var checker = try checker { Action("Up") { s in s.x += 1 } }
+    for (reason, bounds) in limits {
+      checker.bounds = bounds
+      let result = checker.check()
+      #expect(result.verdict == .inconclusive && result.stopReason == reason)
+      if reason == .maxStates || reason == .maxDepth { #expect(result.distinctStates == 5) }
+    }
+  }
+}
