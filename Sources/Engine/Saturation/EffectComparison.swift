@@ -28,6 +28,7 @@ struct EffectComparison {
 
     var index = 0
     while index < inbox.count {
+      runner.begin()
       let error = runner.guarded(isTrial: true) {
         while index < inbox.count {
           writeEffect(of: Int(inbox[index]), to: actual)
@@ -48,6 +49,7 @@ struct EffectComparison {
     let inbox = classes.messages.inboxes[receiver]
     let ring = classes.ring(in: classes.graph.local(of: receiver, in: core))
     classes.graph.unpack(core, into: runner.core)
+    runner.begin()
 
     // A ring descends, so only its smallest member is followed by a larger one.
     for index in ring.indices where ring[index] == MessageClasses.dead || ring[index] > inbox[index] {

@@ -90,6 +90,13 @@ package struct Networks {
     core.storeBytes(of: 1, toByteOffset: site.count, as: UInt16.self)
   }
 
+  /// Undoes `insert`.
+  func remove(_ record: UnsafePointer<UInt64>, from state: UnsafeMutableRawPointer) {
+    let site = sites[Int(record[0])]
+    (state + site.elements).initializeMemory(as: UInt8.self, repeating: 0, count: site.messageSize)
+    state.storeBytes(of: 0, toByteOffset: site.count, as: UInt16.self)
+  }
+
   /// The records of the messages in a state, in the order of the networks and their slots.
   @inline(never)
   package func messages(in state: UnsafePointer<UInt64>) -> [[UInt64]] {

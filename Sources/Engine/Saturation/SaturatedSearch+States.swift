@@ -64,8 +64,11 @@ extension SaturatedSearch {
   package func steps(from core: [UInt64], receiving message: [UInt64]?) -> [CoreStep]? {
     let runner = workers[0].runner
     runner.core.update(from: core, count: core.count)
-    runner.removeSteps()
-    guard runner.guarded(isTrial: true, { runner.addSteps(receiving: message) }) == nil else { return nil }
+    runner.begin()
+    let error = runner.guarded(isTrial: true) {
+      if let message { runner.addSteps(receiving: message) } else { runner.addSpontaneousSteps() }
+    }
+    guard error == nil else { return nil }
 
     var steps: [CoreStep] = []
     for index in runner.steps.indices {

@@ -89,6 +89,7 @@ final class SaturationWorker {
     let stored = store.states[state]
     step = nil
     graph.unpack(Int(stored.core), into: runner.core)
+    runner.begin()
     if phase == .saturation && stored.version < 0 { checkCore(chunk) }
 
     // Of all stored states, only an initial one can be outside the constraint.
@@ -115,7 +116,6 @@ final class SaturationWorker {
     inFlight.assign(store.messages(of: state))
     received.removeAll()
     sent.removeAll()
-    runner.removeSteps()
 
     addSteps(receiving: nil, chunk)
     while let message = inFlight.first(notIn: received) {
@@ -132,7 +132,7 @@ final class SaturationWorker {
   @inline(never)
   private func addSteps(receiving message: UnsafePointer<UInt64>?, _ chunk: Chunk) {
     let first = runner.steps.count
-    runner.addSteps(receiving: message)
+    if let message { runner.addSteps(receiving: message) } else { runner.addSpontaneousSteps() }
 
     for index in first..<runner.steps.count {
       for record in runner.steps[index].sent {

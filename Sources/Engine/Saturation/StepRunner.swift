@@ -21,8 +21,6 @@ struct StepRunner {
     var index: Int
     var expand: Closure
     var instanceCount: Closure
-    /// The network from which the action takes a message, or -1 if it takes none.
-    var network: Int
   }
 
   /// The evaluation that is running, which is what an evaluation error is blamed on.
@@ -39,7 +37,7 @@ struct StepRunner {
   /// The number of words before the counters of the fault budget.
   let ownWords: Int
   let position: UnsafeMutablePointer<Position>
-  /// The core from which steps are taken. The caller fills it in.
+  /// The core from which steps are taken. The caller fills it in, and then calls `begin()`.
   let core: UnsafeMutablePointer<UInt64>
   let steps: FlatList<Step> = FlatList()
   /// The sealed states that the specification sees.
@@ -49,24 +47,28 @@ struct StepRunner {
 
   private let targets: FlatList<UInt64> = FlatList()
   private let records: FlatList<UInt64> = FlatList()
-  private let actions: UnsafeMutableBufferPointer<Action>
+  private let spontaneousActions: UnsafeMutableBufferPointer<Action>
+  /// For each network, the actions that take one of its messages.
+  private let receivingActions: UnsafeMutableBufferPointer<UnsafeMutableBufferPointer<Action>>
+  private let buffer: UnsafeMutablePointer<SuccessorBuffer>
   private let ordinals: UnsafeMutablePointer<UInt32>
   private let blanks: Blanks
 
   /// The system has to outlive the runner, which does not retain its closures.
   @_optimize(none)
   init(_ system: TransitionSystem, _ networks: Networks, in memory: ScratchMemory) {
-    var actions: [Action] = []
+    var actions: [Int?: [Action]] = [:]
     // Losing a message does nothing that not receiving it could not do.
     for (index, action) in system.actions.enumerated() where action.lossOffset == nil {
-      actions.append(
-        Action(
-          index: index, expand: Closure(of: action.expand), instanceCount: Closure(ofCount: action.instanceCount),
-          network: system.network(of: action) ?? -1))
+      actions[system.network(of: action), default: []].append(
+        Action(index: index, expand: Closure(of: action.expand), instanceCount: Closure(ofCount: action.instanceCount)))
     }
 
     self.networks = networks
-    self.actions = memory.copy(of: actions)
+    spontaneousActions = memory.copy(of: actions[nil] ?? [])
+    receivingActions = UnsafeMutableBufferPointer(start: memory.allocate(networks.sites.count), count: networks.sites.count)
+    for network in networks.sites.indices { receivingActions[network] = memory.copy(of: actions[network] ?? []) }
+    buffer = memory.allocate(1)
     others = OtherMessages(networks)
     ownWords = (system.ownLayout ?? system.layout).words
     position = memory.copy(of: [Position()]).baseAddress!
@@ -102,7 +104,7 @@ struct StepRunner {
   // MARK: Steps
 
   /// The core after a step.
-  func target(of step: Int) -> UnsafeMutablePointer<UInt64> { targets.base + step &* networks.stateWords }
+  func target(of step: Int) -> UnsafeMutablePointer<UInt64> { steps[step].changesCore ? targets.base + step &* networks.stateWords : core }
   func record(_ index: Int) -> UnsafePointer<UInt64> { UnsafePointer(records.base + index &* networks.recordWords) }
 
   func removeSteps(from first: Int = 0) {
@@ -113,80 +115,111 @@ struct StepRunner {
 
   private var recordCount: Int { steps.count == 0 ? 0 : steps[steps.count &- 1].sent.upperBound }
 
-  /// Appends the steps that receive a message or, if the message is nil, the steps that need none.
-  @inline(never)
-  func addSteps(receiving message: UnsafePointer<UInt64>?) {
+  /// Prepares to take steps from `core`, and forgets the earlier steps.
+  func begin() {
     networks.seal(core, into: source)
-    var network = -1
-    if let message {
-      networks.insert(message, into: source)
-      network = Int(message[0])
-    }
+    removeSteps()
+  }
 
+  /// Appends the steps that need no message.
+  @inline(never)
+  func addSpontaneousSteps() {
     others.reset(limit: .max)
-    for action in actions where action.network == network {
+    for action in spontaneousActions {
+      position.pointee = Position(part: .action(action.index))
+      addSteps(of: action, 0..<Int.max, receiving: nil)
+      if others.queries.count > 0 { checkQueries(of: action, receiving: nil) }
+    }
+  }
+
+  /// Appends the steps that receive a message. The search spends most of its time here.
+  @inline(never)
+  func addSteps(receiving message: UnsafePointer<UInt64>) {
+    networks.insert(message, into: source)
+    others.reset(limit: .max)
+    resetBuffer()
+
+    for action in receivingActions[Int(truncatingIfNeeded: message[0])] {
       position.pointee = Position(part: .action(action.index))
       // The second receipt of a message only leaves it in flight, where it stays anyway.
-      addSteps(of: action, 0..<(message == nil ? .max : 1), receiving: message)
-      if others.queries.count > 0 { checkQueries(of: action, receiving: message) }
+      _ = expand(action, from: 0, to: 1)
+      if buffer.pointee.room < Self.batchSize { takeSuccessors(of: action.index, receiving: message) }
+      if _slowPath(others.queries.count > 0) { checkQueries(of: action, receiving: message) }
     }
+    networks.remove(message, from: source)
   }
 
   @inline(never)
   func addSteps(of action: Action, _ instances: Range<Int>, receiving message: UnsafePointer<UInt64>?) {
+    resetBuffer()
     var next = instances.lowerBound
     repeat {
-      var buffer = SuccessorBuffer(
-        next: successors, room: Self.batchSize, stride: 8 &* networks.stateWords, ordinals: ordinals)
-      let result = withUnsafeMutablePointer(to: &buffer) { buffer in
-        evaluating {
-          action.expand.call(
-            UnsafeRawPointer(source).word, UnsafeRawPointer(buffer).word, next.word, instances.upperBound.word)
-        }
-      }
-      next = Int(truncatingIfNeeded: result)
-
-      for k in 0..<Self.batchSize &- buffer.room {
-        addStep(to: successors + k &* networks.stateWords, action.index, Int(ordinals[k]), receiving: message)
-      }
+      next = expand(action, from: next, to: instances.upperBound)
+      if buffer.pointee.room < Self.batchSize { takeSuccessors(of: action.index, receiving: message) }
     } while next >= 0
   }
 
-  private func addStep(
-    to state: UnsafeMutablePointer<UInt64>, _ action: Int, _ ordinal: Int, receiving message: UnsafePointer<UInt64>?
-  ) {
-    var step = Step(action: action, ordinal: ordinal, changesCore: false, firstSent: recordCount, sentCount: 0)
+  @inline(__always)
+  private func expand(_ action: Action, from first: Int, to limit: Int) -> Int {
+    let next = evaluating {
+      action.expand.call(UnsafeRawPointer(source).word, UnsafeRawPointer(buffer).word, first.word, limit.word)
+    }
+    return Int(truncatingIfNeeded: next)
+  }
+
+  private func resetBuffer() {
+    buffer.initialize(
+      to: SuccessorBuffer(next: successors, room: Self.batchSize, stride: 8 &* networks.stateWords, ordinals: ordinals))
+  }
+
+  @inline(never)
+  private func takeSuccessors(of action: Int, receiving message: UnsafePointer<UInt64>?) {
+    for k in 0..<Self.batchSize &- buffer.pointee.room {
+      let state = successors + k &* networks.stateWords
+      let firstSent = recordCount
+      let sentCount = addRecords(in: state, except: message)
+      steps.append(
+        Step(action: action, ordinal: Int(ordinals[k]), changesCore: addTarget(state), firstSent: firstSent, sentCount: sentCount))
+    }
+    resetBuffer()
+  }
+
+  /// Appends the records of the messages in a successor, and returns their number.
+  private func addRecords(in state: UnsafePointer<UInt64>, except received: UnsafePointer<UInt64>?) -> Int {
+    var count = 0
     for network in networks.sites.indices {
       if !networks.isSealed(network, in: state) { specificationFailure(Layout.NetworkSite.brokenSeal) }
 
       for index in 0..<networks.count(of: network, in: state) {
         let record = records.extend(by: networks.recordWords)
         networks.writeRecord(of: networks.address(ofMessage: index, of: network, in: state), in: network, to: record)
-        if let message, equal(message, record, width: networks.recordWords) {
+        if let received, equal(received, record, width: networks.recordWords) {
           records.truncate(to: records.count &- networks.recordWords)
         } else {
-          step.sentCount &+= 1
+          count &+= 1
         }
       }
     }
+    return count
+  }
 
-    blanks.clear(state)
+  /// Appends the core of a successor, and returns whether it has changed. An unchanged core is not written.
+  private func addTarget(_ state: UnsafeMutablePointer<UInt64>) -> Bool {
     let target = targets.extend(by: networks.stateWords)
     var difference: UInt64 = 0
-    for word in 0..<networks.stateWords {
-      let value = state[word] & networks.coreBits[word]
-      difference |= value ^ core[word]
-      target[word] = value
-    }
-    step.changesCore = difference != 0
-    steps.append(step)
+    for word in 0..<networks.stateWords { difference |= state[word] & networks.coreBits[word] ^ core[word] }
+    if difference == 0 { return false }
+
+    // The difference may be only in the unused payload bytes of an enum.
+    blanks.clear(state)
+    for word in 0..<networks.stateWords { target[word] = state[word] & networks.coreBits[word] }
+    return !equal(target, core, width: networks.stateWords)
   }
 
   // MARK: Predicates
 
   /// Prepares to evaluate predicates on the step from `core` to a target.
   func look(at target: UnsafePointer<UInt64>) {
-    networks.seal(core, into: source)
     networks.seal(target, into: successors)
   }
 
