@@ -29,6 +29,8 @@ package struct Outcome: Sendable {
     if let log = variables["DISTCHECK_COMPILATION_LOG"], let file = Test.current?.sourceLocation.fileName {
       variables["DISTCHECK_COMPILATION_LOG"] = "\(log)-\(file.prefix { $0 != "." })"
     }
+    // A slow machine must not add the suggestions of a long search to standard error.
+    variables["DISTCHECK_ADVICE_AFTER"] = "86400"
     for (name, value) in environment { variables[name] = value }
     let output = try Sink()
     let errors = try Sink()

@@ -129,9 +129,16 @@ extension Checker {
     }
   }
 
-  /// Samples the first states to find out which fields make the state space large.
+  /// Samples shallow and deep states to find out which fields make the state space large.
   package func analyzeSize(states limit: Int, within time: Duration) -> SizeAnalysis {
     let searched = AbstractionStack(of: plan.restricting(system)).searched
     return SizeSurvey(searched, limit: limit, deadline: .now + time).analysis
+  }
+
+  /// The reductions that could be added to this search.
+  package var suggestions: [Suggestion] {
+    var safetyChecker = self
+    safetyChecker.options.checksLiveness = false
+    return ReductionAdvisor(system, wishes: wishes, safetyWishes: safetyChecker.wishes).suggestions
   }
 }

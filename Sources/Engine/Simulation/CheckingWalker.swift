@@ -38,6 +38,8 @@ struct CheckingWalker {
   private let visited: WalkMemory
   /// Nil if temporal properties are not checked.
   let walked: WalkedStates?
+  /// Nil if walks do not restart from rare states.
+  let guide: RestartGuide?
   private let weights: UnsafeMutablePointer<Double>
   /// For each goal, the last walk that reached it.
   private let reachedBy: UnsafeMutablePointer<Int>
@@ -49,14 +51,16 @@ struct CheckingWalker {
     var finding: WalkFinding.Kind?
     var site = WalkSite()
     var initial = 0
+    var isRestart: Bool = false
     /// The number of states in the walk's current execution, and the maximum of that number so far.
     var length = 0
     var longest = 0
   }
 
-  init(_ system: TransitionSystem, _ options: SimulationOptions, walked: WalkedStates?) {
+  init(_ system: TransitionSystem, _ options: SimulationOptions, walked: WalkedStates?, guide: RestartGuide?) {
     self.system = system
     self.walked = walked
+    self.guide = guide
     self.options = options
     isSwarm = options.strategy == .swarm
     packing = system.packing
@@ -127,12 +131,15 @@ struct CheckingWalker {
 
   private func end(_ ending: WritableKeyPath<SimulationResult.Endings, Int>) {
     workerState.pointee.statistics.end(length: workerState.pointee.longest, depth: options.depth, ending)
+    if workerState.pointee.isRestart { workerState.pointee.statistics.restarts += 1 }
   }
 
   /// - Returns: The reason why the walk ended, or why it first got stuck. Nil if it has a finding or was abandoned.
   private func run(_ number: Int, _ isOver: () -> Bool) -> WritableKeyPath<SimulationResult.Endings, Int>? {
     var random = RandomSource(seed: options.seed, walk: number)
-    let initial = random.below(system.initialStates.count)
+    let prefix = guide?.prefix(ofWalk: number, &random)
+    let initial = prefix?.initial ?? random.below(system.initialStates.count)
+    workerState.pointee.isRestart = prefix != nil
     workerState.pointee.initial = initial
     var steps = 0
     workerState.pointee.length = 1
@@ -146,9 +153,13 @@ struct CheckingWalker {
     if !isWithin(state, last: nil) { return \.constraint }
     trail.update(from: state, count: words)
 
+    if let prefix { follow(prefix, on: number) }
+    guide?.jump(to: state)
+    let depth = prefix == nil ? options.depth : min(options.depth, workerState.pointee.length + RestartGuide.maxSteps)
+
     var backtracks = 0
     var firstEnding: WritableKeyPath<SimulationResult.Endings, Int>?
-    while workerState.pointee.length < options.depth && steps < maxSteps {
+    while workerState.pointee.length < depth && steps < maxSteps {
       steps += 1
       if steps % Self.stopCheckInterval == 0 && isOver() { return nil }
 
@@ -179,12 +190,23 @@ struct CheckingWalker {
           firstEnding = \.stopped
         }
       }
-      if !isSwarm || backtracks == Self.maxBacktracks { return firstEnding }
+      if !isSwarm || prefix != nil || backtracks == Self.maxBacktracks { return firstEnding }
       backtracks += 1
       backtrack(to: random.below(workerState.pointee.length))
     }
 
-    return workerState.pointee.length < options.depth ? firstEnding ?? \.exhausted : \.depth
+    return workerState.pointee.length < depth ? firstEnding ?? \.exhausted : \.depth
+  }
+
+  /// Repeats the steps of an earlier walk, which has checked them already.
+  private func follow(_ path: Path, on number: Int) {
+    for choice in path.choices {
+      workerState.pointee.site = WalkSite(part: .action(choice.action))
+      guard scan.generate(choice, from: state) else { return }
+      append(choice, scan.successors)
+      visit(on: number)
+      noteGoals(in: state, number, last: nil)
+    }
   }
 
   /// Returns to an earlier state of the walk, and drops the later states from its execution.
@@ -192,6 +214,7 @@ struct CheckingWalker {
     assert(position >= 0 && position < workerState.pointee.length)
     workerState.pointee.length = position + 1
     state.update(from: trail + position * words, count: words)
+    guide?.jump(to: state)
   }
 
   /// Draws the weights or priorities that guide a walk.
@@ -219,16 +242,23 @@ struct CheckingWalker {
     walked?.insert(hash, walk: walk)
   }
 
-  private func take(_ choice: Path.Choice) {
+  private func append(_ choice: Path.Choice, _ successor: UnsafePointer<UInt64>) {
     assert(workerState.pointee.length < options.depth)
     choices[workerState.pointee.length - 1] = choice
-    state.update(from: chosen, count: words)
-    priorities?.take(choice.action, depth: workerState.pointee.length)
+    state.update(from: successor, count: words)
     (trail + workerState.pointee.length * words).update(from: state, count: words)
     workerState.pointee.length += 1
     workerState.pointee.longest = max(workerState.pointee.longest, workerState.pointee.length)
+  }
+
+  private func take(_ choice: Path.Choice) {
+    priorities?.take(choice.action, depth: workerState.pointee.length)
+    append(choice, chosen)
     workerState.pointee.statistics.steps += 1
     workerState.pointee.statistics.taken[choice.action] += 1
+    guide?.step(
+      to: state, initial: workerState.pointee.initial,
+      choices: UnsafeBufferPointer(start: choices, count: workerState.pointee.length - 1))
   }
 
   // MARK: One step
@@ -333,6 +363,12 @@ struct CheckingWalker {
         return false
       }
     }
+    noteGoals(in: state, number, last: last)
+    return true
+  }
+
+  @inline(__always)
+  private func noteGoals(in state: UnsafeRawPointer, _ number: Int, last: Path.Choice?) {
     for k in 0..<goals.count where reachedBy[k] != number {
       workerState.pointee.site = WalkSite(part: .property(goals[k].index), last: last)
       if goals[k].holds(state) {
@@ -340,7 +376,6 @@ struct CheckingWalker {
         workerState.pointee.statistics.reached[goals[k].index] += 1
       }
     }
-    return true
   }
 
   private func isWithin(_ state: UnsafeRawPointer, last: Path.Choice?) -> Bool {
@@ -349,26 +384,4 @@ struct CheckingWalker {
     if !isWithin { workerState.pointee.statistics.statesOutsideConstraint &+= 1 }
     return isWithin
   }
-}
-
-/// A violation or an evaluation error that a walk has found. Its trace never changes, so threads can share it.
-struct WalkFinding: @unchecked Sendable {
-  enum Kind {
-    /// A violation in the walk's last state, or in or after the step `last` from that state.
-    case violation(property: Int, last: Path.Choice?)
-    case deadlock
-    /// A lasso among the states of this walk and of the walks just before it.
-    case lasso(property: Int, Trace)
-    case fault(EvaluationError, WalkSite)
-  }
-  var walk: Int
-  var kind: Kind
-  /// The path that the walk has taken.
-  var path: Path
-}
-
-/// The part of the specification that is being evaluated: in the walk's last state, or after the step `last`.
-struct WalkSite: Equatable {
-  var part: SpecificationPart?
-  var last: Path.Choice?
 }

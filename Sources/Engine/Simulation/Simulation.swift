@@ -15,6 +15,8 @@ public struct Simulation {
   public var onProgress: ((_ walks: Int, _ steps: Int, _ elapsed: Duration) -> Void)?
   /// Looks for lassos. Without it, temporal properties are not checked.
   package var lassoSearch: SearchFunction?
+  /// The number of steps that the paths to rare states may have in total. Tests lower it.
+  package var rareStateCapacity: Int = 1 << 21
 
   public init(
     _ system: TransitionSystem, _ options: SimulationOptions = SimulationOptions(),
@@ -36,21 +38,35 @@ public struct Simulation {
       return SimulationResult(system, options, WalkStatistics(system))
     }
 
-    let ledger = WalkLedger(system, walks: options.walks)
+    // The other strategies promise certain probabilities for their walks, which restarts would change.
+    let rare = options.restarts && options.strategy == .swarm ? RareStates(capacity: rareStateCapacity) : nil
+    let ledger = WalkLedger(system, walks: options.walks, hasRounds: rare != nil)
     let clock = SimulationClock(start: start, timeout: options.timeout)
     var nextReport = start + .milliseconds(500)
-    WorkerPool(count: options.threads).run { thread in
-      let walker = CheckingWalker(
-        system, options, walked: WalkedStates(system, search: options.checksLiveness ? lassoSearch : nil))
-      defer { walker.deallocate() }
+
+    let pool = WorkerPool(count: options.threads)
+    let walkers = pool.map { _ in
+      CheckingWalker(
+        system, options, walked: WalkedStates(system, search: options.checksLiveness ? lassoSearch : nil),
+        guide: rare.map { RestartGuide(system, $0) })
+    }
+    defer { for walker in walkers { walker.deallocate() } }
+
+    func runRound(on thread: Int) {
       while let (number, walks) = ledger.claim() {
-        if runBatch(walks, batch: number, walker, ledger, clock) { break }
+        if runBatch(walks, batch: number, walkers[thread], ledger, clock) { break }
         if thread == 0, let onProgress, ContinuousClock.now >= nextReport {
           nextReport = ContinuousClock.now + .milliseconds(500)
           let (walks, steps) = ledger.progress
           onProgress(walks, steps, ContinuousClock.now - start)
         }
       }
+    }
+
+    pool.run(runRound)
+    while !clock.isOver, let sightings = ledger.beginRound() {
+      rare?.add(sightings)
+      pool.run(runRound)
     }
 
     let (statistics, finding) = ledger.outcome
@@ -92,7 +108,9 @@ public struct Simulation {
     }
 
     isCutShort = isCutShort || clock.isOver
-    ledger.add(WalkLedger.Batch(statistics: walker.takeStatistics(), finding: finding, aside: aside), as: batch)
+    let result = WalkLedger.Batch(
+      statistics: walker.takeStatistics(), finding: finding, aside: aside, sightings: walker.guide?.takeSightings())
+    ledger.add(result, as: batch)
     return isCutShort
   }
 

@@ -5,6 +5,7 @@ struct WalkStatistics {
   static let histogramSize = 10
 
   var walks = 0
+  var restarts: Int = 0
   /// Transitions taken.
   var steps = 0
   /// The number of states checked: the states on the walks, and all their successors.
@@ -39,6 +40,7 @@ struct WalkStatistics {
 
   mutating func add(_ other: WalkStatistics) {
     walks += other.walks
+    restarts += other.restarts
     steps += other.steps
     checkedStates += other.checkedStates
     statesOutsideConstraint += other.statesOutsideConstraint
@@ -66,6 +68,7 @@ extension SimulationResult {
   init(_ system: TransitionSystem, _ options: SimulationOptions, _ statistics: WalkStatistics) {
     self.init(system, options)
     walks = statistics.walks
+    restarts = statistics.restarts
     steps = statistics.steps
     checkedStates = statistics.checkedStates
     statesOutsideConstraint = statistics.statesOutsideConstraint

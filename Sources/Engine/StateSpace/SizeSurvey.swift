@@ -2,7 +2,7 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Finds out which fields make a state space large, using its own breadth-first search.
+/// Finds out which fields make a state space large, using its own breadth-first search and a `DeepSample`.
 ///
 /// All entries of a map count as one field. If the entries are structs, each field of the struct counts separately.
 package final class SizeSurvey {
@@ -18,7 +18,7 @@ package final class SizeSurvey {
   private let system: TransitionSystem
   private let states: StateSet
   private let scan: SuccessorScan
-  /// Where each level ends.
+  /// Where each level ends. The deep states come after the last level.
   private var levelEnds: [Int] = []
   private var fields: [Field] = []
 
@@ -30,10 +30,17 @@ package final class SizeSurvey {
     scan = SuccessorScan(system)
     collect(system.ownLayout ?? system.layout, named: "", at: [0])
     for index in fields.indices { fields[index].mask = mask(of: fields[index]) }
+
+    let limit = min(limit, (1 << 26) / states.words)
+    let halfway: ContinuousClock.Instant = .now + (deadline - .now) / 2
+    let wasInterrupted = ce_interrupted()
     leavingEndlessEvaluations(after: deadline - .now + .seconds(1)) {
-      ignoringTraps { [self] in explore(graph, limit: min(limit, (1 << 26) / states.words), deadline) }
+      ignoringTraps { [self] in explore(graph, limit: limit, halfway) }
+      if levelEnds.last != states.count { levelEnds.append(states.count) }
+
+      let sample = DeepSample(system, extending: states) { .now > deadline || ce_interrupted() != wasInterrupted }
+      sample.add(min(limit, 200_000), beyond: max(0, graph.expanded - 1)..<states.count)
     }
-    if levelEnds.last != states.count { levelEnds.append(states.count) }
   }
 
   deinit { scan.deallocate() }
@@ -96,17 +103,19 @@ package final class SizeSurvey {
       // differ only in this field.
       var rests: [UInt64: Int] = [:]
       var twins: [(Int, Int)] = []
+      var shallowRests = 0
       for index in 0..<states.count {
         values.insert(hash(states[index], field, isInside: true))
         if let first = rests.updateValue(index, forKey: hash(states[index], field, isInside: false)) {
           twins.append((first, index))
         }
+        if index < shallowCount { shallowRests = rests.count }
       }
       guard values.count > 1 else { continue }
 
       let summary = SizeAnalysis.Field(
         name: field.name, values: values.count,
-        factor: (Double(states.count * 10) / Double(rests.count)).rounded() / 10,
+        factor: factor(of: field, shallowRests: shallowRests, allRests: rests.count),
         isGrowing: isGrowing(field))
       found.append((summary, advice(on: summary, field, twins)))
     }
@@ -115,6 +124,19 @@ package final class SizeSurvey {
     return SizeAnalysis(
       states: states.count, fields: found.map(\.field),
       advice: LateRequestSurvey(system).advice(on: states) + found.flatMap(\.advice) + symmetryAdvice)
+  }
+
+  private var shallowCount: Int { levelEnds.last ?? 0 }
+
+  /// The number of states for each value of all other fields together.
+  ///
+  /// A sample misses most of the states that differ only in this field, so its ratio tends to be too low. The result is
+  /// the highest ratio among the shallow states, the deep states, and both together.
+  private func factor(of field: Field, shallowRests: Int, allRests: Int) -> Double {
+    let deep = shallowCount..<states.count
+    let deepRests = Set(deep.map { hash(states[$0], field, isInside: false) }).count
+    func ratio(_ states: Int, _ rests: Int) -> Double { (Double(states * 10) / Double(max(1, rests))).rounded() / 10 }
+    return max(ratio(shallowCount, shallowRests), ratio(deep.count, deepRests), ratio(states.count, allRests))
   }
 
   /// Whether the field's greatest value or length has risen in each third of the levels, and can still rise.

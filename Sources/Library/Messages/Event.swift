@@ -100,6 +100,8 @@ public enum Event: ReflectedCodable, Sendable {
     package var statesOfRanks: [Int] = []
     /// Whether successors come from the transition cache, which makes a guard filter useless.
     package var usesTables = false
+    /// The reductions that could help, as an array of `Suggestion`. A long search sends them once.
+    package var suggestions: JSON?
 
     public init(
       distinctStates: Int, generatedStates: Int, depth: Int, queued: Int, seconds: Double, memory: Int,

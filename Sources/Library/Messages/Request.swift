@@ -344,6 +344,8 @@ public struct Request: ReflectedCodable, Sendable {
     package var abridgesTraces: Bool = false
     /// Whether to analyse why the state space is large, even if the search is not stopped early.
     package var analyzesSize: Bool = false
+    /// The number of seconds after which the progress includes suggestions, or nil if it never does.
+    package var adviceDelay: Int?
     /// Where the Markov model is to be written, if there are quantities. Nil leaves them out.
     package var markovFile: String?
     /// Whether the user has named a strategy or a storage. Exploring the Markov model then never replaces the search.
@@ -419,6 +421,7 @@ public struct Request: ReflectedCodable, Sendable {
     /// The most steps of a run that estimates a quantity; nil for the default.
     package var runDepth: Int?
     package var checksLiveness: Bool?
+    package var restarts: Bool?
 
     public init(
       strategy: Strategy, seed: Int, depth: Int, threads: Int, walks: Int? = nil, timeoutMilliseconds: Int? = nil

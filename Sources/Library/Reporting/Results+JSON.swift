@@ -96,6 +96,7 @@ extension SizeAnalysis: JSONRecord {
   package static let blank: Self = Self(states: 0, fields: [], advice: [])
   package static let keys: [JSONKey<Self>] = [
     .key("states", \.states), .key("fields", \.fields), .key("advice", \.advice),
+    .later("suggestions", \.suggestions),
   ]
 }
 
@@ -103,5 +104,12 @@ extension SizeAnalysis.Field: JSONRecord {
   package static let blank: Self = Self(name: "", values: 0, factor: 1, isGrowing: false)
   package static let keys: [JSONKey<Self>] = [
     .key("name", \.name), .key("values", \.values), .later("factor", \.factor), .key("growing", \.isGrowing),
+  ]
+}
+
+extension Suggestion: JSONRecord {
+  package static let blank: Self = Self(effect: "", options: [])
+  package static let keys: [JSONKey<Self>] = [
+    .key("effect", \.effect), .key("options", \.options), .key("command", \.command),
   ]
 }

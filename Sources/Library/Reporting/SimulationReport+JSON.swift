@@ -7,7 +7,7 @@ extension SimulationReport: JSONRecord {
     .key("model", \.model), .key("constants", \.constants.object), .key("verdict", \.verdict),
     .constant("complete", false), .key("stopReason", \.stopReason), .key("strategy", \.strategy),
     .key("changePoints", \.changePoints), .key("seed", \.seed), .key("maxDepth", \.depth), .key("walks", \.walks),
-    .key("steps", \.steps), .key("checkedStates", \.checkedStates),
+    .later("restarts", \.restarts), .key("steps", \.steps), .key("checkedStates", \.checkedStates),
     .key("statesOutsideConstraint", \.statesOutsideConstraint), .key("seconds", \.seconds),
     .key("peakMemoryBytes", \.peakMemory), .key("threads", \.threads), .later("lassos", \.checksLiveness),
     .key("lengths", \.lengths), .key("endings", \.endings), .key("found", \.origin), .key("properties", \.properties),

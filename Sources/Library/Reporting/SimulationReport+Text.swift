@@ -72,6 +72,7 @@ extension SimulationReport {
     let mean = fixed(lengths.mean, digits: 1)
     var lines = ["states per walk: \(grouped(lengths.shortest)) to \(grouped(lengths.longest)), mean \(mean)"]
     lines += histogram().map { "  \($0)" }
+    if restarts > 0 { lines.append("\(counted(restarts, "walk")) restarted from states with rare values") }
 
     let endings = [
       ("at the depth limit", endings.depth), ("where the system may stop", endings.stopped),

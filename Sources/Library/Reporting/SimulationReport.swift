@@ -18,6 +18,8 @@ public struct SimulationReport: Equatable, Sendable {
   public var seed: Int = 0
   public var depth: Int = 0
   public var walks: Int = 0
+  /// The number of walks that restarted from a state with a rare value.
+  package var restarts: Int = 0
   public var steps: Int = 0
   public var checkedStates: Int = 0
   public var statesOutsideConstraint: Int = 0
@@ -83,6 +85,7 @@ extension SimulationReport {
     seed = result.options.seed
     depth = result.options.depth
     walks = result.walks
+    restarts = result.restarts
     steps = result.steps
     checkedStates = result.checkedStates
     statesOutsideConstraint = result.statesOutsideConstraint

@@ -15,3 +15,8 @@ extension SizeAnalysis {
     return [title] + lines.map { "  \($0)" } + advice.map(style.yellow)
   }
 }
+
+extension Suggestion {
+  /// The effect and the command. They must not be wrapped, or the command could not be pasted.
+  package var lines: [String] { ["\(effect.visible()):", "  \(command.visible())"] }
+}

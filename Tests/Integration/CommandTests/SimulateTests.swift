@@ -158,6 +158,14 @@ import Testing
     #expect(outcome.output.contains(/states per walk: \d+ to \d+, mean \d+\.\d\n +\d+-\d+ +\d+ +#+\n/))
   }
 
+  @Test func restartsCanBeTurnedOff() async throws {
+    let usual = try await simulate(.verdicts, "--model", "holds", "--walks", "256", "--statistics")
+    #expect(usual.output.contains("    112 walks restarted from states with rare values\n"))
+    let independent = try await simulate(
+      .verdicts, "--model", "holds", "--walks", "256", "--independent-walks", "--json")
+    #expect(independent.report?["restarts"] as? Int == 0)
+  }
+
   @Test func json() async throws {
     let outcome = try await simulate(
       .values, "--walks", "100", "--seed", "7", "--json", "--strategy", "pct", "--change-points", "2")

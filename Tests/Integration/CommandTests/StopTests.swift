@@ -24,6 +24,14 @@ import Testing
     #expect(try #require(report["depth"] as? Int) <= 20)
   }
 
+  @Test func longSearchSuggestsCommandsOnce() async throws {
+    var environment: [String: String?] = Hooks.pausing
+    environment["DISTCHECK_ADVICE_AFTER"] = "0"
+    let outcome = try await Library.run(.long, "--model", "narrow", "--max-depth", "20", environment: environment)
+    #expect(outcome.errors.ranges(of: "narrow: the search is still running").count == 1)
+    #expect(outcome.errors.hasSuffix("    distcheck simulate long.swift --model narrow\n"))
+  }
+
   @Test func timeoutOfSomethingEndless() async throws {
     let outcome = try await withGrowingTimeout(from: 300) {
       $0.output.contains("was still running")

@@ -179,7 +179,8 @@ extension SimulationReport {
   fileprivate func adding(_ other: SimulationReport) -> SimulationReport {
     var sum = self
     let counts: [WritableKeyPath<SimulationReport, Int>] = [
-      \.walks, \.steps, \.checkedStates, \.statesOutsideConstraint, \.threads, \.endings.depth, \.endings.stopped,
+      \.walks, \.restarts, \.steps, \.checkedStates, \.statesOutsideConstraint, \.threads, \.endings.depth,
+      \.endings.stopped,
       \.endings.constraint, \.endings.exhausted, \.endings.found,
     ]
     for count in counts { sum[keyPath: count] &+= other[keyPath: count] }

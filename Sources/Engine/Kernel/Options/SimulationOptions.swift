@@ -21,6 +21,8 @@ public struct SimulationOptions: Equatable, Sendable {
   public var awaited: Awaited?
   /// Whether to search the states of the walks for fair lassos that violate a temporal property.
   public var checksLiveness = true
+  /// Whether swarm walks also restart from states with rare values. Walks of the other strategies never restart.
+  public var restarts: Bool = true
 
   public enum Awaited: Equatable, Sendable {
     case violation(property: String)

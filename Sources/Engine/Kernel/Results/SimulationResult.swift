@@ -25,7 +25,7 @@ public struct SimulationResult {
 
   /// The number of walks that ended in each way. A walk that returned to an earlier state counts by how it first ended.
   public struct Endings: Equatable, Sendable {
-    /// Walks that reached the depth limit.
+    /// Walks that reached the depth limit, or the limit on steps after a restart.
     public var depth = 0
     /// Walks that stopped legitimately, in a state in which nothing is enabled.
     public var stopped = 0
@@ -73,6 +73,8 @@ public struct SimulationResult {
   public var stopReason: StopReason?
   public var options: SimulationOptions
   public var walks: Int = 0
+  /// The number of walks that restarted from a state with a rare value.
+  public var restarts: Int = 0
   public var steps: Int = 0
   public var checkedStates: Int = 0
   public var statesOutsideConstraint: Int = 0

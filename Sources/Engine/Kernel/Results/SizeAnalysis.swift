@@ -1,4 +1,4 @@
-/// An analysis of which fields make a state space large, based on the first states of a breadth-first search.
+/// An analysis of which fields make a state space large, based on a sample of shallow and deep states.
 package struct SizeAnalysis: Equatable, Sendable {
   package struct Field: Equatable, Sendable {
     package var name: String
@@ -22,6 +22,7 @@ package struct SizeAnalysis: Equatable, Sendable {
   /// The field with the most values comes first.
   package var fields: [Field]
   package var advice: [String]
+  package var suggestions: [Suggestion] = []
 
   package init(states: Int, fields: [Field], advice: [String]) {
     self.states = states

@@ -100,12 +100,17 @@ package struct SuccessorScan {
 
   /// The successor under one instance of an action, or nil if that instance is not enabled.
   package func successor(of state: [UInt64], _ choice: Path.Choice) -> [UInt64]? {
+    generate(choice, from: state) ? Array(UnsafeBufferPointer(start: successors, count: words)) : nil
+  }
+
+  /// Writes the successor under one instance to `successors`, or returns false if that instance is not enabled.
+  package func generate(_ choice: Path.Choice, from state: UnsafePointer<UInt64>) -> Bool {
     var buffer = SuccessorBuffer(next: successors, room: 1, stride: words &* 8, ordinals: ordinals)
     ce_enter()
     _ = system.actions[choice.action].expand(state, &buffer, choice.ordinal, choice.ordinal &+ 1)
     ce_leave()
-    guard buffer.room == 0 else { return nil }
+    guard buffer.room == 0 else { return false }
     system.packing.clearUnusedPayloads(successors)
-    return Array(UnsafeBufferPointer(start: successors, count: words))
+    return true
   }
 }

@@ -92,13 +92,16 @@ final class EventChannel: Sendable {
     }
   }
 
-  func show(_ progress: Progress) {
+  func show(_ progress: Progress) { show(progress, suggesting: nil) }
+
+  func show(_ progress: Progress, suggesting suggestions: [Suggestion]?) {
     var event = Event.SearchProgress(
       distinctStates: progress.distinctStates, generatedStates: progress.generatedStates, depth: progress.depth,
       queued: progress.queued, seconds: progress.elapsed / .seconds(1), memory: progress.memory,
       property: progress.property, activity: progress.activity?.rawValue)
     event.statesOfRanks = progress.statesOfRanks
     event.usesTables = progress.usesTables
+    event.suggestions = suggestions?.json
     send(.searched(event))
   }
 

@@ -47,6 +47,7 @@ struct CheckTask: ModelTask {
     let markovFile = plan.isOn(.quantities) ? request.markovFile : nil
     try begin(&checker, sharesTime: markovFile != nil)
     if let world, world.rank > 0 { return checker.follow(world) }
+    adviseIfSlow(&checker)
 
     let early = try markovFile.flatMap { file throws(Event.Failure) in
       try quantities.writeMarkovModelFirst(to: file, plan)
@@ -160,7 +161,20 @@ struct CheckTask: ModelTask {
       let isWaitedFor = [.timeout, .interrupt].contains(result.stopReason)
       result.facts.size = checker.analyzeSize(
         states: min(result.distinctStates, isWaitedFor ? 20_000 : 5_000),
-        within: .milliseconds(isWaitedFor ? 200 : 5_000))
+        within: .milliseconds(isWaitedFor ? 400 : 10_000))
+    }
+    result.facts.size?.suggestions = checker.suggestions
+  }
+
+  /// Makes a long search send its suggestions once, along with its progress.
+  private func adviseIfSlow(_ checker: inout Checker) {
+    guard let delay = request.adviceDelay else { return }
+
+    var hasAdvised = false
+    checker.onProgress = { [channel, checker] progress in
+      let isDue = !hasAdvised && progress.elapsed >= .seconds(delay)
+      if isDue { hasAdvised = true }
+      channel.show(progress, suggesting: isDue ? checker.suggestions : nil)
     }
   }
 

@@ -43,6 +43,7 @@ struct SimulateTask: ModelTask {
     options.timeout = system.quantities.isEmpty ? timeout : timeout.map { $0 / 4 }
     options.threads = request.threads
     options.checksLiveness = request.checksLiveness ?? true
+    options.restarts = request.restarts ?? true
     // Walks find violations in any order, so they continue until they find the expected one.
     options.awaited =
       switch expectation.outcome {

@@ -138,6 +138,10 @@ public final class TextRecorder: Recorder {
     for quantity in report.quantities { showSchedules(of: quantity, context) }
 
     say(report.facts.size?.text(style) ?? [], indent: 4)
+    if let suggestions = report.facts.size?.suggestions, !suggestions.isEmpty {
+      write("    commands that may help:")
+      write(suggestions.flatMap(\.lines), indent: 6)
+    }
     if let command = context.resumeCommand { write("    continue with: \(command)") }
     if options.showsCoverage { write(report.coverageTable() + report.conditionList(style), indent: 4) }
     showWitnesses(report)

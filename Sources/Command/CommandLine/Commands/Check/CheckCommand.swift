@@ -399,6 +399,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     request.witnesses = witness
     request.demandsSearch = strategy != nil || storage != nil
     request.analyzesSize = whyLarge
+    request.adviceDelay = json.isSet ? nil : SuggestedCommands.delay
     request.abridgesTraces = !json.isSet && !full.isSet && !exports.readsTraces
     return request
   }

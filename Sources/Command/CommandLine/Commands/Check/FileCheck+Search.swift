@@ -46,7 +46,8 @@ extension FileCheck {
     var request = options.request(compiled.model, of: file)
     if options.coverage.isSet { request.coverageCode = try await compiled.code() }
     let search = ModelSearch(
-      compiled: compiled, solver: options.solver, deadline: options.timeout.limit?.deadline, rankProcess: rankProcess)
+      compiled: compiled, solver: options.solver, deadline: options.timeout.limit?.deadline, rankProcess: rankProcess,
+      commands: SuggestedCommands(options, path: file.path, model: compiled.model, values: compiled.values))
     let found =
       try await options.reduce
       ? search.reduced(request, options.sieveUse, waits: options.analyzeFirst) : search.run(request, options.sieveUse)
@@ -80,7 +81,11 @@ extension FileCheck {
   ///
   /// - Parameter comparison: The comparison with an unoptimised build, if it can still withdraw the verdict.
   func show(_ found: Report, of search: PlannedRun, isChosen: Bool, awaiting comparison: Comparisons.Entry? = nil) {
-    let report = runner.companions.resolved(found)
+    var report = runner.companions.resolved(found)
+    if let reductions = report.facts.size?.suggestions {
+      let commands = SuggestedCommands(options, path: file.path, model: search.model, values: search.values)
+      report.facts.size?.suggestions = commands.completing(reductions)
+    }
 
     var context = RunEvent.Context(values: search.values, isChosen: isChosen)
     context.traits = search.model.traits

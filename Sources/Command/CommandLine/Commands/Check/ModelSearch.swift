@@ -11,6 +11,8 @@ struct ModelSearch: Sendable {
   var deadline: SpecificationProcess.Deadline?
   /// The process of this rank in a distributed search. It has already received its request.
   var rankProcess: RankProcess?
+  /// Nil if a long search should not suggest other commands.
+  var commands: SuggestedCommands?
 
   private func sieveAnalysis(_ use: ShortcutUse) -> SieveAnalysis? {
     use == .never || compiled.runner.kind != .optimized ? nil : SieveAnalysis(of: compiled)
@@ -82,11 +84,18 @@ struct ModelSearch: Sendable {
     return ", \(states.count) ranks with \(shares[0]) to \(shares[1]) % each"
   }
 
+  private func suggest(_ reductions: [Suggestion]) {
+    guard let lines = commands?.completing(reductions).flatMap(\.lines) else { return }
+    Terminal.inform("\(compiled.title): the search is still running; these commands may finish sooner:")
+    Terminal.passOn(lines.map { "  \($0)\n" }.joined())
+  }
+
   private func progress(_ analysis: SieveAnalysis?) -> (Event) -> String {
     let rate = Rate()
     return { event in
       guard case .searched(let progress) = event else { return "" }
       analysis?.postpone(progress.usesTables)
+      if let json = progress.suggestions, let reductions = [Suggestion](json: json) { suggest(reductions) }
       return [
         "\(grouped(progress.distinctStates)) states",
         "\(grouped(rate.note(progress.distinctStates, at: progress.seconds)))/s", "depth \(progress.depth)",

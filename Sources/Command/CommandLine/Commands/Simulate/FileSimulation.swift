@@ -63,6 +63,7 @@ struct FileSimulation {
       timeoutMilliseconds: limit?.milliseconds)
     request.runDepth = options.depth
     request.checksLiveness = !options.safety
+    request.restarts = !options.independentWalks
 
     let events = try await compiled.ask(
       .simulate(compiled.subject, request), deadline: limit?.deadline, progress: Self.progress())

@@ -52,6 +52,9 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
   @Option(help: "With --strategy pct, the number of times that a walk changes priorities. (default: 3)")
   var changePoints: Int?
 
+  @Flag(help: "Do not restart swarm walks from states with rare values that earlier walks have found.")
+  var independentWalks: Bool = false
+
   @OptionGroup var threads: ThreadsOption
 
   @OptionGroup var shard: ShardOption<Self>
@@ -146,6 +149,7 @@ struct SimulateCommand: AsyncParsableCommand, TimeLimited, Shardable {
         Setting(.strategy, strategy),
         Setting(.changePoints, changePoints),
         Setting(.safety, safety),
+        Setting(.independentWalks, independentWalks),
       ])
   }
 }

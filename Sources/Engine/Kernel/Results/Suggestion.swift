@@ -1,0 +1,15 @@
+/// Another way to check a model whose search is too large.
+package struct Suggestion: Equatable, Sendable {
+  /// What the user gains and gives up.
+  package var effect: String
+  /// The options to add to the command line.
+  package var options: [String]
+  /// The whole command. A compiled specification leaves it empty, because it does not know the command line.
+  package var command: String
+
+  package init(effect: String, options: [String], command: String = "") {
+    self.effect = effect
+    self.options = options
+    self.command = command
+  }
+}

@@ -1,0 +1,64 @@
+import DistCheckKernel
+
+/// Finds the reductions that suit a model, and that its search does not use yet.
+///
+/// Whether a reduction combines with the model and the other options is left to `SearchPlan`.
+package struct ReductionAdvisor {
+  private let system: TransitionSystem
+  private let wishes: SearchWishes
+  private let safetyWishes: SearchWishes
+
+  /// - Parameter safetyWishes: The wishes that the same search would have with `--safety`.
+  package init(_ system: TransitionSystem, wishes: SearchWishes, safetyWishes: SearchWishes) {
+    self.system = system
+    self.wishes = wishes
+    self.safetyWishes = safetyWishes
+  }
+
+  package var suggestions: [Suggestion] {
+    let hasRoles = system.layout.has { if case .line = $0 { true } else { $0 == .service } }
+    let receives = system.actions.contains { $0.networkOffset != nil }
+    var found: [Suggestion?] = []
+
+    if system.interchangeable.contains(where: { $0.count > 1 }) && system.flawOfSymmetry() == nil {
+      found.append(suggest([.symmetry], "merge states that differ only in interchangeable identities"))
+    }
+    if receives && !hasRoles && !Self.hasCountersInMessages(system.layout) {
+      let effect = "check invariants for any number of messages, unless the actions inspect the network"
+      found.append(suggest([.anyMessages], effect))
+    }
+    if (receives || hasRoles) && !wishes.circumstances.contains(.reductionRequested) {
+      found.append(suggest(SearchFeature.reductions, "explore independent steps in only one order"))
+    }
+    return found.compactMap(\.self)
+  }
+
+  /// - Parameter features: The features that one option asks for.
+  private func suggest(_ features: [SearchFeature], _ effect: String) -> Suggestion? {
+    guard let option = features[0].option, !features.contains(where: wishes.wanted.contains) else { return nil }
+    if allows(features, wishes) { return Suggestion(effect: effect, options: [option]) }
+
+    guard allows(features, safetyWishes) else { return nil }
+    return Suggestion(effect: "\(effect) (safety only)", options: [option, "--safety"])
+  }
+
+  /// Whether the plan accepts the features, and still checks everything that it checked without them.
+  private func allows(_ features: [SearchFeature], _ given: SearchWishes) -> Bool {
+    var wishes = given
+    // The analysis of --reduce may still be running, but the suggested command has to work with its result.
+    for reduction in SearchFeature.reductions {
+      wishes.demand(reduction, if: given.circumstances.contains(.reductionRequested))
+    }
+    let checks = [SearchFeature.temporalProperties, .quantities].filter(SearchPlan(wishes).isOn)
+
+    for feature in features { wishes.demand(feature) }
+    let plan = SearchPlan(wishes)
+    return plan.refusal == nil && features.contains(where: plan.isOn) && checks.allSatisfy(plan.isOn)
+  }
+
+  /// Counters are renumbered together with the rest of a state, so their messages cannot be kept apart from it.
+  private static func hasCountersInMessages(_ layout: Layout) -> Bool {
+    if case .list(let list) = layout.kind { return list.links != nil && list.element.has(\.isCounter) }
+    return layout.storedFields.contains { hasCountersInMessages($0.layout) }
+  }
+}

@@ -1,0 +1,97 @@
+import DistCheck
+import DistCheckEngine
+import DistCheckKernel
+import DistCheckSearch
+import TestSupport
+import Testing
+
+/// What a search that cannot finish says about its size, and which reductions it suggests.
+@Suite(.timed) struct LargeModelAdviceTests {
+  private struct Mail: BitwiseCopyable {
+    var preparation: UInt8 = 0
+    var network: Network<8, Bounded<0, 7>> = Network(.unordered)
+  }
+
+  /// Sends no message in its first 130 states.
+  private func mail(fails: Bool = false, @PropertiesBuilder<Mail> properties: () -> Properties<Mail> = { [] }) throws
+    -> TransitionSystem
+  {
+    try Sketch(
+      Mail(),
+      actions: {
+        Action("Prepare") { s in
+          s.preparation < 130
+        } then: { s in
+          if fails && s.preparation == 125 { specificationFailure("too deep") }
+          s.preparation += 1
+        }
+        Action("Send", for: Bounded<0, 7>.self) { s, m in
+          s.preparation == 130 && !s.network.contains(m)
+        } then: { s, m in
+          s.network.send(m)
+        }
+        Action("Receive", receiving: \.network) { _, _ in
+          true
+        } then: { _, _ in
+        }
+      }, properties: properties
+    ).lowered()
+  }
+
+  private func size(_ system: TransitionSystem, states: Int) -> SizeAnalysis {
+    Checker(system).analyzeSize(states: states, within: .seconds(3600))
+  }
+
+  @Test func aFieldThatVariesOnlyInDeepStatesIsBlamed() throws {
+    let analysis = size(try mail(), states: 120)
+    #expect(try #require(analysis.fields.first { $0.name == "network" }).factor >= 10)
+    #expect(try analysis == size(mail(), states: 120))
+  }
+
+  @Test func aCompleteSearchHasExactFactors() throws {
+    let analysis = size(try mail(), states: 386)
+    #expect(analysis.states == 386)
+    #expect(analysis.fields.map(\.values) == [256, 131])
+    #expect(analysis.fields.map(\.factor) == [2.9, 1.5])
+  }
+
+  @Test func anErrorInADeepStateEndsOnlyItsProbe() throws {
+    #expect(size(try mail(fails: true), states: 120).states == 126)
+  }
+
+  private func suggested(_ system: TransitionSystem, _ change: (inout Checker) -> Void = { _ in }) -> [String] {
+    var checker = Checker(system)
+    change(&checker)
+    return checker.suggestions.map { $0.options.joined(separator: " ") }
+  }
+
+  @Test func reductionsMustSuitTheModel() throws {
+    #expect(suggested(try mail()) == ["--any-messages", "--reduce"])
+    #expect(suggested(try chain(to: 3).lowered()).isEmpty)
+  }
+
+  @Test func reductionsMustSuitThePlan() throws {
+    let system = try mail()
+    #expect(suggested(system) { $0.options.spillFolder = "disk" }.isEmpty)
+    #expect(suggested(system) { $0.options.storage = .full } == ["--reduce"])
+    #expect(suggested(system) { $0.options.anyMessages = true }.isEmpty)
+    #expect(suggested(system) { $0.circumstances = [.reductionRequested] }.isEmpty)
+  }
+
+  @Test func temporalPropertiesAreGivenUpOpenly() throws {
+    let system = try mail { EventuallyAlways("prepared") { s in s.preparation == 130 } }
+    #expect(suggested(system) == ["--any-messages --safety", "--reduce --safety"])
+    #expect(suggested(system) { $0.options.checksLiveness = false } == ["--any-messages", "--reduce"])
+  }
+
+  @Test func symmetryIsSuggestedWhereItCanBeAdded() throws {
+    enum Owners {}
+    var system = try Sketch(ID<Owners, 3>.Set(), actions: { Action("Stay") { _ in } }).lowered()
+    #expect(suggested(system).isEmpty)
+
+    system.interchangeable = system.layout.identityKinds
+    #expect(suggested(system) == ["--symmetry"])
+    #expect(suggested(system) { $0.system.isSymmetric = true }.isEmpty)
+    #expect(suggested(system) { $0.system.flawOfSymmetry = { "a constant names an owner" } }.isEmpty)
+  }
+}
