@@ -11,7 +11,7 @@ import Testing
   private func commands(_ line: String, _ values: ConstantValues = []) throws -> [String] {
     let model = Event.ModelDescription(
       index: 0, name: "a b", specification: "A", sizes: ["clients": 3, "keys": 2],
-      constants: ["maxTerm": 2, "quorum": 5], expectation: "holds", isSymmetric: false, failure: nil)
+      constants: ["quorum": 5], expectation: "holds", isSymmetric: false, failure: nil)
     let options = try CheckCommand.parse(line.split(separator: " ").map(String.init))
     let writer = SuggestedCommands(options, path: "a.swift", model: model, values: values)
     return writer.completing([Suggestion(effect: "", options: ["--reduce"])]).map(\.command)
@@ -23,13 +23,12 @@ import Testing
       try commands("a.swift --faults crash=1 --safety --symmetry --max-states 9 --timeout 1s", [("keys", "4")]) == [
         "distcheck \(subject) -D keys=4 --symmetry --reduce",
         "distcheck \(subject) --symmetry -D keys=3",
-        "distcheck \(subject) -D keys=4 --symmetry -D maxTerm=1",
         "distcheck simulate \(subject) -D keys=4",
       ])
   }
 
   @Test func someModelsCannotShrink() throws {
-    #expect(try commands("a.swift", [("clients", "1"), ("keys", "1"), ("maxTerm", "nil")]).count == 2)
+    #expect(try commands("a.swift", [("clients", "1"), ("keys", "1")]).count == 2)
     #expect(try commands("a.swift --from start").count == 2)
   }
 }

@@ -7,9 +7,13 @@ import Testing
 
 /// What a search that cannot finish says about its size, and which reductions it suggests.
 @Suite(.timed) struct LargeModelAdviceTests {
+  private struct Letter: BitwiseCopyable, NetworkMessage {
+    var number: Bounded<0, 7>
+  }
+
   private struct Mail: BitwiseCopyable {
     var preparation: UInt8 = 0
-    var network: Network<8, Bounded<0, 7>> = Network(.unordered)
+    var network: Network<8, Letter> = Network(.unordered)
   }
 
   /// Sends no message in its first 130 states.
@@ -26,9 +30,9 @@ import Testing
           s.preparation += 1
         }
         Action("Send", for: Bounded<0, 7>.self) { s, m in
-          s.preparation == 130 && !s.network.contains(m)
+          s.preparation == 130 && !s.network.contains(Letter(number: m))
         } then: { s, m in
-          s.network.send(m)
+          s.network.send(Letter(number: m))
         }
         Action("Receive", receiving: \.network) { _, _ in
           true

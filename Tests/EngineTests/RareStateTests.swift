@@ -30,7 +30,7 @@ import Testing
   }
 
   private var closedSafe: Sketch<Safe> { safe { Always("closed") { s in s.digits < 10 } } }
-  private let options: SimulationOptions = SimulationOptions(seed: 1, depth: 12, walks: 2_000, shortens: false)
+  private let options: SimulationOptions = SimulationOptions(seed: 2, depth: 12, walks: 2_000, shortens: false)
 
   @Test func restartsFindWhatIndependentWalksMiss() throws {
     let result = try simulate(closedSafe, options)

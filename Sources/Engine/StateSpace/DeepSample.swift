@@ -3,12 +3,13 @@ import DistCheckRuntime
 
 /// Adds states from deep in the state space to the first states of a breadth-first search.
 ///
-/// Each probe takes a random walk away from the known states, and then searches breadth-first from a state of that
-/// walk. Walks alone would not do: a field's cost shows only in states that differ in nothing else, and such states
-/// are close to each other.
+/// A field's cost shows only in states that differ in nothing else, and random walks hardly ever meet two such states.
+/// So each probe explores a small part of the system to its full depth, such as two clients and one key. It starts from
+/// a state of a random walk, and at first takes only the steps that change nothing but networks. Whenever it runs out of
+/// steps, it lets a few more bits of the state vary.
 final class DeepSample {
-  /// One probe adds at most this fraction of the sample.
-  private static let minProbes: Int = 6
+  /// One probe has at most this fraction of the sample.
+  private static let minProbes: Int = 5
   /// Probes near the end of an execution find few states, so more probes may be needed.
   private static let maxProbes: Int = 24
   private static let walkLength: Int = 64
@@ -33,16 +34,30 @@ final class DeepSample {
 
   deinit { scan.deallocate() }
 
-  /// Adds up to `count` new states.
+  /// Runs probes with up to `count` states in total, unless all states are known already.
   ///
-  /// - Parameter frontier: The indices of the states whose successors may be unknown.
-  func add(_ count: Int, beyond frontier: Range<Int>) {
-    let end = states.count + count
-    for _ in 0..<Self.maxProbes where states.count < end && !frontier.isEmpty {
-      let trail = walk(from: states.state(frontier.lowerBound + random.below(frontier.count)))
-      let limit = min(end, states.count + count / Self.minProbes + 1)
-      search(from: trail[random.below(trail.count)], upTo: limit)
+  /// - Parameters:
+  ///   - frontier: The indices of the states whose successors may be unknown.
+  ///   - networks: Selects the bits of a state that belong to networks.
+  /// - Returns: For each probe, the indices of its states.
+  func probes(of count: Int, beyond frontier: Range<Int>, networks: [UInt64]) -> [[Int]] {
+    let isIncomplete = frontier.contains { successors(of: states.state($0)).contains { states.index(of: $0) == nil } }
+    guard isIncomplete else { return [] }
+
+    var probes: [[Int]] = []
+    var remaining = count
+    while probes.count < Self.maxProbes && remaining > 0 {
+      // A late start reaches late phases of the protocol. An early start leaves more ways to reach similar states.
+      let isLate = probes.count % 2 == 0
+      let origin = isLate ? frontier.lowerBound + random.below(frontier.count) : 0
+      let trail = walk(from: states.state(origin))
+      let start = trail[random.below(isLate ? trail.count : trail.count / 4 + 1)]
+
+      let found = explore(from: start, varying: networks, limit: min(remaining, count / Self.minProbes + 1))
+      probes.append((0..<found.count).map { states.insert(found[$0], broken: -1).index })
+      remaining -= found.count
     }
+    return probes
   }
 
   private func walk(from start: [UInt64]) -> [[UInt64]] {
@@ -55,17 +70,46 @@ final class DeepSample {
     return trail
   }
 
-  private func search(from start: [UInt64], upTo limit: Int) {
-    func expand(_ state: [UInt64]) {
-      for successor in successors(of: state) where states.count < limit { _ = states.insert(successor, broken: -1) }
+  private func explore(from start: [UInt64], varying networks: [UInt64], limit: Int) -> StateSet {
+    var varying = networks
+    func newBits(_ state: [UInt64]) -> Int {
+      var count = 0
+      for word in 0..<start.count { count += ((state[word] ^ start[word]) & ~varying[word]).nonzeroBitCount }
+      return count
     }
 
-    var next = states.count
-    expand(start)
-    while next < states.count && states.count < limit {
-      expand(states.state(next))
-      next += 1
+    let found = StateSet(words: start.count)
+    var postponed: [(state: [UInt64], newBits: Int)] = []
+    func offer(_ candidates: [[UInt64]]) {
+      for state in candidates where found.count < limit {
+        let count = newBits(state)
+        if count == 0 {
+          _ = found.insert(state, broken: -1)
+        } else if postponed.count < 8 * limit {
+          postponed.append((state, count))
+        }
+      }
     }
+
+    offer([start])
+    var next = 0
+    while found.count < limit && !isOver() {
+      if next < found.count {
+        offer(successors(of: found.state(next)))
+        next += 1
+        continue
+      }
+
+      guard let fewest = postponed.map(\.newBits).min() else { break }
+      let nearest = postponed.filter { $0.newBits == fewest }
+      let chosen = nearest[random.below(nearest.count)].state
+      for word in 0..<start.count { varying[word] |= chosen[word] ^ start[word] }
+
+      let candidates = postponed.map(\.state)
+      postponed = []
+      offer(candidates)
+    }
+    return found
   }
 
   /// The successors within the state constraint. There are none after an evaluation error, or when time has run out.

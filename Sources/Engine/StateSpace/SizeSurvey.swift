@@ -21,6 +21,8 @@ package final class SizeSurvey {
   /// Where each level ends. The deep states come after the last level.
   private var levelEnds: [Int] = []
   private var fields: [Field] = []
+  /// The indices of the states of each deep probe.
+  private var probes: [[Int]] = []
 
   /// - Parameter deadline: When to stop searching, and to analyse the states found so far.
   package init(_ system: TransitionSystem, limit: Int, deadline: ContinuousClock.Instant) {
@@ -39,7 +41,8 @@ package final class SizeSurvey {
       if levelEnds.last != states.count { levelEnds.append(states.count) }
 
       let sample = DeepSample(system, extending: states) { .now > deadline || ce_interrupted() != wasInterrupted }
-      sample.add(min(limit, 200_000), beyond: max(0, graph.expanded - 1)..<states.count)
+      let frontier = max(0, graph.expanded - 1)..<states.count
+      probes = sample.probes(of: min(limit, 50_000), beyond: frontier, networks: networkMask)
     }
   }
 
@@ -69,6 +72,15 @@ package final class SizeSurvey {
     var mask = [UInt64](repeating: 0, count: states.words)
     mask.withUnsafeMutableBytes { bytes in
       for offset in field.offsets { for byte in offset..<offset + field.layout.size { bytes[byte] = 0xFF } }
+    }
+    return mask
+  }
+
+  private var networkMask: [UInt64] {
+    var mask = [UInt64](repeating: 0, count: states.words)
+    for field in fields {
+      guard case .list(let list) = field.layout.kind, list.links != nil else { continue }
+      mask = zip(mask, field.mask).map(|)
     }
     return mask
   }
@@ -131,12 +143,13 @@ package final class SizeSurvey {
   /// The number of states for each value of all other fields together.
   ///
   /// A sample misses most of the states that differ only in this field, so its ratio tends to be too low. The result is
-  /// the highest ratio among the shallow states, the deep states, and both together.
+  /// the highest ratio among the shallow states, each deep probe, and all states together.
   private func factor(of field: Field, shallowRests: Int, allRests: Int) -> Double {
-    let deep = shallowCount..<states.count
-    let deepRests = Set(deep.map { hash(states[$0], field, isInside: false) }).count
     func ratio(_ states: Int, _ rests: Int) -> Double { (Double(states * 10) / Double(max(1, rests))).rounded() / 10 }
-    return max(ratio(shallowCount, shallowRests), ratio(deep.count, deepRests), ratio(states.count, allRests))
+    let deep = probes.map { probe in
+      ratio(probe.count, Set(probe.map { hash(states[$0], field, isInside: false) }).count)
+    }
+    return max(ratio(shallowCount, shallowRests), deep.max() ?? 1, ratio(states.count, allRests))
   }
 
   /// Whether the field's greatest value or length has risen in each third of the levels, and can still rise.

@@ -163,7 +163,7 @@ struct CheckTask: ModelTask {
         states: min(result.distinctStates, isWaitedFor ? 20_000 : 5_000),
         within: .milliseconds(isWaitedFor ? 400 : 10_000))
     }
-    result.facts.size?.suggestions = checker.suggestions
+    result.facts.size?.suggestions = suggestions(for: checker)
   }
 
   /// Makes a long search send its suggestions once, along with its progress.
@@ -174,7 +174,7 @@ struct CheckTask: ModelTask {
     checker.onProgress = { [channel, checker] progress in
       let isDue = !hasAdvised && progress.elapsed >= .seconds(delay)
       if isDue { hasAdvised = true }
-      channel.show(progress, suggesting: isDue ? checker.suggestions : nil)
+      channel.show(progress, suggesting: isDue ? suggestions(for: checker) : nil)
     }
   }
 

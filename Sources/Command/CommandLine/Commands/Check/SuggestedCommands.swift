@@ -33,40 +33,29 @@ struct SuggestedCommands: Sendable {
     method = kept.filter { !omitted.contains($0.option) }.flatMap(Self.words)
   }
 
-  /// Gives each reduction its command, and adds smaller models and simulation.
-  func completing(_ reductions: [Suggestion]) -> [Suggestion] {
-    var suggestions = reductions.map {
-      Suggestion(effect: $0.effect, options: $0.options, command: command("distcheck", values, method + $0.options))
-    }
-
-    for (name, value) in smallerConstants {
-      let options = ["-D", "\(name)=\(value)"]
-      let line = command("distcheck", values.filter { $0.name != name }, method + options.map(\.shellWord))
-      suggestions.append(
-        Suggestion(effect: "check a model with a lower value of \(name)", options: options, command: line))
+  /// Gives each suggestion of the compiled specification its command, and adds a smaller size and simulation.
+  func completing(_ given: [Suggestion]) -> [Suggestion] {
+    var suggestions: [Suggestion] = given + [smallerSize].compactMap(\.self)
+    for (index, suggestion) in suggestions.enumerated() {
+      let unchanged = values.filter { value in !suggestion.options.contains { $0.hasPrefix("\(value.name)=") } }
+      suggestions[index].command = command("distcheck", unchanged, method + suggestion.options.map(\.shellWord))
     }
 
     let effect = "look for bugs with random walks, which prove nothing"
     return suggestions + [Suggestion(effect: effect, options: [], command: command("distcheck simulate", values, []))]
   }
 
-  /// The largest size and the largest bound, each lowered by one. Only its name shows that a constant is a bound.
-  private var smallerConstants: [(name: String, value: Int)] {
+  /// Lowers the largest size by one.
+  private var smallerSize: Suggestion? {
     // The steps that lead to the start may not exist in a smaller model.
-    guard !hasLaterStart else { return [] }
+    guard !hasLaterStart, model.isResizable != false else { return nil }
 
-    let sizes = model.isResizable == false ? [] : model.sizes.members
-    let bounds = model.constants.members.filter { $0.key.hasPrefix("max") }
-    return [sizes, bounds].compactMap { constants in constants.compactMap(lowered).max { $0.value < $1.value } }
-  }
-
-  private func lowered(_ constant: JSON.Member) -> (name: String, value: Int)? {
-    var current: Int? = constant.value.integer
-    if let given = values.first(where: { $0.name == constant.key }) { current = Int(given.value) }
-
-    // `Int.max` means that there is no bound.
-    guard let current, current > 1, current < .max else { return nil }
-    return (constant.key, current - 1)
+    let sizes: [(name: String, value: Int)] = model.sizes.members.map { size in
+      let given: Int? = values.first { $0.name == size.key }.flatMap { Int($0.value) }
+      return (size.key, given ?? size.value.integer ?? 0)
+    }
+    guard let largest = sizes.max(by: { $0.value < $1.value }), largest.value > 1 else { return nil }
+    return Suggestion(effect: "check a smaller model", options: ["-D", "\(largest.name)=\(largest.value - 1)"])
   }
 
   private func command(_ name: String, _ values: ConstantValues, _ options: [String]) -> String {
