@@ -9,9 +9,10 @@ import Testing
 /// The commands that a long or stopped search suggests.
 @Suite(.timed) struct SuggestedCommandsTests {
   private func commands(_ line: String, _ values: ConstantValues = []) throws -> [String] {
+    let sizes = [JSON.Member(key: "clients", value: 3), JSON.Member(key: "keys", value: 2)]
     let model = Event.ModelDescription(
-      index: 0, name: "a b", specification: "A", sizes: ["clients": 3, "keys": 2],
-      constants: ["quorum": 5], expectation: "holds", isSymmetric: false, failure: nil)
+      index: 0, name: "a b", specification: "A", sizes: .object(sizes),
+      constants: .object([]), expectation: "holds", isSymmetric: false, failure: nil)
     let options = try CheckCommand.parse(line.split(separator: " ").map(String.init))
     let writer = SuggestedCommands(options, path: "a.swift", model: model, values: values)
     return writer.completing([Suggestion(effect: "", options: ["--reduce"])]).map(\.command)
