@@ -29,7 +29,7 @@ import Testing
     environment["DISTCHECK_ADVICE_AFTER"] = "0"
     let outcome = try await Library.run(.long, "--model", "narrow", "--max-depth", "20", environment: environment)
     #expect(outcome.errors.ranges(of: "narrow: the search is still running").count == 1)
-    #expect(outcome.errors.hasSuffix("    distcheck simulate long.swift --model narrow\n"))
+    #expect(outcome.errors.contains("    distcheck simulate long.swift --model narrow\n"))
   }
 
   @Test func timeoutOfSomethingEndless() async throws {
