@@ -77,7 +77,7 @@ private struct Scratch: Specification {
   @Test func effectsThatDependOnOtherMessagesAreRefused() throws {
     let effects: [(inout Board) -> Void] = [
       { $0.y = $0.network.count }, { $0.network.removeAll() }, { $0.network = Network(.unordered) },
-      { if $0.network.contains(.b) { $0.network.send(.c) } }, { precondition($0.network.count < 2) },
+      { if $0.network.contains(.b) { $0.network.send(.c) } }, { if $0.network.count > 1 { specificationFailure("crowded") } },
     ]
     for (index, effect) in effects.enumerated() {
       let result = try checker {
@@ -170,11 +170,48 @@ private struct Scratch: Specification {
       step("Join", 2, 10, sending: .b)
       for x in 10..<15 { step("Up \(x)", x, x + 1) }
       Action("Receive", receiving: \.network) { s, note in
+        // All messages differ before "Join", so only the classes after it are split.
+        if s.x == 2 { s.x = [.a: -2, .b: -3][note] ?? -4 }
         if isAlive && note != .c { s.network.send(.c) }
         if s.x == 15 && note == .b { s.y = 1 }
       }
     }.check()
     #expect(result.verdict == .violated, "\(result)")
+  }
+
+  /// A node trusts one peer, whose messages matter only later. Symmetry renames the peer on the way there.
+  @Test func classesFollowThePermutationsOfSteps() throws {
+    struct Trust: Specification {
+      typealias Node = ID<Peers, 3>
+      struct State: Variables {
+        var trusted = Node.Map<Node?>(nil)
+        var phase = Node.Map<Bounded<0, 3>>(0)
+        var network = Network<8, Packet<Node, Bool>>(.growing)
+      }
+
+      var interchangeable: Interchangeable { Node.self }
+      var actions: Actions<State> {
+        Action("Trust", for: Node.self, Node.self, Node.self) { s, node, peer, other in
+          s.trusted[node] == nil && peer != node && other != node
+        } then: { s, node, peer, other in
+          s.trusted[node] = peer
+          s.network.send(true, from: other, to: node)
+        }
+        Action("Wait", for: Node.self) { s, node in s.trusted[node] != nil && s.phase[node] < 2 } then: { s, node in s.phase[node] += 1 }
+        Action("Hear", receiving: \.network) { s, m in if s.phase[m.to] == 2 && s.trusted[m.to] == m.from { s.phase[m.to] = 3 } }
+      }
+      var properties: Properties<State> { Sometimes("all hear") { s in s.phase.min == 3 } }
+      static var models: Models { [] }
+    }
+
+    var checker = Checker(try Trust().lowered().symmetric())
+    checker.options.anyMessages = true
+    checker.options.searchThresholds.learningEffort = 1_000
+    let result = checker.check()
+    // By Burnside's lemma, the 9³ cores fall into (729 + 3 · 9 + 2 · 9) / 6 orbits.
+    #expect(result.holds && result.facts.coreCount == 129, "\(result)")
+    // Messages from the other peer are dead, so few cores need a second state.
+    #expect(result.distinctStates < 2 * 129)
   }
 
   @Test func deadMessagesDoNotMultiplyTheStates() throws {

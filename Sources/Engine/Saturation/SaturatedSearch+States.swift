@@ -82,11 +82,15 @@ extension SaturatedSearch {
     return steps
   }
 
-  /// Whether a stored state has the same core as this state, and covers its messages.
+  /// Whether a stored state covers this state, or one of its images.
+  ///
+  /// If several permutations give the same canonical core, the store may have the messages for only one of them.
   package func covers(_ state: [UInt64]) -> Bool {
     var isCovered = false
-    withStoredForm(of: state) { packed, set, _ in
-      if let core = graph.cores.number(of: packed) { isCovered = store.covers(set, in: core) }
+    for permutation in 0..<permutationCount where !isCovered {
+      withStoredForm(of: images(of: [state], under: permutation)[0]) { packed, set, _ in
+        if let core = graph.cores.number(of: packed) { isCovered = store.covers(set, in: core) }
+      }
     }
     return isCovered
   }

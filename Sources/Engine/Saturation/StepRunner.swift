@@ -66,7 +66,8 @@ struct StepRunner {
 
     self.networks = networks
     spontaneousActions = memory.copy(of: actions[nil] ?? [])
-    receivingActions = UnsafeMutableBufferPointer(start: memory.allocate(networks.sites.count), count: networks.sites.count)
+    receivingActions = UnsafeMutableBufferPointer(
+      start: memory.allocate(networks.sites.count), count: networks.sites.count)
     for network in networks.sites.indices { receivingActions[network] = memory.copy(of: actions[network] ?? []) }
     buffer = memory.allocate(1)
     others = OtherMessages(networks)
@@ -104,7 +105,9 @@ struct StepRunner {
   // MARK: Steps
 
   /// The core after a step.
-  func target(of step: Int) -> UnsafeMutablePointer<UInt64> { steps[step].changesCore ? targets.base + step &* networks.stateWords : core }
+  func target(of step: Int) -> UnsafeMutablePointer<UInt64> {
+    steps[step].changesCore ? targets.base + step &* networks.stateWords : core
+  }
   func record(_ index: Int) -> UnsafePointer<UInt64> { UnsafePointer(records.base + index &* networks.recordWords) }
 
   func removeSteps(from first: Int = 0) {
@@ -179,7 +182,9 @@ struct StepRunner {
       let firstSent = recordCount
       let sentCount = addRecords(in: state, except: message)
       steps.append(
-        Step(action: action, ordinal: Int(ordinals[k]), changesCore: addTarget(state), firstSent: firstSent, sentCount: sentCount))
+        Step(
+          action: action, ordinal: Int(ordinals[k]), changesCore: addTarget(state), firstSent: firstSent,
+          sentCount: sentCount))
     }
     resetBuffer()
   }
