@@ -123,7 +123,8 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     Model("two terms", RaftBatches<3, 3>()).symmetric()
     Model("three terms", RaftBatches<3, 3>(maxTerm: 3)).symmetric()
     Model("four terms, one entry", RaftBatches<3, 3>(maxTerm: 4, maxEntries: 1)).symmetric()
-    Model("reordered", RaftBatches<3, 3>(maxTerm: 1, maxMessages: 2)).symmetric()
+    Model("reordered", RaftBatches<3, 3>(maxTerm: 1, maxMessages: 2)).symmetric().nightly()
+    Model("any messages", RaftBatches<3, 3>(maxMessages: 2)).symmetric().anyMessages()
     Model("three entries", RaftBatches<3, 3>(maxEntries: 3)).symmetric().nightly()
     Model("two terms, reordered", RaftBatches<3, 3>(maxMessages: 2)).symmetric().nightly()
 

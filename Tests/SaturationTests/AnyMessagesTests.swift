@@ -252,7 +252,8 @@ private struct Scratch: Specification {
 
     var budgeted = try counting(over: .unordered.duplicating)
     budgeted.system = budgeted.system.withFaults(.none)
-    #expect(budgeted.check().verdict == .inconclusive)
+    let limited = budgeted.check()
+    #expect(limited.verdict == .inconclusive && limited.remarks.contains { $0.text.contains("needs a duplicate of a") })
   }
 
   @Test func aGoalThatNeedsReorderingIsNotReachedOverFIFO() throws {

@@ -172,7 +172,8 @@ final class AnyMessagesCheck {
   // MARK: The result
 
   private func test(_ samples: SaturationSamples, after ending: SaturatedSearch.Ending) {
-    var flaw = samples.flawOfSpecification()
+    // A replayed violation does not rely on symmetry.
+    var flaw = samples.flawOfSpecification(testsSymmetry: result.violated.isEmpty)
     if flaw == nil && ending == .inconsistent {
       flaw = Flaw(
         place: "the specification",
@@ -222,7 +223,8 @@ final class AnyMessagesCheck {
     } else if !result.violated.isEmpty {
       result.verdict = .violated
     } else if result.isComplete && !result.properties.contains(where: { $0.verdict == .inconclusive }) {
-      result.verdict = .holds
+      let isAnythingChecked = result.properties.contains { $0.verdict == .holds }
+      if isAnythingChecked { result.verdict = .holds }
     }
 
     for (index, findings) in unconfirmed.sorted(by: { $0.key < $1.key }) where result.verdict == .inconclusive {
@@ -259,9 +261,12 @@ final class AnyMessagesCheck {
   private func showProgress() {
     guard let onProgress = setup.onProgress, .now - lastProgress >= .milliseconds(500) else { return }
     lastProgress = .now
-    onProgress(
-      Progress(
-        distinctStates: search.exploredStates, generatedStates: generatedStates, depth: search.depth,
-        queued: search.queuedStates, elapsed: .now - start, memory: Machine.peakMemory))
+
+    var progress = Progress(
+      distinctStates: search.exploredStates, generatedStates: generatedStates, depth: search.depth,
+      queued: search.queuedStates, elapsed: .now - start, memory: Machine.peakMemory)
+    // This keeps the command from building a guard filter, which the search could not use.
+    progress.usesTables = true
+    onProgress(progress)
   }
 }

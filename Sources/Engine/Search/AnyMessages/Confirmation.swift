@@ -25,26 +25,23 @@ struct Confirmation {
   func obstacle(to finding: SaturationFinding) -> String {
     if control.pointee.isLeft { return "the search was stopped before the execution had been replayed" }
 
-    let sites = system.layout.networks
-    if let duplicate = moves(to: finding, reordering: false)?.first(where: \.duplicates), let record = duplicate.message
-    {
-      let site = sites[Int(record[0])]
-      let message = site.list.element.value(at: Array(record.dropFirst()))
-      return "the execution needs a duplicate of \(message), which the transport of `\(site.name)` cannot produce; "
-        + "add .duplicating to see it"
+    let limit = isBudgeted ? "the transport or the fault budget" : "the transport"
+    if let record = moves(to: finding, reordering: false)?.first(where: \.duplicates)?.message {
+      let message = system.layout.networks[Int(record[0])].list.element.value(at: Array(record.dropFirst()))
+      return "the execution needs a duplicate of \(message), which \(limit) does not allow; allow duplicates to see it"
     }
     if moves(to: finding, reordering: true) != nil {
-      return "the execution needs messages to be lost or reordered in a way that the transport does not allow; "
+      return "the execution needs messages to be lost or reordered in a way that \(limit) does not allow; "
         + "use .unordered.losing.duplicating to see it"
     }
-
-    let isBudgeted = [FaultKind.loss, .duplication].contains { system.faultLimits?.allowsAnyNumber(of: $0) == false }
-    return "the execution could not be replayed; it may need "
-      + (isBudgeted ? "more duplicates or losses than the fault budget allows, or " : "")
-      + "more messages in flight than the network's capacity or a guard allows"
+    return "the execution could not be replayed; it may need more messages in flight than the network's capacity or a guard allows"
   }
 
-  /// An execution over transports that duplicate messages, and perhaps lose and reorder them.
+  private var isBudgeted: Bool {
+    [FaultKind.loss, .duplication].contains { system.faultLimits?.allowsAnyNumber(of: $0) == false }
+  }
+
+  /// An execution over networks that duplicate any number of messages, and perhaps lose and reorder them.
   private func moves(to finding: SaturationFinding, reordering: Bool) -> [NetworkMove]? {
     var relaxed = system
     for site in system.layout.networks {
@@ -52,7 +49,12 @@ struct Confirmation {
         site.relaxTransport(in: &relaxed.initialStates[index], reordering: reordering)
       }
     }
-    guard relaxed.initialStates != system.initialStates else { return nil }
+    // The outline already keeps all other faults within the budget.
+    for (index, action) in system.actions.enumerated() where isBudgeted {
+      relaxed.actions[index].expand = action.bare ?? action.expand
+    }
+
+    guard isBudgeted || relaxed.initialStates != system.initialStates else { return nil }
     return execution(to: finding, by: MoveInterpreter(relaxed, search.networks))?.moves
   }
 

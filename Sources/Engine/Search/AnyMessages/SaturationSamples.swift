@@ -10,9 +10,9 @@ struct SaturationSamples {
   let control: UnsafeMutablePointer<SearchControl>
 
   /// Tests determinism and symmetry in stored cores, with no message in flight or with one.
-  func flawOfSpecification() -> Flaw? {
+  func flawOfSpecification(testsSymmetry: Bool) -> Flaw? {
     let determinism = DeterminismCheck(system)
-    let symmetry = system.symmetry.map { SymmetryCheck($0, system) }
+    let symmetry = testsSymmetry ? system.symmetry.map { SymmetryCheck($0, system) } : nil
     defer { symmetry?.deallocate() }
     if system.start == nil, let flaw = symmetry?.asymmetryOfInitialStates() { return flaw }
 

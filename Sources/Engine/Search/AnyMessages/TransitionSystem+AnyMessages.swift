@@ -18,9 +18,6 @@ extension TransitionSystem {
     if symmetry?.permutationCount ?? 1 > Double(SaturatedSearch.permutationLimit) {
       return "its symmetry has more than 5,040 permutations; check it without symmetry"
     }
-    if !properties.contains(where: { [.always, .step, .sometimes].contains($0.kind) }) {
-      return "it has no Always, Step or Sometimes property, and nothing else could be checked"
-    }
     return nil
   }
 }
