@@ -256,6 +256,16 @@ private struct Scratch: Specification {
     #expect(limited.verdict == .inconclusive && limited.remarks.contains { $0.text.contains("needs a duplicate of a") })
   }
 
+  @Test func aLongerExecutionWithoutDuplicatesIsFound() throws {
+    let result = try checker(.unordered) {
+      step("Short", 0, 1, sending: .a)
+      step("Long", 0, -1, sending: .a)
+      step("Again", -1, 1, sending: .a)
+      On("Count", \.network, .a) { s in s.x > 0 } then: { s in if s.x == 1 { s.x = 2 } else { s.y = 1 } }
+    }.check()
+    #expect(result.counterexample?.steps.compactMap(\.action) == ["Long", "Again", "Count", "Count"])
+  }
+
   @Test func aGoalThatNeedsReorderingIsNotReachedOverFIFO() throws {
     let result = try checker(.fifo) {
       step("Start", 0, 1, sending: .a, .b)

@@ -25,9 +25,9 @@ final class AnyMessagesCheck {
   private var unconfirmed: [Int: [(finding: SaturationFinding, depth: Int)]] = [:]
   private var lastProgress: ContinuousClock.Instant = .now
 
-  static func result(_ setup: SearchSetup, wantedWitnesses: Set<String>) -> CheckResult {
+  static func result(_ setup: SearchSetup, wantedWitnesses: Set<String>, plainSearch: SearchFunction) -> CheckResult {
     guard let obstacle = setup.plan.reason(against: .anyMessages) ?? setup.system.obstacleToAnyMessages else {
-      return AnyMessagesCheck(setup, wantedWitnesses: wantedWitnesses).run()
+      return AnyMessagesCheck(setup, wantedWitnesses: wantedWitnesses).run(plainSearch)
     }
 
     let error = EvaluationError(message: obstacle, frames: [], isTrap: false)
@@ -55,7 +55,7 @@ final class AnyMessagesCheck {
     confirmation = Confirmation(system, search, control)
   }
 
-  private func run() -> CheckResult {
+  private func run(_ plainSearch: SearchFunction) -> CheckResult {
     let watchdog = Watchdog(control, deadline: setup.bounds.timeout.map { start + $0 })
     pool.identity = watchdog.identity
     let before = ce_work_for(watchdog.identity)
@@ -73,6 +73,8 @@ final class AnyMessagesCheck {
     search.onProgress = { [unowned self] in showProgress() }
 
     let ending = search.run()
+    confirmRemaining(by: plainSearch)
+
     let samples = SaturationSamples(system: system, search: search, control: control)
     if result.fault == nil { test(samples, after: ending) }
     conclude(after: ending)
@@ -102,17 +104,27 @@ final class AnyMessagesCheck {
 
     let property = system.properties[index]
     if let trace = confirmation.trace(to: finding) {
-      unconfirmed[index] = nil
-      settle(index, as: property.kind == .sometimes ? .holds : .violated)
-      if property.kind != .sometimes || wantedWitnesses.contains(property.name) {
-        result.properties[index].trace = trace
-      }
+      settle(index, by: trace)
     } else {
       unconfirmed[index, default: []].append((finding, search.depth))
       guard unconfirmed[index]?.count == Self.attemptLimit else { return }
       settle(index, as: .inconclusive)
     }
     if property.kind != .sometimes { search.endsAfterLevel = true }
+  }
+
+  private func confirmRemaining(by plainSearch: SearchFunction) {
+    for index in unconfirmed.keys.sorted() where result.fault == nil && result.violated.isEmpty && !control.pointee.isStopped {
+      let time = setup.bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
+      if let trace = confirmation.trace(deciding: index, setup, within: time, by: plainSearch) { settle(index, by: trace) }
+    }
+  }
+
+  private func settle(_ index: Int, by trace: Trace) {
+    let property = system.properties[index]
+    unconfirmed[index] = nil
+    settle(index, as: property.kind == .sometimes ? .holds : .violated)
+    if property.kind != .sometimes || wantedWitnesses.contains(property.name) { result.properties[index].trace = trace }
   }
 
   private func settle(_ index: Int, as verdict: CheckResult.Property.Verdict) {

@@ -21,6 +21,21 @@ struct Confirmation {
     return try? Trace(path, of: system, failing: interpreter.failingChoice(finding, in: last))
   }
 
+  /// Looks for any execution that violates a property or reaches a goal, with an ordinary search of limited size.
+  ///
+  /// A saturated search finds the shortest paths first, and those often use duplicates although longer ones need none.
+  func trace(deciding property: Int, _ setup: SearchSetup, within time: Duration?, by plainSearch: SearchFunction) -> Trace? {
+    var plain = system
+    plain.erasure = nil
+    plain.mayStop = { _ in true }
+    plain.properties = [system.properties[property]]
+    if case .sometimes(let holds) = plain.properties[0].predicate { plain.properties[0].predicate = .always { !holds($0) } }
+
+    // One thread, so that the state limit cuts the search at the same place in every run.
+    let bounds = Bounds(maxStates: 1_000_000, timeout: time, memory: max(0, setup.bounds.memory - search.byteCount))
+    return plainSearch(plain, bounds, 1).properties[0].trace.flatMap { try? Trace($0.path, of: system) }
+  }
+
   /// Explains why a finding has no trace, in a clause that is about "the execution".
   func obstacle(to finding: SaturationFinding) -> String {
     if control.pointee.isLeft { return "the search was stopped before the execution had been replayed" }
@@ -28,7 +43,8 @@ struct Confirmation {
     let limit = isBudgeted ? "the transport or the fault budget" : "the transport"
     if let record = moves(to: finding, reordering: false)?.first(where: \.duplicates)?.message {
       let message = system.layout.networks[Int(record[0])].list.element.value(at: Array(record.dropFirst()))
-      return "the execution needs a duplicate of \(message), which \(limit) does not allow; allow duplicates to see it"
+      return "the execution needs a duplicate of \(message), which \(limit) does not allow; "
+ + "allow duplicates to see it, or raise the network's capacity if the protocol can send the copies itself"
     }
     if moves(to: finding, reordering: true) != nil {
       return "the execution needs messages to be lost or reordered in a way that \(limit) does not allow; "
