@@ -21,7 +21,7 @@
 // row: An invariant that reads the messages in flight
 // options: --model invariant
 // row: A violation that needs a duplicate, over a transport that makes none
-// options: --model duplicate
+// options: --model duplicate --minimize
 import DistCheck
 
 struct Number: NetworkMessage { var value: Int }

@@ -58,7 +58,7 @@ private struct Scratch: Specification {
   @Test func guardsThatDependOnOtherMessagesAreRefused() throws {
     let guards: [(Board) -> Bool] = [
       { $0.network.contains(.a) }, { $0.network.contains(.a) && !$0.network.contains(.b) },
-      { !$0.network.contains(.a) }, { $0.network.count == 2 }, { $0.network.count > 100 }, { $0.network.isFull },
+      { !$0.network.contains(.a) }, { $0.network.count == 2 }, { $0.network.count + 2 <= 1 }, { $0.network.count > 100 }, { $0.network.isFull },
       { $0.network.allSatisfy { $0 == .a } }, { Array($0.network).count > 1 }, { $0.network.choiceCount > 0 },
     ]
     for (index, isEnabled) in guards.enumerated() {
@@ -96,8 +96,31 @@ private struct Scratch: Specification {
     checker.system.isWithinConstraint = { $0.load(as: Board.self).network.count <= 0 }
     #expect(checker.check().facts.coreCount == 2)
 
+    checker.system.isWithinConstraint = { !$0.load(as: Board.self).network.contains(.a) }
+    #expect(checker.check().isRefused)
+
     checker.system.isWithinConstraint = { _ in false }
     #expect(checker.check().stopReason == .constraint)
+  }
+
+  @Test func boundsInsideActionsAreLifted() throws {
+    let result = try checker {
+      step("Start", 0, 1, sending: .a)
+      On("Reply", \.network, .a) { s in s.network.count < 1 } then: { s in
+        for note in [Note.b, .c] where s.network.count < 1 { s.network.send(note) }
+      }
+      On("Finish", \.network, .c) { s in s.y = 1 }
+    }.check()
+    #expect(result.verdict == .inconclusive && result.remarks.contains { $0.text.contains("a guard allows") })
+  }
+
+  @Test func aModelDoesNotHoldIfNothingWasChecked() throws {
+    let result = try checker {
+      step("Start", 0, 1)
+    } properties: {
+      Sometimes("busy") { s in !s.network.isEmpty }
+    }.check()
+    #expect(result.verdict == .inconclusive)
   }
 
   @Test func theSealDoesNotShowInTheTransport() throws {

@@ -4,24 +4,25 @@ import DistCheckRuntime
 
 /// Answers a specification's queries about the messages that a sealed network does not show.
 ///
-/// A step runs with at most one message in flight. If it calls `count` or `contains`, the first answer is that there
-/// are no other messages. `advance()` then goes through all other answers, as a depth-first walk over a decision tree.
+/// A step runs with at most one message in flight. If it calls `count` or `contains`, the first answer is that the
+/// network is empty. `advance()` then goes through all other answers, as a depth-first walk over a decision tree.
 struct OtherMessages {
   struct Query {
     var network: Int
     var isCount: Bool
-    /// The number of other messages, or 1 if the message in question is among them.
+    /// The position of the current answer among all possible ones.
     var answer: Int = 0
   }
 
-  /// Stands for all counts beyond the capacity of a network.
-  private static var hugeCount: Int { 1 << 20 }
+  /// The number of combinations of answers that one evaluation may have.
+  private static var combinationLimit: Int { 100_000 }
 
   let queries: FlatList<Query> = FlatList()
   /// The record of the message that each query is about.
   private let subjects: FlatList<UInt64> = FlatList()
   /// The number of queries that are answered. A further one is an evaluation error, which has the line of the query.
   private let limit: UnsafeMutablePointer<Int> = .filled(with: 0)
+  private let combinations: UnsafeMutablePointer<Int> = .filled(with: 0)
   private let networks: Networks
 
   init(_ networks: Networks) { self.networks = networks }
@@ -30,6 +31,7 @@ struct OtherMessages {
     queries.deallocate()
     subjects.deallocate()
     limit.deallocate()
+    combinations.deallocate()
   }
 
   /// Answers the queries of this thread while the body runs.
@@ -46,17 +48,21 @@ struct OtherMessages {
   func reset(limit: Int) {
     truncate(to: 0)
     self.limit.pointee = limit
+    combinations.pointee = 0
   }
 
   func subject(of query: Int) -> UnsafePointer<UInt64> { UnsafePointer(subjects.base + query &* networks.recordWords) }
 
   /// Moves on to the next combination of answers, and returns false if there is none.
   func advance() -> Bool {
+    combinations.pointee += 1
+    if combinations.pointee > Self.combinationLimit { specificationFailure(Layout.NetworkSite.brokenSeal) }
+
     while queries.count > 0 {
       let last = queries.count - 1
       let query = queries[last]
-      if query.answer < (query.isCount ? Self.hugeCount : 1) {
-        queries[last].answer = query.answer < networks.sites[query.network].capacity ? query.answer + 1 : Self.hugeCount
+      if query.answer < (query.isCount ? networks.sites[query.network].capacity + 3 : 1) {
+        queries[last].answer += 1
         return true
       }
       truncate(to: last)
@@ -87,11 +93,22 @@ struct OtherMessages {
     where queries[index].network == query.network && queries[index].isCount == query.isCount {
       guard query.isCount || equal(subject(of: index), record, width: networks.recordWords) else { continue }
       truncate(to: queries.count)
-      return queries[index].answer
+      return value(of: queries[index])
     }
 
     if queries.count == limit.pointee { specificationFailure(Layout.NetworkSite.brokenSeal) }
     queries.append(query)
-    return 0
+    return value(of: query)
+  }
+
+  /// The answers to `count` are an empty network, each number of other messages up to the capacity, and two extremes.
+  /// The negative one exposes a bound that even an empty network exceeds.
+  private func value(of query: Query) -> Int {
+    guard query.isCount else { return query.answer }
+    return switch query.answer - networks.sites[query.network].capacity {
+    case 2: 1_000_000
+    case 3: -1_000_000
+    default: query.answer - 1
+    }
   }
 }

@@ -5,15 +5,14 @@ import DistCheckRuntime
 // The seal stops all reads of a network except `count` and `contains`. An evaluation that uses these two is repeated
 // with every possible answer, so the condition is checked on every step, and not just on a sample.
 extension StepRunner {
-  /// The number of combinations of answers doubles with each query of one evaluation.
-  private static var queryLimit: Int { 12 }
-
   /// Whether the target of `look(at:)` is within the state constraint. More messages must not bring it back inside.
   @inline(never)
   func isWithinConstraint() -> Bool {
     position.pointee = Position(part: .constraint)
-    others.reset(limit: Self.queryLimit)
-    if evaluate(constraint) { return true }
+    others.reset(limit: .max)
+    let isWithin = evaluate(constraint)
+    if others.queries.indices.contains(where: { !others.queries[$0].isCount }) { refuse { _ = evaluate(constraint) } }
+    if isWithin { return true }
 
     position.pointee.isHypothetical = true
     while others.advance() {
@@ -40,7 +39,7 @@ extension StepRunner {
   /// - Parameter instances: One instance, or all receipts of one message. The search takes only the first of them.
   private func check(_ instances: Range<Int>, of action: Action, receiving message: UnsafePointer<UInt64>?) {
     let first = steps.count
-    others.reset(limit: Self.queryLimit)
+    others.reset(limit: .max)
     addSteps(of: action, instances, receiving: message)
     let taken = steps.count > first && steps[first].ordinal == instances.lowerBound ? first : nil
     let end = steps.count

@@ -133,11 +133,12 @@ final class AnyMessagesCheck {
     search.stopChecking(index)
   }
 
-  /// Stops checking a property. If it is one of the specification's guarantees, the model can no longer pass.
+  /// Stops checking a property. If it is a guarantee, or was asked for by name, the model can no longer pass.
   private func giveUp(_ index: Int, because reason: String) {
     let property = system.properties[index]
     let isGuarantee = property.kind != .sometimes && !system.lemmas.contains(property.name)
-    settle(index, as: isGuarantee || unconfirmed[index] != nil ? .inconclusive : .leftOut)
+    let isNamed = !system.unselected.isEmpty || wantedWitnesses.contains(property.name)
+    settle(index, as: isGuarantee || isNamed || unconfirmed[index] != nil ? .inconclusive : .leftOut)
     result.remarks.append(
       (property.location, "\"\(property.name)\" cannot be checked with any number of messages, because \(reason)"))
   }

@@ -14,8 +14,16 @@ struct CheckTask: ModelTask {
   private let world: Communicator?
   /// The system without symmetry and reductions.
   private let plain: TransitionSystem
+  /// The options that do not apply, because the model has `.anyMessages()`.
+  private var ignoredOptions: [String] = []
 
   init(_ given: Target, _ request: Request.Check, in world: Communicator?) throws(Event.Failure) {
+    var request = request
+    // Two versions of a specification are compared step by step, which needs an ordinary search.
+    if given.model.hasAnyMessages && given.model.script == nil && !request.options.sumsSteps {
+      ignoredOptions = request.switchToAnyMessages(isDistributed: world != nil)
+    }
+
     // A search for the fewest faults sets its own budgets. Lower the model first, because lowering rejects unknown
     // kinds of faults.
     if request.fewestFaults != nil && !request.allowsUnknownFaults { _ = try given.system() }
@@ -36,6 +44,10 @@ struct CheckTask: ModelTask {
       return Checker.decline(world, because: "has a scenario in place of this model")
     }
 
+    if request.options.anyMessages, let world, world.rank > 0 {
+      return Checker.decline(world, because: "checks this model with any number of messages")
+    }
+
     let unreduced = request.usesSymmetry ? try symmetric() : plain
     try refuseConflicts(in: unreduced)
     let (system, shortfalls) = try reduced(unreduced)
@@ -43,8 +55,6 @@ struct CheckTask: ModelTask {
     if let schedules = request.schedules { return quantities.show(schedules) }
 
     var checker = checker(of: system)
-    let overruled = conflictWithModel(in: unreduced)
-    if model.hasAnyMessages && overruled == nil { checker.options.anyMessages = true }
     let plan = checker.plan
     let markovFile = plan.isOn(.quantities) ? request.markovFile : nil
     try begin(&checker, sharesTime: markovFile != nil)
@@ -55,7 +65,7 @@ struct CheckTask: ModelTask {
       try quantities.writeMarkovModelFirst(to: file, plan)
     }
     var result = if let known = early?.result { known } else { try search(checker) }
-    if let overruled { result.remarks.append((model.location, overruled)) }
+    if plan.isOn(.anyMessages) { result.remarks += remarksOnAnyMessages(plan).map { (model.location, $0) } }
     if !plan.isOn(.anyMessages) || request.analyzesSize { analyzeSize(of: &result, checker) }
     if result.holds && !plan.isOn(.anyMessages) {
       let budget = request.fewestFaults == nil ? model.faultBudget : target.budget ?? .unlimited
@@ -69,6 +79,10 @@ struct CheckTask: ModelTask {
     channel.send(.report(try report(on: result, of: plan.restricting(system), markov, reductionNotes: notes)))
   }
 
+  private func remarksOnAnyMessages(_ plan: SearchPlan) -> [String] {
+    ignoredOptions.map { "\($0) does not apply to a model with .anyMessages()" } + [plan.note(on: .view)].compactMap { $0 }
+  }
+
   private func symmetric() throws(Event.Failure) -> TransitionSystem {
     if plain.interchangeable.isEmpty {
       throw .usage("--symmetry: \(target.entry.name) declares nothing interchangeable")
@@ -78,30 +92,14 @@ struct CheckTask: ModelTask {
 
   private var wantsReduction: Bool { request.reductionCode != nil || request.reductionFile != nil }
 
-  private func wishes(for system: TransitionSystem) -> SearchWishes {
-    var wishes = checker(of: system).wishes
-    for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction) }
-    return wishes
-  }
-
   /// Rejects options that conflict with the model, before any time is spent on an analysis.
   private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
-    guard let refusal = SearchPlan(wishes(for: system)).refusal else { return }
+    var wishes = checker(of: system).wishes
+    for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction) }
+    guard let refusal = SearchPlan(wishes).refusal else { return }
 
     if refusal.cause == .pooledValues { try system.requireBoundedTypes(for: refusal.feature.option ?? "") }
     throw .usage(refusal.message())
-  }
-
-  /// A remark if an option rules out the model's `.anyMessages()`. As with other settings, the option wins.
-  private func conflictWithModel(in system: TransitionSystem) -> String? {
-    guard model.hasAnyMessages, !request.options.anyMessages else { return nil }
-
-    var wishes = wishes(for: system)
-    wishes.demand(.anyMessages)
-    let refusal = SearchPlan(wishes).refusal
-    let option = refusal?.cause == .anyMessages ? refusal?.feature.option : nil
-    guard let reason = option ?? (request.options.sumsSteps ? "a comparison of versions" : nil) else { return nil }
-    return "\(reason) rules out .anyMessages(), so \"\(model.name)\" was checked only with its own bound on messages"
   }
 
   private func reduced(_ system: TransitionSystem) throws(Event.Failure) -> (TransitionSystem, notes: [String]) {
@@ -126,7 +124,7 @@ struct CheckTask: ModelTask {
     checker.onProgress = channel.show
     checker.behaviourOfSieve = { (plain.faultLimits == nil ? plain : try? target.unlimited.system())?.behaviour ?? 0 }
     checker.leavesCheckpoint = !system.quantities.isEmpty && options.checksLiveness
-    checker.world = world
+    checker.world = options.anyMessages ? nil : world
     checker.seeksFewestFaults = request.fewestFaults != nil
 
     let expectsCounts = model.expectation != model.expectation.withoutCounts && !target.subject.isChanged
@@ -243,6 +241,11 @@ struct CheckTask: ModelTask {
     }
     if system.lateRequests != nil && !report.expectation.isMet && expectation.withoutCounts.mismatches(result).isEmpty {
       report.expectation.mismatches.append("the expected counts may apply only with --keep-late-requests")
+    }
+
+    if model.hasAnyMessages && report.verdict == .holds && report.isOpen {
+      let phrase = Report.Expectation.phrase(for: report.expectation.outcome)
+      report.expectation.mismatches.append("\(phrase), which a model with .anyMessages() cannot show")
     }
 
     report.declaredProperties = plain.properties.map(\.name) + plain.quantities.map(\.question.name)

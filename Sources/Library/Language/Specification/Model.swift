@@ -254,7 +254,8 @@ public struct Expectation: Equatable {
       return []
     }
 
-    if outcome == .deadlocks, result.holds, result.facts.coreCount != nil { return [] }
+    // A search with any number of messages finds neither deadlocks nor full networks.
+    if outcome == .deadlocks || outcome == .fails, result.holds, result.facts.coreCount != nil { return [] }
 
     // The command evaluates quantities after the search, so only the counts can be compared here.
     if case .violates(let name) = outcome, result.holds, result.questions.contains(where: { $0.name == name }) {

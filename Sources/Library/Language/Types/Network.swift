@@ -34,8 +34,11 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   /// The number of messages in flight.
   @inlinable @inline(__always)
   public var count: Int {
-    if _slowPath(transport.isSealed) { return elements.count &+ ce_query_network(transport.raw, nil) }
-    return elements.count
+    guard _slowPath(transport.isSealed) else { return elements.count }
+
+    // To lift a bound, the search answers -1 or less. The count is then 0 or less, whatever this step has sent.
+    let others = ce_query_network(transport.raw, nil)
+    return others < 0 ? others &+ 1 : others &+ elements.count
   }
 
   @inlinable @inline(__always)
