@@ -80,8 +80,10 @@ package final class GrowthProbe {
   private func remark(on state: [UInt64], depth: Int, _ initial: PooledSizes.Table) -> String {
     let field = GrowingField(in: system.layout, at: state, initial: initial)
     let advice = field.condition.map { "func constraint(_ s: State) -> Bool { \($0) }" }
+    // Reflection does not tell whether a field is private, as the fields of production types often are.
+    let access = advice != nil && field.name.contains(".") ? " (which cannot read private fields)" : ""
     return "\(field.name) seems to grow without end: it was still growing after \(depth - 1) steps; "
-      + "limit it with a guard, or with a state constraint\(advice.map { ": \($0)" } ?? "")"
+      + "limit it with a guard, or with a state constraint\(access)\(advice.map { ": \($0)" } ?? "")"
   }
 }
 

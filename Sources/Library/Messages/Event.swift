@@ -149,6 +149,8 @@ public enum Event: ReflectedCodable, Sendable {
     public var trace: Report.Trace?
     public var violated: [String] = []
     public var fault: String?
+    /// The code addresses of the evaluation error, from which the command finds its line.
+    package var frames: [UInt64] = []
 
     public init(trace: Report.Trace?, violated: [String] = [], fault: String? = nil) {
       self.trace = trace

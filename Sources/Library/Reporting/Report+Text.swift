@@ -183,7 +183,7 @@ extension CheckResult: CustomStringConvertible {
   public var description: String {
     let report = Report(
       self, specification: "", model: "check", allocations: [],
-      expectation: Report.Expectation(outcome: "", mismatches: []), abridgesTraces: true)
+      expectation: .blank, abridgesTraces: true)
     return ([report.headline(.plain), report.counts()] + (report.counterexample?.text(.plain) ?? []))
       .joined(separator: "\n")
   }

@@ -40,13 +40,14 @@ import Testing
   @Test func fault() async throws {
     let found = try await Library.run(.faults, "--model", "index")
     let replayed = try await Library.run(.faults, "--replay", try #require(found.token))
+    let location = try #require(found.output.firstMatch(of: /\w+\.swift:\d+/)).output
     #expect(replayed.code == 0)
     #expect(
       replayed.output.hasSuffix(
         """
               3. Index
                    the specification fails here
-            fails: a log of length 0 has no entry at index 2
+            fails: a log of length 0 has no entry at index 2 (\(location))
 
         """))
   }

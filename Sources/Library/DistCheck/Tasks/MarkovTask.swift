@@ -72,7 +72,7 @@ struct MarkovTask: ModelTask {
       system, bounds: Bounds(maxStates: shown.states, memory: .max), threads: request.options.threads)
     var report = Report(
       CheckResult(system, system.actions.map { _ in ActionCoverage() }), specification: specification,
-      model: model.name, expectation: Report.Expectation(outcome: "", mismatches: []))
+      model: model.name, expectation: .blank)
 
     if search.stopReason != .interrupt {
       report.quantities[0].schedules = shown.schedules.map { wanted in

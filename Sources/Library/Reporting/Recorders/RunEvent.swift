@@ -82,6 +82,8 @@ public enum RunEvent {
     /// The properties that the execution violates, and the evaluation error at its end.
     public var violated: [String]
     public var fault: String?
+    /// The file and line of the evaluation error, such as `raft.swift:12`.
+    package var faultLocation: String?
 
     public init(specification: String, model: String, trace: Report.Trace, violated: [String], fault: String?) {
       self.specification = specification

@@ -223,7 +223,7 @@ public final class TextRecorder: Recorder {
     write(lines(of: replay.trace), indent: 6)
     for name in replay.violated { write(name == "deadlock" ? "    deadlock" : "    violates \"\(name)\"") }
     write(replay.trace.reasons, indent: 4)
-    if let fault = replay.fault { write("    fails: \(fault)") }
+    if let fault = replay.fault { write("    fails: \(fault)\(replay.faultLocation.map { " (\($0))" } ?? "")") }
   }
 
   // MARK: Sweeps

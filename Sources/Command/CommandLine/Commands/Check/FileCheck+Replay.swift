@@ -8,10 +8,16 @@ extension FileCheck {
     try await recordFirstAnswer(among: models, kind) { compiled in
       let events = try await compiled.ask(.replay(compiled.subject, token: token))
       guard case .replayed(let replay)? = events.last, let trace = replay.trace else { return nil }
-      return .replayed(
-        RunEvent.Replay(
-          specification: file.path, model: compiled.model.name, trace: trace, violated: replay.violated,
-          fault: replay.fault))
+
+      var event = RunEvent.Replay(
+        specification: file.path, model: compiled.model.name, trace: trace, violated: replay.violated,
+        fault: replay.fault)
+      if let message = replay.fault {
+        let fault = await runner.locate(
+          Report.Fault(message: message, line: nil, frames: replay.frames), in: compiled.program)
+        event.faultLocation = fault.line.map { "\(fault.file ?? file.path):\($0)" }
+      }
+      return .replayed(event)
     }
   }
 
