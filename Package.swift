@@ -26,7 +26,7 @@ let package = Package(
   products: [
     .library(name: "DistCheck", targets: ["DistCheck", "DistCheckSwift"]),
     // What the command links a specification with, wherever it is installed.
-    .library(name: "DistCheckArchive", type: .static, targets: ["DistCheck"]),
+    .library(name: "DistCheckArchive", type: .static, targets: ["DistCheck", "DistCheckSwift"]),
     .executable(name: "distcheck", targets: ["distcheck-cli"]),
   ],
   dependencies: [
@@ -139,7 +139,8 @@ let package = Package(
     .target(name: "TestSupport", dependencies: ["DistCheckTemporal"], path: "Tests/TestSupport"),
     .testTarget(name: "CommandLineTests", dependencies: ["DistCheckCommandLine", "TestSupport"], exclude: ["Reports"]),
     .testTarget(
-      name: "DistCheckTests", dependencies: ["DistCheck", "DistCheckKernel", "DistCheckEngine", "TestSupport"]),
+      name: "DistCheckTests",
+      dependencies: ["DistCheck", "DistCheckKernel", "DistCheckEngine", "DistCheckSwift", "TestSupport"]),
     .testTarget(name: "DriverTests", dependencies: ["DistCheckDriver", "DistCheckReporting", "TestSupport"]),
     .testTarget(
       name: "EngineTests",

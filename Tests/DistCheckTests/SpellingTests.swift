@@ -1,4 +1,4 @@
-import DistCheck
+import DistCheckSwift
 import Testing
 import TestSupport
 

@@ -4,7 +4,15 @@ import Testing
 @testable import DistCheckDriver
 
 @Suite(.timed) struct DialectTests {
-  @Test func thePlainDialectDeclaresNothing() { #expect(Dialect().declarations(for: ["struct A {}"]).isEmpty) }
+  @Test(arguments: ["struct A: Hashable {}", "extension Map where Value: Hashable {}", "extension A: Hashable {}"])
+  func thePlainDialectOnlyImportsConformances(source: String) {
+    #expect(Dialect().declarations(for: [source]) == "import DistCheckSwift\n")
+  }
+
+  @Test(arguments: ["extension Log: @retroactive Hashable {}", "extension DistCheck.Bag: ExpressibleByArrayLiteral {}"])
+  func aFileKeepsItsOwnConformances(source: String) {
+    #expect(Dialect().declarations(for: ["", source]).isEmpty)
+  }
 
   @Test(arguments: ["private struct Packet<T> {}", "typealias Packet = Int", "import struct Wire.Packet"])
   func aNameOfTheUserGetsNoAlias(source: String) {
@@ -29,9 +37,20 @@ import Testing
     #expect(Dialect.swiftValues.remedy(for: bitwise) == .noBitwiseCopyable)
     #expect(Dialect([.swiftValues, .noBitwiseCopyable]).remedy(for: bitwise) == nil)
 
+    let mapping = "a.swift:1:1: error: type 'ALog.Spec' (aka 'A') does not conform to protocol 'Specification'"
+    #expect(Dialect().remedy(for: mapping) == .swiftValues)
+    #expect(Dialect.swiftValues.remedy(for: mapping) == nil)
+
     let loop = "a.swift:1:1: error: for-in loop requires 'Map<Node, 2, Int>' to conform to 'Sequence'"
     #expect(Dialect().remedy(for: loop) == .mapsAsSequences)
     #expect(Dialect.mapsAsSequences.remedy(for: loop) == nil)
+  }
+
+  @Test func releasedConstraintsSpareATypeThatGetsAConformance() {
+    let text = Dialect.releasedConstraints.declarations(for: ["extension Map {}; extension Table: Named {}"])
+
+    #expect(text.contains("Map<Key: Finite, let size: Int, Value: BitwiseCopyable> = DistCheck.Map<Key, size, Value>"))
+    #expect(!text.contains("Table"))
   }
 
   @Test func importsAreFound() {

@@ -12,3 +12,5 @@ public typealias NetworkMessage = ValueMessage
 public typealias Volatile = ValueVolatile
 /// A message from one node to another, with a body of any value type.
 public typealias Packet = ValuePacket
+/// A log mapping for a specification whose state can be any value type.
+public typealias LogMapping = ValueLogMapping

@@ -27,7 +27,7 @@ package class LogInterpreter {
 
 /// The interpreter for a mapping that a user has written.
 @usableFromInline
-package final class MappedLog<Mapping: LogMapping>: LogInterpreter {
+package final class MappedLog<Mapping: ValueLogMapping>: LogInterpreter {
   @usableFromInline
   typealias Read = (inout Mapping, LogValue, inout LogEvent<Mapping.Spec>) throws -> Void
 

@@ -19,7 +19,9 @@ import DistCheckLogs
 /// }
 /// ```
 /// Lines come in the order of the log. The mapping can remember things from line to line in stored properties.
-public protocol LogMapping {
+///
+/// With the command, and with `import DistCheckSwift`, you can write `LogMapping` for this protocol.
+public protocol ValueLogMapping {
   associatedtype Spec: ValueSpecification
 
   init()
@@ -60,7 +62,10 @@ public protocol LogMapping {
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws
 }
 
-extension LogMapping {
+/// A log mapping for a specification whose state consists of bounded types: ``ValueLogMapping`` describes its members.
+public protocol LogMapping: ValueLogMapping where Spec: Specification {}
+
+extension ValueLogMapping {
   public static func sizes(_ log: LogPreview) throws -> [Int] { [] }
   public static var pattern: String? { nil }
   @inlinable public var specification: Spec { Spec() }

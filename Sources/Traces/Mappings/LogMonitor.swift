@@ -14,9 +14,9 @@ import DistCheckLogs
 /// time grows with the number of states that fit, which is never more than `maxStates`. Memory does not grow with the
 /// number of events, except that each distinct string or Swift collection is kept. Use a monitor from one thread at a time.
 ///
-/// Events count in the order in which they are observed, whatever ``LogMapping/order`` says. ``LogMapping/begin(_:)``
+/// Events count in the order in which they are observed, whatever ``ValueLogMapping/order`` says. ``ValueLogMapping/begin(_:)``
 /// is not called, because there is no log to look at beforehand.
-public final class LogMonitor<Mapping: LogMapping> {
+public final class LogMonitor<Mapping: ValueLogMapping> {
   /// The result of the events so far.
   public enum Verdict: Equatable {
     /// This many states fit.
@@ -84,7 +84,7 @@ public final class LogMonitor<Mapping: LogMapping> {
     return follow(event.observation, shown: record.text(limit: 600))
   }
 
-  /// Observes an event without a line. The closure says what the event means, as ``LogMapping/read(_:_:)`` does for a
+  /// Observes an event without a line. The closure says what the event means, as ``ValueLogMapping/read(_:_:)`` does for a
   /// line.
   @discardableResult
   public func observe(_ say: (inout LogEvent<Mapping.Spec>) throws -> Void) throws -> Verdict {

@@ -16,6 +16,17 @@ import Testing
     #expect(outcome.code == 0, "missing:\n\(outcome.output)\(outcome.errors)")
   }
 
+  @Test func packageCodeCompilesWithoutWarnings() async throws {
+    let outcome = try await Release.first.shell(
+      #"swiftc -typecheck -warnings-as-errors -swift-version 6 -parse-as-library "$@" ../../package-code.swift"#,
+      Workspace(),
+      arguments: [
+        "-module-name", "Client", "-I", Executable.modules.path, "-I",
+        Release.root.path + "/Sources/Base/CEngine/include",
+      ])
+    #expect(outcome.code == 0, "\(outcome.errors)")
+  }
+
   /// The first release had neither the explorer nor `distcheck serve`.
   @Test(arguments: Array(Release.all.dropFirst()))
   func noRouteIsMissing(release: Release) async throws {

@@ -154,7 +154,9 @@ def missing(kind: str, release: Path, checkout: Path, build: Path) -> list[str]:
         return sorted(set((release / f"{kind}.txt").read_text().splitlines()) - offered(kind, release, build))
     lists = {file.stem: file.read_text().splitlines() for file in (release / "Symbols").iterdir()}
     today = symbols.visible(set(lists), checkout, build)
-    lines = [f"{name}: {line}" for name in sorted(lists) for line in symbols.missing(lists[name], today[name])]
+    weakened = Path(__file__).with_name("weakened.txt").read_text().splitlines()
+    lost = {name: symbols.missing(lists[name], today[name]) for name in sorted(lists)}
+    lines = [f"{name}: {line}" for name in lost for line in lost[name] if line not in weakened]
     superseded = release / "superseded.txt"
     excused = superseded.read_text().splitlines() if superseded.exists() else []
     return [line for line in lines if line not in excused]

@@ -249,17 +249,12 @@ def missing(released: list[str], today: Module) -> list[str]:
         if not accepts(plain(head, owner), plain(old_head, owner)):
             return False
 
-        # Generic code relies on what a protocol guarantees, so a protocol must not lose any constraint.
-        if head.startswith("protocol "):
-            name = head.removeprefix("protocol ")
-            associated = [text for other, text in wanted if other == name and text.startswith("associatedtype ")]
-            previous = previous.union(*(constraints(text)[1] for text in associated))
-            parts = {each for each in current if each[0] == "Self" and each[1] in hierarchy.requirements}
-            split_off = {each for each in parts if each[1] not in earlier.requirements}
-            return current - split_off <= previous <= hierarchy.implied(current)
+        # Swift infers the constraints of a type in its extensions and in generic functions, so no type may lose one.
+        if NOMINAL.match(head) or head.startswith("typealias "):
+            return False
         if head.startswith("associatedtype "):
-            current |= previous & hierarchy.requirements.get(owner, set())
-            return bool(current) and hierarchy.relaxes(current, previous)
+            guaranteed = hierarchy.implied(current | hierarchy.requirements.get(owner, set()))
+            return current <= hierarchy.implied(previous) and previous <= guaranteed
         return hierarchy.relaxes(current, previous)
 
     def is_there(owner: str, text: str) -> bool:

@@ -47,13 +47,12 @@ class Comparison(unittest.TestCase):
 
 
 class Generics(unittest.TestCase):
-    def test_constraints_can_only_be_relaxed(self):
+    def test_constraints_of_members_can_only_be_relaxed(self):
         protocols = ["protocol Loose", "protocol Strict: Loose, BitwiseCopyable"]
         for strict, loose in [
             ("func f<T>(_: T) where T: BitwiseCopyable", "func f<T>(_: T)"),
             ("func f<T>(_: T) where T: Strict", "func f<T>(_: T) where T: Loose"),
             ("A: var x: T if T is BitwiseCopyable, T is Equatable { set }", "A: var x: T if T is Equatable { set }"),
-            ("P: associatedtype T: Strict", "P: associatedtype T: Loose"),
         ]:
             with self.subTest(loose):
                 self.assertEqual(lost([strict], [loose, *protocols]), [])
@@ -65,19 +64,23 @@ class Generics(unittest.TestCase):
             ("protocol P", "protocol P: Equatable"),
             ("P: associatedtype T: BitwiseCopyable", "P: associatedtype T"),
             ("struct A<T> where T: Finite", "struct A<T>"),
+            ("struct A<T> where T: BitwiseCopyable", "struct A<T>"),
+            ("typealias A<T> = [T] where T: BitwiseCopyable", "typealias A<T> = [T]"),
+            ("P: associatedtype T: Strict", "P: associatedtype T: Loose"),
         ]:
             with self.subTest(today):
-                self.assertEqual(lost([released], [today]), [released])
+                self.assertEqual(lost([released], [today, "protocol Strict: Loose"]), [released])
 
     def test_members_move_to_an_inherited_protocol(self):
         released = ["protocol P", "P: associatedtype T: BitwiseCopyable", "P: init()"]
         today = ["protocol Q", "Q: associatedtype T", "Q: init()", "P: conforms to Q"]
-        self.assertEqual(lost(released, [*today, "protocol P: Q where Self.T: BitwiseCopyable"]), [])
+        # The members stay, but a conditional conformance to P now has to name Q.
+        self.assertEqual(lost(released, [*today, "protocol P: Q where Self.T: BitwiseCopyable"]), released[:1])
         self.assertEqual(lost(released, [*today, "protocol P: Q"]), released[:2])
 
     def test_a_conformance_becomes_conditional(self):
         released = ["struct A<T, U> where T: BitwiseCopyable", "A: conforms to BitwiseCopyable"]
-        for subject, expected in [("T", []), ("U", released[1:])]:
+        for subject, expected in [("T", released[:1]), ("U", released)]:
             today = Module(
                 set(parse(["struct A<T, U>", released[1]])), conditions={"A": [{(subject, "BitwiseCopyable")}]}
             )

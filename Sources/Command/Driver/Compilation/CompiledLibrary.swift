@@ -14,16 +14,14 @@ package struct CompiledLibrary: Sendable {
   private let objects: [String]
   private let archive: String
 
-  /// The targets that `DistCheck` depends on, directly or not.
-  private static let targets =
+  /// The modules that a specification can import: `DistCheckSwift`, and those that it depends on, directly or not.
+  static let moduleNames: [String] =
     [
       "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Formulas", "Graphs", "JSON", "Kernel",
       "Language", "Logs", "Mappings", "Markov", "Messages", "Proofs", "Prover", "Reductions", "Reporting", "Runtime",
-      "Scenarios", "Search", "Simulation", "StateSpace", "Symbolic", "Symmetry", "System", "Tables", "Temporal",
+      "Scenarios", "Search", "Simulation", "StateSpace", "Swift", "Symbolic", "Symmetry", "System", "Tables",
+      "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
-
-  /// The modules that a specification can import. `DistCheckSwift` has only type aliases, and so no code to link.
-  static let moduleNames: [String] = targets + ["DistCheckSwift"]
 
   /// Finds the library in the folder that `DISTCHECK_LIBRARY` names, or else next to the executable.
   package init() throws(CommandError) {
@@ -75,7 +73,7 @@ package struct CompiledLibrary: Sendable {
 
   /// The object files of Swift Build, or of the package manager's native build system. Empty for any other folder.
   private static func objects(in folder: String) -> [String] {
-    let whole = targets.map { "\(folder)/\($0).o" }
+    let whole = moduleNames.map { "\(folder)/\($0).o" }
     if whole.allSatisfy(exists) { return whole }
 
     // Use only the objects that the executable was linked from, because objects remain after their sources are deleted.
@@ -88,7 +86,7 @@ package struct CompiledLibrary: Sendable {
         return String(Substring(path.last == UInt8(ascii: "'") ? path.dropLast() : path))
       })
 
-    let objects = targets.map { target in
+    let objects = moduleNames.map { target in
       let names = (try? FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(target).build")) ?? []
       return names.filter { $0.hasSuffix(".o") && (linked.isEmpty || linked.contains("/\(target).build/\($0)")) }
         .sorted().map { "\(folder)/\(target).build/\($0)" }

@@ -15,17 +15,25 @@ struct Dialect: OptionSet, Sendable {
   static let noBitwiseCopyable: Dialect = Dialect(rawValue: 4)
   /// `for (key, value) in map` works. The library cannot declare this conformance, because released files have their own.
   static let mapsAsSequences: Dialect = Dialect(rawValue: 8)
+  /// An extension of `Map` or a similar type can put its values into a `Queue`, which needs the real `BitwiseCopyable`.
+  static let releasedConstraints: Dialect = Dialect(rawValue: 16)
 
-  static let all: [Dialect] = (0..<16).map(Dialect.init).filter {
-    $0.contains(.swiftValues) || !$0.contains(.noBitwiseCopyable)
-  }
+  static let all: [Dialect] =
+    (0..<16).map(Dialect.init).filter {
+      $0.contains(.swiftValues) || !$0.contains(.noBitwiseCopyable)
+    } + [.releasedConstraints]
 
   /// The dialect to add after the compiler has failed with this output, or nil if none would help.
   func remedy(for output: String) -> Dialect? {
+    // This dialect is the last resort.
+    if contains(.releasedConstraints) { return nil }
+
     // The quotation marks tell a message from a quoted source line.
     let text = output[...]
     let lacksBitwiseCopyable = text.has("BitwiseCopyable'")
-    if !contains(.swiftValues), lacksBitwiseCopyable || text.has("inherited protocol 'Value") { return .swiftValues }
+    let mapsSwiftValues = text.has(".Spec' ") && text.has("protocol 'Specification'")
+    let needsRelaxedProtocol = mapsSwiftValues || text.has("inherited protocol 'Value")
+    if !contains(.swiftValues), lacksBitwiseCopyable || needsRelaxedProtocol { return .swiftValues }
     if !contains(.noBitwiseCopyable), lacksBitwiseCopyable { return .noBitwiseCopyable }
 
     let loopsOverMap = text.has("'Sequence'") && output.contains(/error: .*(Map|Table)<.* conform to 'Sequence'/)
@@ -35,6 +43,9 @@ struct Dialect: OptionSet, Sendable {
   /// The declarations to compile together with these sources.
   func declarations(for sources: [String]) -> String {
     var text = isEmpty ? "" : "import DistCheck\n"
+    // An import makes a module's conformances available in all files, but its aliases only in the importing file.
+    if !sources.contains(where: Self.declaresOwnConformance) { text += "import DistCheckSwift\n" }
+
     if contains(.swiftValues) {
       let taken = Set(sources.flatMap { SourceOutline($0).types })
       for alias in Self.aliases where !taken.contains(alias.name) {
@@ -44,13 +55,26 @@ struct Dialect: OptionSet, Sendable {
 
     if contains(.noBitwiseCopyable) { text += "public typealias BitwiseCopyable = Any\n" }
     if contains(.mapsAsSequences) { text += ["Map", "Table"].map(Self.sequenceConformance).joined() }
+    if contains(.releasedConstraints) { text += ReleasedConstraints.aliases(for: sources) }
     if contains(.earlierOperators) { text += Self.operators }
     return text
   }
 
+  /// Whether a source gives a bounded container a conformance that `DistCheckSwift` would override.
+  private static func declaresOwnConformance(_ source: String) -> Bool {
+    guard source[...].has("Hashable") || source[...].has("ExpressibleBy") else { return false }
+
+    let code = SourceTokens(source)
+    return code.occurrences(of: "extension").contains { start in
+      let header = code.tokens[start...].prefix { $0.text != "{" && $0.text != "where" }.map(\.text)
+      return header.contains(where: ["Bag", "Log", "Map", "Queue", "Table", "ValueSet"].contains)
+        && header.contains(where: ["Hashable", "ExpressibleByArrayLiteral", "ExpressibleByDictionaryLiteral"].contains)
+    }
+  }
+
   private static let aliases: [(name: String, type: String)] = [
     ("Specification", "ValueSpecification"), ("Variables", "ValueVariables"), ("NetworkMessage", "ValueMessage"),
-    ("Volatile", "ValueVolatile"), ("Packet", "ValuePacket"),
+    ("Volatile", "ValueVolatile"), ("Packet", "ValuePacket"), ("LogMapping", "ValueLogMapping"),
   ]
 
   /// The pairs have no labels, so that `map.contains { $0.key == k }` still refers to a field of the values.

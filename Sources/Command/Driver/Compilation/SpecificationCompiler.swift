@@ -90,8 +90,14 @@ struct SpecificationCompiler: Sendable {
     if let outcome = cached(build) { return outcome }
 
     let first = await adding(knownDialect).attempt(build)
-    guard case .failure(let error) = first.program, error.status == .notASpecification,
-      !first.dialect.contains(.earlierOperators), file.sources.contains(where: { $0.source[...].has("Bounded") })
+    guard case .failure(let error) = first.program, error.status == .notASpecification else { return first }
+
+    if first.diagnostics.contains("BitwiseCopyable'"), knownDialect.isEmpty {
+      let constrained = await adding(.releasedConstraints).attempt(build)
+      if case .success = constrained.program { return constrained }
+    }
+
+    guard !first.dialect.contains(.earlierOperators), file.sources.contains(where: { $0.source[...].has("Bounded") })
     else { return first }
 
     let second = await adding([first.dialect, .earlierOperators]).attempt(build)

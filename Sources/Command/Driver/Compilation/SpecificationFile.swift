@@ -118,7 +118,7 @@ package struct SpecificationFile: Sendable {
 
   /// Adds the file that relates a log to the specification.
   package mutating func addMapping(_ path: String) throws(CommandError) {
-    let found = try Self.declarations(of: ["LogMapping"], in: add(path)[0])
+    let found = try Self.declarations(of: ["LogMapping", "ValueLogMapping"], in: add(path)[0])
     guard let first = found.first else {
       throw CommandError(.notASpecification, "\(path): is not a mapping: no struct in it conforms to LogMapping")
     }

@@ -59,7 +59,7 @@ public enum SpecificationProgram {
     var model: () -> Model
 
     @inlinable @inline(__always)
-    public init<Mapping: LogMapping>(_ type: Mapping.Type, name: String, sizeNames: [String]) {
+    public init<Mapping: ValueLogMapping>(_ type: Mapping.Type, name: String, sizeNames: [String]) {
       self.init(
         name: name, sizeNames: sizeNames, pattern: { Mapping.pattern }, sizes: { try Mapping.sizes($0) },
         interpreter: { MappedLog(Mapping()) }, model: { Model("log", Mapping().specification) })
@@ -98,6 +98,12 @@ public enum SpecificationProgram {
   public static func declare(hasSetters: Bool, asksForLines: Bool) {
     SourceTraits.hasSetters = hasSetters
     SourceTraits.asksForLines = asksForLines
+  }
+
+  /// Declares that the specification's source uses sets or dictionaries, so that searches test their iteration order.
+  public static func declareHashTables(includingGlobal: Bool) {
+    SourceTraits.hasHashTables = true
+    SourceTraits.hasGlobalHashTables = includingGlobal
   }
 
   /// - Parameter log: The log mapping, if one was compiled with the specification.

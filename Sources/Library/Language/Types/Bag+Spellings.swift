@@ -44,14 +44,15 @@ extension Bag {
   }
 }
 
-extension Bag: ExpressibleByArrayLiteral {
+extension Bag {
   /// Creates a bag from a literal such as `[]` or `[a, b]`.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init(arrayLiteral elements: Element...) { self.init(elements) }
 }
 
-extension Bag: Hashable where Element: Hashable {
-  @inlinable
+extension Bag where Element: Hashable {
+  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+  @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) {
     hasher.combine(count)
     for element in self { hasher.combine(element) }

@@ -83,14 +83,15 @@ extension Log {
   }
 }
 
-extension Log: ExpressibleByArrayLiteral {
+extension Log {
   /// Creates a log from a literal such as `[]` or `[a, b]`.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init(arrayLiteral entries: Entry...) { self.init(entries) }
 }
 
-extension Log: Hashable where Entry: Hashable {
-  @inlinable
+extension Log where Entry: Hashable {
+  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+  @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) {
     hasher.combine(count)
     for entry in self { hasher.combine(entry) }

@@ -77,9 +77,9 @@ extension Map {
   }
 }
 
-extension Map: ExpressibleByDictionaryLiteral where Value: ExpressibleByNilLiteral {
+extension Map where Value: ExpressibleByNilLiteral {
   /// Creates a map of optionals from a literal such as `[:]` or `[.red: 1]`. The other keys have the value nil.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init(dictionaryLiteral entries: (Key, Value)...) {
     self.init { (key: Key) -> Value in
       var found: Value? = .none
@@ -92,8 +92,9 @@ extension Map: ExpressibleByDictionaryLiteral where Value: ExpressibleByNilLiter
   }
 }
 
-extension Map: Hashable where Value: Hashable {
-  @inlinable
+extension Map where Value: Hashable {
+  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+  @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) {
     for value in values { hasher.combine(value) }
   }

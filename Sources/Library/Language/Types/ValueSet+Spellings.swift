@@ -98,14 +98,15 @@ extension ValueSet {
   public func isStrictSuperset(of other: Self) -> Bool { other.isStrictSubset(of: self) }
 }
 
-extension ValueSet: ExpressibleByArrayLiteral {
+extension ValueSet {
   /// Creates a set from a literal such as `[]` or `[a, b]`.
-  @inlinable @inline(__always)
+  @inlinable @inline(__always) @_disfavoredOverload
   public init(arrayLiteral elements: Element...) { self.init(elements) }
 }
 
-extension ValueSet: Hashable where Element: Hashable {
-  @inlinable
+extension ValueSet where Element: Hashable {
+  /// Feeds the contents to a hasher. The module `DistCheckSwift` declares the conformance to `Hashable`.
+  @inlinable @_disfavoredOverload
   public func hash(into hasher: inout Hasher) {
     hasher.combine(count)
     for element in self { hasher.combine(element) }

@@ -1,0 +1,42 @@
+/// Type aliases that give the library's generic types the constraints that they had in version 0.4.1.
+///
+/// Swift infers an alias's constraints in extensions and generic functions, as it did those of the released type.
+enum ReleasedConstraints {
+  private static let types: [(name: String, parameters: String)] = [
+    ("Action", "State: BitwiseCopyable"),
+    ("Actions", "State: BitwiseCopyable"),
+    ("Answers", "Kind, let size: Int, Reply: BitwiseCopyable"),
+    ("Disk", "Content: BitwiseCopyable"),
+    ("Formula", "State: BitwiseCopyable"),
+    ("Ghost", "Value: BitwiseCopyable"),
+    ("LogEvent", "Spec: DistCheck.Specification"),
+    ("Map", "Key: Finite, let size: Int, Value: BitwiseCopyable"),
+    ("Me", "Identity: Finite, Locals: DistCheck.Variables"),
+    ("Method", "Target: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable"),
+    ("Network", "let capacity: Int, Message: DistCheck.NetworkMessage"),
+    ("PerRequest", "Value: BitwiseCopyable"),
+    ("ProcessState", "Locals: DistCheck.Variables"),
+    ("Processes", "Kind, let size: Int, Locals: DistCheck.Variables"),
+    ("Properties", "State: BitwiseCopyable"),
+    ("Property", "State: BitwiseCopyable"),
+    ("Quorum", "Identity: Finite, Locals: DistCheck.Variables"),
+    ("Reward", "State: BitwiseCopyable"),
+    ("ScenarioItem", "State: BitwiseCopyable"),
+    ("Service", "Caller: Finite, let capacity: Int, Request: BitwiseCopyable, Reply: BitwiseCopyable"),
+    ("Statement", "State: BitwiseCopyable, Identity: Finite, Locals: DistCheck.Variables"),
+    ("Table", "Key: Finite, let room: Int, Value: BitwiseCopyable"),
+  ]
+
+  static func aliases(for sources: [String]) -> String {
+    // Swift refuses a conformance that is declared through such an alias.
+    let extended = sources.map(SourceTokens.init).flatMap { code in
+      code.occurrences(of: "extension").filter { code[$0 + 2] == ":" }.map { code[$0 + 1] }
+    }
+    let taken = Set(extended + sources.flatMap { SourceOutline($0).types })
+
+    return types.filter { !taken.contains($0.name) }.map { name, parameters in
+      let arguments = parameters.replacing(/let |: [\w.]+/, with: "")
+      return "public typealias \(name)<\(parameters)> = DistCheck.\(name)<\(arguments)>\n"
+    }.joined()
+  }
+}
