@@ -30,7 +30,7 @@ extension FLP {
       Check("p0 goes on without it") { s in s.sent[0].count == 2 }
     }
 
-    let isSplit = { (s: FLP<3>.State) in Set([s.reporting(0), s.reporting(1)]) == [[0, 1], [2]] }
+    let isSplit = { (s: FLP<3>.State) in [[0, 1], [2]].allSatisfy([s.reporting(0), s.reporting(1)].contains) }
     // Only p1 sees the majority. Its one proposal is too few to decide, and p2 does not wait for it.
     Scenario("a round that ends as it began", FLP<3>()) {
       Check("p2 disagrees with the others") { s in isSplit(s) }

@@ -112,8 +112,9 @@ import Testing
     }
     let rated = Machine(Holder(field: Set([1, 2]))) { Action("stay") { _ in }.rate { s in Fraction(s.field.first!) } }
 
-    #expect(try check(mapped).fault?.fault.message.contains("iteration order") == true)
-    #expect(try check(rated).fault?.fault.message.contains("iteration order") == true)
+    // The search has to notice these by itself, without the test that `check` adds afterwards.
+    #expect(try Checker(mapped.lowered()).check().fault?.fault.message.contains("iteration order") == true)
+    #expect(try Checker(rated.lowered()).check().fault?.fault.message.contains("iteration order") == true)
   }
 
   struct Listed: Specification {

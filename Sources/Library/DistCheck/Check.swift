@@ -24,18 +24,22 @@ public typealias Trace = DistCheckKernel.Trace
 public func check<S: ValueSpecification>(
   _ specification: S, bounds: Bounds = Bounds()
 ) throws(SpecificationError) -> CheckResult {
-  Checker(try specification.lowered(), bounds: bounds).check().withOpenClaims
+  try check(Model("", specification), bounds: bounds)
 }
 
 /// Checks a model of a specification, or runs a scenario. The model's expectation is ignored.
 public func check(_ model: Model, bounds: Bounds = Bounds()) throws(SpecificationError) -> CheckResult {
   let system = try model.lowered()
-  return model.script.map { ScriptRun($0, in: system).result } ?? Checker(system, bounds: bounds).check().withOpenClaims
+  if let script = model.script { return ScriptRun(script, in: system).result }
+
+  var result = Checker(system, bounds: bounds).check()
+  model.checkIterationOrder(in: system, &result)
+  return result.withOpenClaims
 }
 
 extension CheckResult {
   /// Only the command computes quantities, so a claim about a quantity makes the result inconclusive here.
-  @usableFromInline var withOpenClaims: CheckResult {
+  var withOpenClaims: CheckResult {
     var result = self
     if holds && questions.contains(where: { !$0.claims.isEmpty }) { result.verdict = .inconclusive }
     return result

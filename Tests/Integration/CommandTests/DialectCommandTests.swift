@@ -36,6 +36,12 @@ import Testing
       }
     }
 
+    struct Temporary: Specification {
+      struct State: Variables { var picked = 0; var unused: Queue<1, Bool> = [] }
+      var actions: Actions<State> { Action("pick") { s in s.picked = Set(1...4).first! } }
+      static var models: Models { Model("a temporary set and a bounded state", Temporary()).expects(.fails) }
+    }
+
     struct Flags<let nodes: Int>: Specification {
       typealias Owner = ID<Nodes, nodes>
       struct State: Variables { var up = Owner.Set(); var seen = Owner.Set() }

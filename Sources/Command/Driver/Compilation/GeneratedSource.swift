@@ -98,6 +98,11 @@ enum GeneratedSource {
       || file.sources.contains { hasSetter($0.source) }
     let checks = "hasSetters: \(hasSetters), asksForLines: \(has("isAt", "(at:"))"
 
+    let use = file.sources.map { HashTableUse(in: $0.source) }.max() ?? .absent
+    let tables =
+      importsPackage || use != .absent
+      ? "; SpecificationProgram.declareHashTables(includingGlobal: \(use == .global))" : ""
+
     let isResized = file.specifications.contains { $0.name == sizes?.type }
     var models = ""
     if file.mapping != nil {
@@ -109,7 +114,7 @@ enum GeneratedSource {
     return """
       import DistCheck
       @main enum CheckedSpecificationMain {
-        static func main() { SpecificationProgram.declare(\(traits)); SpecificationProgram.declare(\(checks))
+        static func main() { SpecificationProgram.declare(\(traits)); SpecificationProgram.declare(\(checks))\(tables)
           SpecificationProgram.run([
       \((entries + others).joined())  ]\(log ?? "")) }
       }

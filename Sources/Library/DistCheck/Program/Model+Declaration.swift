@@ -5,9 +5,7 @@ import DistCheckReporting
 extension Model {
   /// The specification as Swift source, with the constants that differ from their defaults: `Raft<3>(maxTerm: 2)`.
   func declaration(with constants: [(name: String, value: Value)]) -> String {
-    var defaults = defaultConstants
-    if constants.count > defaults.count { defaults += ordinaryDefaults }
-
+    let defaults = defaultConstants(includingOrdinary: constants.count > Constant.all(of: type).count)
     let changed = zip(constants, defaults).filter { $0.value != $1.value }.map {
       "\($0.0.name): \($0.0.value.swiftSource)"
     }
@@ -33,7 +31,8 @@ extension Model {
   var traits: ModelTraits {
     var traits = ModelTraits(
       specification: specificationName,
-      defaults: .object(defaultConstants.map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
+      defaults: .object(
+        defaultConstants(includingOrdinary: false).map { JSON.Member(key: $0.name, value: JSON($0.value)) }),
       checkedCount: checked.count, hasOtherFairness: !fairness.isEmpty, mayStop: mayStop)
     traits.checkedNames = checked
     return traits
@@ -43,12 +42,6 @@ extension Model {
   var constants: [(name: String, value: Value)] {
     var constants: [(name: String, value: Value)] = []
     given { given in constants = Constant.all(of: type).map { ($0.name, $0.value(in: given)) } }
-    return constants
-  }
-
-  private var defaultConstants: [(name: String, value: Value)] {
-    var constants: [(name: String, value: Value)] = []
-    defaults { given in constants = Constant.all(of: type).map { ($0.name, $0.value(in: given)) } }
     return constants
   }
 }

@@ -52,6 +52,7 @@ struct CheckTask: ModelTask {
       try quantities.writeMarkovModelFirst(to: file, plan)
     }
     var result = if let known = early?.result { known } else { try search(checker) }
+    model.checkIterationOrder(in: plain, &result)
     analyzeSize(of: &result, checker)
     if result.holds {
       let budget = request.fewestFaults == nil ? model.faultBudget : target.budget ?? .unlimited

@@ -80,7 +80,20 @@ struct ConstantValue {
 }
 
 extension ConstantValue {
-  fileprivate static func ordinary(of type: Any.Type, at specification: UnsafeRawPointer) -> [ConstantValue] {
+  /// The constants of finite types, optionally followed by those that are arrays, strings or other ordinary values.
+  fileprivate static func all(of type: Any.Type, at specification: UnsafeRawPointer, includingOrdinary: Bool)
+    -> [ConstantValue]
+  {
+    let finite = Constant.all(of: type).map { constant in
+      var words = [UInt64](repeating: 0, count: constant.layout.words)
+      let start = specification + constant.offset
+      words.withUnsafeMutableBytes { $0.baseAddress!.copyMemory(from: start, byteCount: constant.layout.size) }
+      return ConstantValue(name: constant.name, layout: constant.layout, words: words)
+    }
+    return includingOrdinary ? finite + ordinary(of: type, at: specification) : finite
+  }
+
+  private static func ordinary(of type: Any.Type, at specification: UnsafeRawPointer) -> [ConstantValue] {
     StoredProperty.all(of: type).compactMap { property in
       guard let layout = try? Layout.of(property.type), layout.has(\.isOrdinary),
         !layout.pooledTypes.contains(where: { [.existential, .ignored, .opaque].contains($0.type.form) }),
@@ -123,31 +136,18 @@ extension Value {
 }
 
 extension ValueSpecification {
-  /// The stored constants that are arrays, strings or other ordinary values.
-  @usableFromInline
-  static func ordinaryConstants(of specification: Self) -> [ConstantValue] {
-    withMemory(of: specification) { ConstantValue.ordinary(of: Self.self, at: $0) }
-  }
-
   /// The stored constants and their values.
   @usableFromInline
-  static func constants(of specification: Self) -> [ConstantValue] {
-    withMemory(of: specification) { pointer in
-      Constant.all(of: Self.self).map { constant in
-        var words = [UInt64](repeating: 0, count: constant.layout.words)
-        let start = UnsafeRawPointer(pointer) + constant.offset
-        words.withUnsafeMutableBytes { $0.baseAddress!.copyMemory(from: start, byteCount: constant.layout.size) }
-        return ConstantValue(name: constant.name, layout: constant.layout, words: words)
-      }
-    }
+  static func constants(of specification: Self, includingOrdinary: Bool) -> [ConstantValue] {
+    withMemory(of: specification) { ConstantValue.all(of: Self.self, at: $0, includingOrdinary: includingOrdinary) }
   }
 }
 
 extension Model {
-  /// The default values of the constants that are arrays, strings or other ordinary values.
-  package var ordinaryDefaults: [(name: String, value: Value)] {
+  /// The default values of the stored constants.
+  package func defaultConstants(includingOrdinary: Bool) -> [(name: String, value: Value)] {
     var found: [ConstantValue] = []
-    defaults { found = ConstantValue.ordinary(of: type, at: $0) }
+    defaults { found = ConstantValue.all(of: type, at: $0, includingOrdinary: includingOrdinary) }
     return found.map { ($0.name, $0.value) }
   }
 

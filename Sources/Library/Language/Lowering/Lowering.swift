@@ -98,8 +98,9 @@ extension ValueSpecification {
   ) throws(SpecificationError) -> TransitionSystem {
     let specification = self
     return try TransitionSystem(
-      assumptions: { specification.assumptions }, constants: { Self.constants(of: specification) },
-      ordinaryConstants: { Self.ordinaryConstants(of: specification) }, state: State.self,
+      assumptions: { specification.assumptions },
+      constants: { Self.constants(of: specification, includingOrdinary: $0) },
+      state: State.self,
       initial: { specification.initial }, actions: { specification.actions },
       properties: { properties(specification) },
       isWithinConstraint: { specification.constraint($0.assumingMemoryBound(to: State.self).pointee) },
@@ -118,8 +119,8 @@ extension TransitionSystem {
 
   @usableFromInline
   init<State>(
-    assumptions: @escaping () -> Assumptions, constants: @escaping () -> [ConstantValue],
-    ordinaryConstants: @escaping () -> [ConstantValue], state: State.Type,
+    assumptions: @escaping () -> Assumptions, constants: @escaping (_ includingOrdinary: Bool) -> [ConstantValue],
+    state: State.Type,
     initial: @escaping () -> [State], actions: @escaping () -> Actions<State>,
     properties: @escaping () -> Properties<State>,
     isWithinConstraint: @escaping (UnsafeRawPointer) -> Bool, mayStop: @escaping (UnsafeRawPointer) -> Bool,
@@ -142,10 +143,9 @@ extension TransitionSystem {
         RepetitionTest.end(in: .current)
       }
       try catchingTraps {
-        known = constants()
         // Tokens and checkpoints depend on the list of constants. To keep existing ones valid, constants of ordinary
         // Swift types are left out if the state has only bounded types.
-        if bridge != nil { known += ordinaryConstants() }
+        known = constants(bridge != nil)
         assumed = assumptions()
         broken = assumed.first { !$0.holds() }
         guard broken == nil else { return }
@@ -224,9 +224,9 @@ extension TransitionSystem {
     erasure = StateErasure(of: self, programs, normalization.normalizer)
     try setView(declared.compactMap(\.abstractView))
 
-    let constants = known
-    let interchangeable = kinds
-    flawOfSymmetry = { Self.flawOfSymmetry(interchangeable, layout, constants) }
+    flawOfSymmetry = { [kinds, known] in
+      Self.flawOfSymmetry(kinds, layout, unlessFailing { constants(true) } ?? known)
+    }
 
     try validateFairness()
     for property in propertyTables {

@@ -50,7 +50,7 @@ extension Dictionary.Values: UnorderedCollection {}
 /// order of iteration, on which its released replay tokens depend.
 @usableFromInline @inline(never)
 func inRepeatableOrder<Element>(_ elements: [Element]) -> [Element] {
-  ValueCache.current.isEmpty ? elements : sortedByContent(elements)
+  ValueCache.current.isEmpty && ValueCache.current.order == 0 ? elements : sortedByContent(elements)
 }
 
 private func orderByContent(_ elements: UnsafeRawPointer, count: Int, _ type: Any.Type) -> [Int] {

@@ -18,6 +18,11 @@ final class RepetitionTest: Sendable {
   static var usualOrders: Int { 8 }
   private static var allOrders: Int { 32 }
 
+  static let failureMessage: String = """
+    its result depends on the iteration order of a Set or a Dictionary, or on a random number or the clock; \
+    iterate over `set.sorted()` or `dictionary.keys.sorted()`, or let a parameter such as `each: \\.set` choose
+    """
+
   private let positiveSamples: Atomic<Int> = Atomic(0)
   private let negativeSamples: Atomic<Int> = Atomic(0)
   /// The search replays an evaluation error, so after a failure every evaluation is tested.
@@ -26,6 +31,9 @@ final class RepetitionTest: Sendable {
   /// Whether to test an evaluation that has just had this outcome.
   @inline(__always)
   func isDue(after isPositive: Bool, _ cache: ValueCache) -> Bool {
+    // An `OrderCheck` chooses the orders itself.
+    guard cache.order == 0 else { return false }
+
     let samples = isPositive ? positiveSamples.load(ordering: .relaxed) : negativeSamples.load(ordering: .relaxed)
     let distance: UInt64 = 1 << UInt64(min(Self.lastStage, max(0, samples - Self.denseSamples) / Self.samplesPerStage))
     return cache.randomWord() & (distance - 1) == 0 || hasFailed.load(ordering: .relaxed)
@@ -55,12 +63,7 @@ final class RepetitionTest: Sendable {
     for block in blocks { block.deallocate() }
 
     Self.end(in: cache, hasPassed: agrees)
-    guard !agrees else { return }
-    specificationFailure(
-      """
-      its result depends on the iteration order of a Set or a Dictionary, or on a random number or the clock; \
-      iterate over `set.sorted()` or `dictionary.keys.sorted()`, or let a parameter such as `each: \\.set` choose
-      """)
+    if !agrees { evaluationFailure(Self.failureMessage) }
   }
 
   /// Restores the thread's settings after a test. If an evaluation error has cut a test short, the next evaluation

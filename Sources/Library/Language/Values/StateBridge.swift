@@ -155,6 +155,8 @@ struct StateBridge {
 
   /// Tests that the initial states do not depend on the order of a set that is created for them.
   func test(initialStates states: [[UInt64]], _ layout: Layout, compute: () -> [[UInt64]]) {
+    // An `OrderCheck` compares the initial states itself.
+    guard ValueCache.current.order == 0 else { return }
     // Each computation makes new closures and objects, which differ by identity.
     guard states.count <= 1_000, !layout.pooledTypes.contains(where: { $0.type.form == .opaque }) else { return }
 

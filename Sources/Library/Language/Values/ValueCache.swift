@@ -55,7 +55,8 @@ struct ValueCache {
 
   // MARK: Settings of the thread
 
-  /// Selects copies of the sets and dictionaries that iterate differently. It is 0 except during a `RepetitionTest`.
+  /// Selects copies of the sets and dictionaries that iterate differently. It is 0 except during a `RepetitionTest`
+  /// or an `OrderCheck`.
   var order: Int {
     get { storage.pointee.order }
     nonmutating set { storage.pointee.order = newValue }

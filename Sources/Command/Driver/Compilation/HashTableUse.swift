@@ -1,0 +1,59 @@
+/// How a source uses Swift's `Set` and `Dictionary`, as far as its text shows.
+///
+/// Testing the iteration order takes time, so a specification that mentions neither type is spared the test.
+enum HashTableUse: Comparable {
+  case absent
+  case local
+  /// A static or global constant may hold such a value. Swift initialises it once, so no test can change its order.
+  case global
+
+  /// A literal after one of these words is a fault budget or a list of probabilities.
+  private static let wordsBeforeOtherLiterals: [StaticString] = ["faults", "limits", "FaultBudget", "draw"]
+  private static let declarationKeywords: [StaticString] = [
+    "let", "var", "func", "init", "struct", "enum", "extension", "typealias",
+  ]
+
+  init(in source: String) {
+    self = .absent
+    var scanner = SourceScanner(source)
+    // For each open bracket, whether a colon directly inside it would make it a dictionary.
+    var brackets: [Bool] = []
+    var previous: SourceScanner.Token?
+    var previousEnd = 0
+    var lastWord: SourceScanner.Token?
+    var scope = HashTableUse.local
+
+    func isWord(_ token: SourceScanner.Token?, among words: [StaticString]) -> Bool {
+      guard let token else { return false }
+      return words.contains { scanner.isWord(token, $0) }
+    }
+
+    while let token = scanner.next() {
+      switch token {
+      case .word:
+        if isWord(token, among: Self.declarationKeywords) {
+          let isShared = brackets.isEmpty || isWord(previous, among: ["static"])
+          scope = isShared && scanner.isWord(token, "let") ? .global : .local
+        } else if scanner.isWord(token, "Set") || scanner.isWord(token, "Dictionary") {
+          // `Node.Set` is a bounded type.
+          if previous != .sign(UInt8(ascii: ".")) || isWord(lastWord, among: ["Swift"]) { self = max(self, scope) }
+        }
+        lastWord = token
+      case .sign(UInt8(ascii: "[")):
+        let followsValue = previous == lastWord || "])".utf8.contains { previous == .sign($0) }
+        let isSubscript = followsValue && previousEnd == scanner.offset - 1
+        brackets.append(!isSubscript && !isWord(lastWord, among: Self.wordsBeforeOtherLiterals))
+      case .sign(UInt8(ascii: "(")), .sign(UInt8(ascii: "{")): brackets.append(false)
+      case .sign(UInt8(ascii: "]")), .sign(UInt8(ascii: ")")), .sign(UInt8(ascii: "}")): _ = brackets.popLast()
+      case .sign(UInt8(ascii: "?")) where brackets.last == true && previousEnd < scanner.offset - 1:
+        // The next colon belongs to a conditional expression.
+        brackets[brackets.count - 1] = false
+      case .sign(UInt8(ascii: ":")) where brackets.last == true: self = max(self, scope)
+      case .sign: break
+      }
+
+      previous = token
+      previousEnd = scanner.offset
+    }
+  }
+}
