@@ -24,7 +24,7 @@ public typealias Trace = DistCheckKernel.Trace
 public func check<S: ValueSpecification>(
   _ specification: S, bounds: Bounds = Bounds()
 ) throws(SpecificationError) -> CheckResult {
-  Checker(try specification.lowered(), bounds: bounds).check().withOpenClaims
+  try check(Model("", specification), bounds: bounds)
 }
 
 /// Checks a model of a specification, or runs a scenario. The model's expectation is ignored.
@@ -34,12 +34,14 @@ public func check(_ model: Model, bounds: Bounds = Bounds()) throws(Specificatio
 
   var checker = Checker(system, bounds: bounds)
   checker.options.anyMessages = model.hasAnyMessages
-  return checker.check().withOpenClaims
+  var result = checker.check()
+  model.checkIterationOrder(in: system, &result)
+  return result.withOpenClaims
 }
 
 extension CheckResult {
   /// Only the command computes quantities, so a claim about a quantity makes the result inconclusive here.
-  @usableFromInline var withOpenClaims: CheckResult {
+  var withOpenClaims: CheckResult {
     var result = self
     if holds && questions.contains(where: { !$0.claims.isEmpty }) { result.verdict = .inconclusive }
     return result
