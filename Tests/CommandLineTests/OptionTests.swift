@@ -62,6 +62,7 @@ import Testing
     ("a.swift --table-rows 0", "--table-rows 0: must be at least 1"),
     ("a.swift --timeout 1 --timeout=2", "--timeout: can be given only once"),
     ("fallacies a.swift --model a --model b", "--model: can be given only once"),
+    ("graph a.swift --model a --model b", "--model: can be given only once"),
     ("outcomes a.swift --model a --model b", "--model: can be given only once"),
     ("a.swift --json --json", "--json: can be given only once"),
     ("a.swift --max-states 5 --max-depth 5 --max-states 6", "--max-states: can be given only once"),
@@ -141,9 +142,16 @@ import Testing
 
   @Test func everyOptionThatTakesAListCanBeRepeated() throws {
     let commands = try #require(JSON(parsing: Command._dumpHelp()))["command"]["subcommands"].array
-    let options = commands.flatMap { $0["arguments"].array }.filter { $0["isRepeating"] == true }
-    let names = options.flatMap { $0["names"].array }.filter { $0["kind"] == "long" }.compactMap { $0["name"].string }
-    #expect(Set(names.map { "--\($0)"[...] }) == Repetitions.lists)
+    for command in commands where command["commandName"] != "help" {
+      func twice(isList: Bool) -> [String] {
+        let options = command["arguments"].array.filter { ($0["isRepeating"] == true) == isList }
+        let names = options.flatMap { $0["names"].array }.filter { $0["kind"] == "long" }
+        let words = names.compactMap { $0["name"].string }.map { "--\($0)" }
+        return [command["commandName"].string ?? ""] + words + words
+      }
+      try Repetitions.refuse(twice(isList: true))
+      #expect(throws: CommandError.self) { try Repetitions.refuse(twice(isList: false)) }
+    }
   }
 
   /// Each option reaches the plan, and the message names it as the user wrote it. `SearchPlanTests` covers the rules.

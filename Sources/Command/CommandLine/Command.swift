@@ -118,29 +118,6 @@ package enum Main {
   }
 }
 
-/// Rejects an option that is given twice, because one of the two values would be ignored.
-enum Repetitions {
-  /// The options that can be repeated, because each occurrence adds a value.
-  static let lists: Set<Substring> = [
-    "--model", "--witness", "--with", "--config", "--goal", "--show", "--field", "--function", "--ignore", "--line",
-    "--hidden", "--weight", "--allow", "--scheduler", "--error", "--ignore-reply",
-  ]
-  /// The commands that give a verdict on a single model, which must not be mistaken for a verdict on two.
-  private static let commandsOfOneModel: Set<String> = ["prove", "verify", "drive", "fallacies", "outcomes"]
-
-  static func refuse(_ arguments: some Collection<String>) throws(CommandError) {
-    let lists = lists.subtracting(commandsOfOneModel.contains(arguments.first ?? "") ? ["--model"] : [])
-    var seen: Set<Substring> = []
-    // A value that begins with a dash must be joined to its option with "=", so any such argument is an option.
-    for argument in arguments.prefix(while: { $0 != "--" }) where argument.hasPrefix("--") {
-      let name = argument.prefix { $0 != "=" }
-      if !lists.contains(name) && !seen.insert(name).inserted {
-        throw CommandError(.usage, "\(name): can be given only once (see distcheck --help)")
-      }
-    }
-  }
-}
-
 extension ExitCode {
   init(_ status: Status) { self.init(status.exitCode) }
 }
