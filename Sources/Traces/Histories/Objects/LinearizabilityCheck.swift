@@ -11,13 +11,23 @@ struct LinearizabilityCheck {
     // One hard key must not hide a violation in another, so the keys take turns, with a growing budget.
     var open = objects.parts()
     var effort = 1
-    while !open.isEmpty, first == nil, effort == 1 || !isStopped() {
+
+    // The search explains a violation best, so the cheap check runs only once the search has turned out to be hard.
+    var patience = 100 + objects.operations.count / 10
+    var easy: Violation?
+    func givesUp() -> Bool {
+      patience -= 1
+      if patience == 0 { easy = SingleSessionCheck(objects: objects).violation() }
+      return easy != nil || isStopped()
+    }
+
+    while !open.isEmpty, first == nil, effort == 1 || !givesUp() {
       let isAlone = open.count == 1
       open = open.filter { part in
         // Only a violation that is earlier than the known one is of interest.
         let part = first.map { part.beginning(until: $0.end - 1) } ?? part
         let most = isAlone ? .max : effort * (Self.firstBudget + 5 * part.effects.count)
-        switch breaking(part, most: most, isStopped: isStopped) {
+        switch breaking(part, most: most, isStopped: givesUp) {
         case .holds: return false
         case .stopped: return true
         case .violated(let end):
@@ -28,6 +38,7 @@ struct LinearizabilityCheck {
       effort *= 16
     }
 
+    if let easy { return .violated(easy) }
     guard let first else {
       return open.isEmpty
         ? .holds : .unknown("there was not enough time to find a valid order of the operations or to rule one out")

@@ -34,6 +34,7 @@ struct RegisterCheck {
 
   func verdict(isStopped: () -> Bool) -> Verdict {
     if let violation = accesses.unwritten, model != "safe" { return .violated(violation) }
+    if let violation = easyViolation(isStopped: isStopped) { return .violated(violation) }
     switch finding(isStopped: isStopped) {
     case .holds: return .holds
     case .stopped: return .unknown(Verdict.noTime)
@@ -42,6 +43,24 @@ struct RegisterCheck {
     case .among(let historyIndices): return .violated(shrunk(historyIndices, isStopped: isStopped))
     case .unexplained: return .violated(shrunk(Array(objects.operations.indices), isStopped: isStopped))
     }
+  }
+
+  /// Runs the cheap checks that the model implies, if the model itself needs an exponential search.
+  private func easyViolation(isStopped: () -> Bool) -> Violation? {
+    func implies(_ weaker: String) -> Bool {
+      Lattice.objects.implies(ConsistencyModel(model), ConsistencyModel(weaker))
+    }
+    let ordersSessions = implies("pram") || implies("cache")
+    guard !accesses.isUnique, ordersSessions || model == "causal",
+      objects.operations.count >= SingleSessionCheck.fewestOperations
+    else { return nil }
+
+    for weaker in ["read-your-writes", "monotonic-reads", "writes-follow-reads"] where implies(weaker) {
+      if let violation = RegisterCheck(objects, model: weaker).verdict(isStopped: isStopped).violation {
+        return violation
+      }
+    }
+    return ordersSessions ? SingleSessionCheck(objects: objects).violation() : nil
   }
 
   private var summary: String {

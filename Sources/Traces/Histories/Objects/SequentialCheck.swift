@@ -9,19 +9,34 @@ struct SequentialCheck {
     if objects.hasRegisters, !objects.hasAnswers { return registerVerdict(isStopped: isStopped) }
     let sets = GrowingSetOrder(history: objects.history, operations: objects.operations)
     if objects.type == .set, let verdict = sets.verdict(isStopped: isStopped) { return verdict }
+    if isLong, let violation = SingleSessionCheck(objects: objects).violation() { return .violated(violation) }
+
     // Most histories are linearizable, which is far easier to check for queues and stacks.
     var patience = 50_000
     let stronger = LinearizabilityCheck(objects: objects).verdict(explains: false) {
       patience -= 1
       return patience < 0 || isStopped()
     }
-    return stronger.isHolding ? .holds : explained(search(isStopped: isStopped), isStopped: isStopped)
+    if stronger.isHolding { return .holds }
+    if let violation = violationOfPart(isStopped: isStopped) { return .violated(violation) }
+    return explained(search(isStopped: isStopped), isStopped: isStopped)
+  }
+
+  private var isLong: Bool { objects.operations.count >= SingleSessionCheck.fewestOperations }
+
+  private func violationOfPart(isStopped: () -> Bool) -> Violation? {
+    isLong ? weakerModelViolation(isStopped: isStopped) ?? singleKeyViolation(isStopped: isStopped) : nil
   }
 
   private func registerVerdict(isStopped: () -> Bool) -> Verdict {
     let accesses = RegisterAccesses(objects)
     if let violation = accesses.unwritten { return .violated(violation) }
     guard accesses.isUnique, CausalOrder.fits(accesses) else {
+      if isLong,
+        let violation = SingleSessionCheck(objects: objects).violation() ?? violationOfPart(isStopped: isStopped)
+      {
+        return .violated(violation)
+      }
       return explained(accesses.searchOrder(of: Array(accesses.all), isStopped: isStopped), isStopped: isStopped)
     }
 
@@ -38,22 +53,32 @@ struct SequentialCheck {
   /// others happened.
   private func explained(_ answer: SerialAnswer, isStopped: () -> Bool) -> Verdict {
     guard answer == .impossible else { return answer == .possible ? .holds : .unknown(Verdict.noTime) }
-    let known = objects.operations.indices.filter { objects.operations[$0].span.outcome == .ok }
-    let least = LeastCore(of: known, isStopped: isStopped) { some in
-      let found = search(requiring: Set(some), most: 20_000, isStopped: isStopped)
-      return found == .stopped ? nil : found == .impossible
-    }
-    return .violated(Violation(core: least.core, summary: Self.summary + least.caveat))
+    return .violated(explanation(among: Array(objects.operations.indices), isStopped: isStopped))
   }
 
-  /// - Parameter required: The operations that must have happened. By default, these are all that succeeded.
-  private func search(requiring required: Set<Int>? = nil, most: Int = .max, isStopped: () -> Bool) -> SerialAnswer {
+  /// Shrinks the operations of one key, or of all keys, for which no order exists.
+  func explanation(among indices: [Int], isStopped: () -> Bool) -> Violation {
+    let known = indices.filter { objects.operations[$0].span.outcome == .ok }
+    let least = LeastCore(of: known, isStopped: isStopped) { some in
+      let found = search(among: indices, requiring: Set(some), most: 20_000, isStopped: isStopped)
+      return found == .stopped ? nil : found == .impossible
+    }
+    return Violation(core: least.core, summary: Self.summary + least.caveat)
+  }
+
+  /// - Parameters:
+  ///   - indices: The operations to order. By default, these are all operations.
+  ///   - required: The operations that must have happened. By default, these are all that succeeded.
+  func search(among indices: [Int]? = nil, requiring required: Set<Int>? = nil, most: Int = .max, isStopped: () -> Bool)
+    -> SerialAnswer
+  {
     let history = objects.history
     var effects: [Effect] = []
     var processNumbers: [Int32: Int] = [:]
     var keyNumbers: [Int32: Int32] = [:]
     var processes: [[SerialCall]] = []
-    for (index, operation) in objects.operations.enumerated() where operation.span.outcome != .failed {
+    for index in indices ?? Array(objects.operations.indices) where objects.operations[index].span.outcome != .failed {
+      let operation = objects.operations[index]
       let effect = Effect(operation)
       let isCertain = operation.span.outcome == .ok && required?.contains(index) != false
       if !isCertain && effect.isReadOnly { continue }

@@ -1,0 +1,67 @@
+import TestSupport
+import Testing
+
+@testable import DistCheckHistories
+
+/// The cheap checks that run before an exponential search.
+@Suite(.timed) struct EasyViolationTests {
+  /// The histories are so short that the verdicts come from the search alone.
+  @Test(arguments: [
+    ("register", ["write V", "write V", "read nil -> V", "read nil", "delete nil"]),
+    ("cas-register", ["write V", "cas [V V]", "cas [nil V]", "cas [V V] -> false", "read nil -> V", "read nil"]),
+    (
+      "kv",
+      [#"put "V""#, #"append "V""#, #"append """#, #"get nil -> "V""#, #"get nil -> "VV""#, "get nil", "delete nil"]
+    ),
+    ("set", ["add V", "add V", "remove V", "contains V -> false", "read nil -> [V]", "read nil -> []"]),
+    ("counter", ["add V", "add V", "add -1", "read nil -> V", "read nil -> 0"]),
+    ("stack", ["push V", "push V", "pop nil -> V", "pop nil"]),
+  ]) func cheapChecksAgreeWithTheSearch(type: String, steps: [String]) throws {
+    var findings = [0, 0, 0]
+    for seed in Scale.first(300, of: 0..<20_000) {
+      var random = SplitMix64(seed: seed)
+      func pick(_ all: [String]) -> String { all.randomElement(using: &random)! }
+      let script = (0...1 + seed % 6).map { _ in
+        let key = " :key \(pick(["0", "0", "0", "1"]))"
+        let step = pick(steps).map { $0 == "V" ? pick(["1", "2"]) : String($0) }.joined()
+        return
+          "\(pick(["0", "1"])) \(step.replacing(" ->", with: key + " ->"))\(key)\(pick(["", "", "", "", " ?", " !"]))"
+      }.joined(separator: ";")
+
+      let history = try Script.history(script, ReadingOptions(type: .init(rawValue: type)))
+      let objects = try #require(ObjectHistory(history.rivals.last?.history ?? history))
+      let check = SequentialCheck(objects: objects)
+      let found = [
+        SingleSessionCheck(objects: objects).violation(), check.singleKeyViolation { false },
+        check.weakerModelViolation { false },
+      ]
+      for index in found.indices where found[index] != nil {
+        findings[index] += 1
+        #expect(check.search { false } == .impossible, "check \(index): \(script)")
+      }
+      for model in objects.hasRegisters ? ["linearizable", "pram", "cache"] : ["linearizable"] where found[0] != nil {
+        #expect(
+          ObjectChecks().verdict(of: objects.history, for: ConsistencyModel(model)).holds == false,
+          "\(model): \(script)")
+      }
+    }
+    #expect(findings.prefix(type.hasSuffix("register") ? 3 : 2).allSatisfy { $0 >= 10 }, "\(findings)")
+  }
+
+  /// Forty other clients make the search of the whole history hopeless.
+  @Test(arguments: [
+    ("0 write [:x 5]; 0 read [:x nil]", "pram"), ("0 write [:x 5]; 0 read [:x nil]", "sequential"),
+    ("0 write [:x 5]; 0 cas [:x [5 6]]; 0 read [:x nil] -> [:x 5]", "sequential"),
+    ("0 cas [:y [nil 1]]; 99 cas [:y [nil 2]]", "sequential"),
+    ("0 cas [:x [8 9]]; 99 cas [:x [9 8]]", "sequential"),
+  ]) func anEasyViolationNeedsNoLongSearch(script: String, model: String) throws {
+    let others = (1...40).map { "\($0) write [:x \($0 % 3)]; \($0) read [:x nil] -> [:x \($0 % 3)]" }
+    let history = try Script.history((others + [script]).joined(separator: ";"))
+    var polls = 0
+    let verdict = ObjectChecks().verdict(of: history, for: ConsistencyModel(model)) {
+      polls += 1
+      return polls > 500
+    }
+    #expect(verdict.violation?.core == [history.count - 2, history.count - 1])
+  }
+}
