@@ -15,6 +15,20 @@ import Testing
     #expect(history.calls[0].result == (isAnswer ? output : nil))
   }
 
+  @Test(arguments: [
+    ("rpc error: code = NotFound desc = x", "absent"), ("5 NOT_FOUND: no row", "absent"), ("redis: nil", "absent"),
+    ("KeeperErrorCode = NoNode for /leader", "absent"), ("kazoo.exceptions.NoNodeError()", "absent"),
+    ("An error occurred (NoSuchKey) when calling GetObject", "absent"), ("{code NoSuchKey, key x}", "absent"),
+    ("KeeperErrorCode = BadVersion for /x", "mismatch"), ("ConditionalCheckFailedException: no", "mismatch"),
+    ("dial tcp 10.0.0.1:2379: connect: connection refused", "info"), ("401 Unauthorized: API key not found", "info"),
+    ("java.net.SocketTimeoutException: slow", "info"), ("rpc error: code = Unavailable desc = key not found", "info"),
+    ("API key not found", ""), ("auth: key not found", ""), ("TLS: no keystore configured", ""),
+    ("key file not found", ""), ("node /service/leader does not exist", ""), ("timeout; precondition failed", ""),
+    ("rpc error: code = Unknown desc = gone", ""), ("404 Not Found", ""),
+  ]) func codesAreComparedAsAWhole(text: String, meaning: String) {
+    #expect(ErrorCodes.meaning(of: text) == ErrorMeaning(rawValue: meaning))
+  }
+
   @Test func anIgnoredRefusalIsNoSuccess() throws {
     var options = ReadingOptions()
     options.acknowledged = ["cas"]
@@ -25,17 +39,17 @@ import Testing
 
   @Test(arguments: [
     ("0 write 1; 0 read nil -> 1; 0 read nil :error [:key-does-not-exist \"\"] !", "violated"),
-    ("0 write 1; 0 read nil -> 1; 0 read nil :error \"table not found\" !", "holds"),
+    ("0 write 1; 0 read nil -> 1; 0 read nil :error \"table not found\" !", "inconclusive"),
     ("0 write 1; 0 cas [1 2] :error :precondition-failed !", "violated"),
     ("0 write 1; 0 cas [1 2] !; 0 read nil -> 1", "holds"),
     ("0 read nil :error :not-found !; 0 add 2; 0 read nil -> 2", "holds"),
     ("0 write 1; 0 cas [3 2] :error :key-does-not-exist !", "violated"),
-    ("0 write 1; 0 cas [1 2] :error :precondition-failed", "violated"),
-    ("0 write 1; 0 read nil :error \"key leader not found\" !", "violated"),
-    ("0 write 1; 0 read nil -> 1; 0 read nil :error \"No keyspace\" !", "holds"),
+    ("0 write 1; 0 cas [1 2] :error :precondition-failed", "holds"),
+    ("0 write 1; 0 read nil :error \"key 'leader' not found\" !", "violated"),
+    ("0 write 1; 0 read nil -> 1; 0 read nil :error \"No keyspace\" !", "inconclusive"),
     ("0 write 1; 0 cas [1 2] -> 0", "inconclusive"), ("0 write 1; 0 cas [1 2] -> {:done false}", "inconclusive"),
     ("0 write 1; 0 read nil -> 1; 0 read nil :error \"get key x: leader not found\" ?", "holds"),
-    ("0 read nil -> 9 :error :not-found", "violated"), ("0 write 1; 0 cas [3 2] -> 0; 0 read nil -> 1", "inconclusive"),
+    ("0 read nil -> 9 :error :not-found", "violated"), ("0 write 1; 0 cas [3 2] -> 0; 0 read nil -> 1", "holds"),
     (#"0 put 1 :key 1; 0 put "1" :key 2; 0 append "2" :key 2; 0 get nil :key 2 -> "12""#, "holds"),
     (#"0 write 1 -> 1 :key 2; 0 read nil -> "1" :key 2"#, "violated"),
     ("0 add 5; 0 remove 5 -> [5 false]", "violated"), ("0 add 5; 0 remove 5 -> 0", "violated"),
@@ -47,6 +61,21 @@ import Testing
     ("0 add 5 -> true; 0 add 5 -> true; 0 read nil -> [5]", "inconclusive"),
     ("0 enqueue 1; 0 dequeue nil -> 1; 0 drain nil -> [7] ?", "inconclusive"),
     ("0 enqueue 1; 0 enqueue 1; 0 enqueue 2; 0 drain nil -> [2 1 1]", "inconclusive"),
+    // A recorded outcome wins over the text.
+    ("0 write 1; 0 cas [1 2] :error :precondition-failed ?; 1 read nil -> 2", "holds"),
+    ("0 write 1; 0 read nil -> 1; 0 read nil :error :not-found ?", "holds"),
+    // An unknown error matters only if it could be a wrong answer.
+    ("0 read nil :error :E42 !; 0 write 1; 0 read nil -> 1", "holds"),
+    ("0 write 1; 0 write 2 :error :E42 !; 0 cas [3 4] :error :E42 !; 0 read nil -> 1", "holds"),
+    ("0 write 1; 0 cas [1 2] :error :E42 !; 0 read nil -> 1", "inconclusive"),
+    ("0 write 1; 0 read nil :error :E42 !; 0 read nil -> 2", "violated"),
+    // Answers have several encodings.
+    ("0 read nil; 0 add 2; 0 read nil -> 2", "holds"), ("0 add 2; 0 read nil -> 2; 0 read nil", "violated"),
+    (#"0 add 2; 0 read nil -> "2""#, "holds"), (#"0 add 2; 0 read nil -> "3""#, "violated"),
+    ("0 contains 5 -> 0; 0 add 5; 0 contains 5 -> [5 1]", "holds"), (#"0 add 5; 0 contains 5 -> "False""#, "violated"),
+    ("0 write 3; 0 cas [3 4] -> 1; 0 cas [3 5] -> 0", "holds"),
+    ("0 write 3; 0 cas [3 4] -> 1; 0 cas [4 5] -> 0", "violated"),
+    ("0 acquire nil -> 1; 1 acquire nil -> 0", "holds"), ("1 acquire 1; 0 acquire 0", "violated"),
   ]) func events(script: String, answer: String) throws {
     #expect(try Script.history(script).answer("linearizable") == answer)
   }
@@ -59,6 +88,8 @@ import Testing
     ("get", #""Value":7,"Timeout":5000"#, "violated", "violated"),
     ("cas", #""Swapped":false"#, "inconclusive", "inconclusive"),
     ("delete", #""Found":false"#, "violated", "holds"),
+    ("put", #""Err":"E42""#, "holds", "holds"), ("get", #""Found":0"#, "violated", "violated"),
+    ("get", #""Err":"ErrNoKey","Status":"timeout""#, "holds", "holds"),
   ]) func records(function: String, output: String, plain: String, withOptions: String) throws {
     let text = [("put", "1", ""), ("get", "0", #""Value":1,"Ok":true"#), (function, "[1,2]", output)].enumerated().map {
       #"{"ClientId":0,"Call":\#(2 * $0),"Return":\#(2 * $0 + 1),"Input":{"Op":"\#($1.0)","Value":\#($1.1)},"Output":{\#($1.2)}}"#

@@ -111,15 +111,15 @@ import Testing
 
   /// Each has a line that names file, line and reason.
   @Test(arguments: [
-    (
-      "[{:type :invoke, :f :read, :process 0}\n {:type :ok", 2,
-      "the file ends in the middle of the event that begins here"
-    ),
-    ("\n[{:type :invoke, :f :read, :process 0}\n", 2, "the list that begins here is not closed: is the file cut off?"),
+    ("[\n {:type :ok", 2, "the file ends in the middle of the event that begins here"),
+    ("\n[\n", 2, "the list that begins here is not closed"),
     ("[{:type :invoke,\n :f [:read}\n :process 0}]", 2, "} does not match the opening [ (column 11)"),
-    ("{:type :invoke, :f :read, :process 0}}", 1, "a closing bracket has no matching opening bracket"),
     ("{:type :invoke, :f :read, :process}", 1, "the last key of a map has no value (column 35)"),
-    ("{\"type\": \"invoke\"", 1, "the text ends in the middle of an object (column 18)"),
+    ("{\"kind\": \"invoke\"}", 1, "the event has no type; if the field has a different name, pass --field type=NAME"),
+    (
+      "client,phase,op\n0,invoke,read", 1,
+      "the table has no column called type; if the column has a different name, pass --field type=NAME"
+    ),
     (
       "{:type :ok, :f :read, :process 3}\n{:type :invoke, :f :read, :process 3}", 1,
       "process 3 has no pending operation to complete: it was never invoked, or has already completed"
@@ -130,7 +130,7 @@ import Testing
       "a read of a bank must return a map of balances"
     ),
     ("hello", 1, "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT"),
-    ("w 1 2\nx 1 2", 2, "expected r KEY VALUE, w KEY VALUE, or a separator line of - or ="),
+    ("w 1", 1, "expected r KEY VALUE, w KEY VALUE, or a separator line of - or ="),
   ])
   func errors(text: String, line: Int, reason: String) {
     #expect(throws: LogError(reason, file: "text", line: line)) { try RecordedHistory(parsing: text) }

@@ -66,7 +66,17 @@ import Testing
       return try RecordedHistory(reading: workspace.folder.appending(path: "h").path)
     }
     #expect(try read(bytes).answer("snapshot-isolation") == "holds" && read(bytes).answer("serializable") == "violated")
-    for length in 48..<bytes.count { #expect(throws: LogError.self) { try read(Array(bytes.prefix(length))) } }
+    for length in 48..<bytes.count {
+      let hasTransaction = length >= 72 + session(reads: 1, writes: 2).count
+      #expect(
+        (try? read(Array(bytes.prefix(length))))?.answer("serializable") == (hasTransaction ? "inconclusive" : nil))
+    }
+
+    var longer = bytes + session(reads: 3, writes: 4)
+    longer[64] = 3
+    for length in bytes.count..<longer.count {
+      #expect(try read(Array(longer.prefix(length))).answer("serializable") == "violated")
+    }
   }
 
   @Test(arguments: [

@@ -38,6 +38,15 @@ struct AnomalyList {
     return gap == Verdict.noTime
   }
 
+  /// Removes the anomalies that a later read could still disprove, for a history whose end is missing.
+  mutating func removeUnconfirmedLosses(in history: RecordedHistory) {
+    let count = all.count
+    all.removeAll { ["lost", "torn"].contains($0.name) && !$0.example.core.contains { history.span($0).isFinal } }
+    if all.count < count {
+      gap = gap ?? "some elements seem lost, but the missing lines may have reads that return them"
+    }
+  }
+
   mutating func showsNothing(because reason: String) {
     gap = reason
     isVacuous = true

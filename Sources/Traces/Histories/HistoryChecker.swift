@@ -11,6 +11,13 @@ final class HistoryChecker {
   /// For each model whose verdict depends on something that the file leaves open, a question for the user.
   private(set) var openQuestions: [ConsistencyModel: (question: String, isEssential: Bool)] = [:]
 
+  /// For each model that is open because of gaps which matter only to some verdicts, those gaps.
+  private(set) var decisiveGaps: [ConsistencyModel: [HistoryGap]] = [:]
+
+  private lazy var reliableParts: [(checker: HistoryChecker, isWhole: Bool)] =
+    history.reliableParts.filter { $0.history.count > 0 }.map { (HistoryChecker($0.history), $0.isWhole) }
+  private lazy var sortedByTime: HistoryChecker? = history.unusedTimes?.sorting(history).map(HistoryChecker.init)
+
   fileprivate static let nothingRead: String = "nothing was read, so no result could have been wrong"
   private static let noBeginnings = "the file has only completions, and does not say when operations began"
   private static let noFinalRead =
@@ -20,13 +27,27 @@ final class HistoryChecker {
   init(_ history: RecordedHistory) {
     self.history = history
     lattice = .models(of: history)
-    rivals = history.rivals.map { (HistoryChecker($0.history), $0) }
+    rivals = history.rivals.map { rival in
+      // The order of the timestamps is tried once, for the main interpretation.
+      var other = rival.history
+      other.unusedTimes = nil
+      return (HistoryChecker(other), rival)
+    }
   }
 
   /// The verdict on which all interpretations of the file agree.
   func verdict(for model: ConsistencyModel, isStopped: () -> Bool) -> Verdict {
-    let verdict = ownVerdict(for: model, isStopped)
+    let verdict = confirmedVerdict(for: model, isStopped)
     if case .unknown = verdict { return verdict }
+
+    var gaps: [HistoryGap] = []
+    if let times = history.unusedTimes, lattice[model]?.needsRealTime != false,
+      let other = sortedByTime?.confirmedVerdict(for: model, isStopped)
+    {
+      if other.isOpen, isStopped() { return other }
+      if other.isOpen || other.isHolding != verdict.isHolding { gaps.append(times.question) }
+    }
+
     for (checker, rival) in rivals {
       if rival.role != .alternative, !verdict.isHolding { continue }
       let isTotal = ["linearizable", "strict-serializable"].contains(model.name)
@@ -35,6 +56,10 @@ final class HistoryChecker {
       if case .unknown = other, isStopped() { return other }
       if rival.role != .alternative {
         if other.isHolding { continue }
+        if !rival.options.isEmpty {
+          gaps.append(HistoryGap(rival.question, acceptedBy: rival.options))
+          continue
+        }
         let counts = rival.role == .fewerOrders || rival.role == .finerTimes && lattice[model]?.needsRealTime == false
         return counts ? other : .unknown(rival.question)
       }
@@ -44,13 +69,36 @@ final class HistoryChecker {
       openQuestions[model] = (rival.question, rival.isEssential)
       return .unknown(rival.question)
     }
-    return verdict
+
+    guard let gap = gaps.first else { return verdict }
+    decisiveGaps[model] = gaps
+    return .unknown(gap.reason)
+  }
+
+  /// The verdict on this interpretation. In a damaged file, a violation counts only if the damage cannot explain it.
+  private func confirmedVerdict(for model: ConsistencyModel, _ isStopped: () -> Bool) -> Verdict {
+    let verdict = ownVerdict(for: model, isStopped)
+    guard verdict.violation != nil, history.damage.needsConfirmation else { return verdict }
+
+    for (checker, isWhole) in reliableParts {
+      let confirmed = checker.ownVerdict(for: model, isStopped)
+      if confirmed.violation != nil || confirmed.isOpen && isStopped() { return confirmed }
+      if confirmed.isHolding, isWhole, checker.lackOfEvidence == nil { return .holds }
+    }
+    decisiveGaps[model] = [history.damage.question]
+    return .unknown(history.damage.question.reason)
+  }
+
+  /// The anomalies that no damage to the file can explain.
+  func confirmedAnomalies(_ isStopped: () -> Bool) -> AnomalyList {
+    guard history.damage.needsConfirmation else { return anomalies(isStopped) }
+    return reliableParts.last?.checker.anomalies(isStopped) ?? AnomalyList()
   }
 
   /// The reason why a verdict of "holds" would be meaningless: no reply could have been wrong, or a reply was not
   /// checked. It is nil if the verdict is meaningful.
   func vacuity(of model: ConsistencyModel, isStopped: () -> Bool) -> String? {
-    if let reason = history.unchecked ?? lackOfEvidence { return reason }
+    if let reason = history.gaps.first?.reason ?? lackOfEvidence { return reason }
     guard Lattice.workloads[model] != nil else {
       return history.hasUncheckedDrain
         ? "a value is enqueued twice, so the order within a drain was not checked; "
@@ -174,6 +222,8 @@ final class HistoryChecker {
     } else {
       list.gap = Verdict.noTime
     }
+    if history.damage.loss != nil { list.removeUnconfirmedLosses(in: history) }
+
     // Do not cache a list that was cut short, since a later model has its own time limit.
     if list.gap == nil || !isStopped() { knownAnomalies = list }
     return list

@@ -74,12 +74,20 @@ extension HistoryReport {
     }
 
     if history.count > 0 {
-      if summary != .holds || checker.knownAnomalies != nil { take(checker.anomalies(isLate)) }
+      if summary != .holds || checker.knownAnomalies != nil {
+        take(checker.confirmedAnomalies(isLate), sparing: Array(checker.decisiveGaps.keys))
+      }
       notes += Self.notes(on: history, findings, isSelective: isSelective, isStopped: isLate)
     }
 
+    for gap in history.gaps + findings.undecided.flatMap({ checker.decisiveGaps[$0.model] ?? [] })
+    where !gaps.contains(gap) {
+      gaps.append(gap)
+    }
+
     let questions = findings.undecided.compactMap { checker.openQuestions[$0.model] }
-    refusal = questions.first { $0.isEssential || isSelective && summary != .violated }?.question
+    refusal =
+      questions.first { $0.isEssential || isSelective && summary != .violated && history.damage.loss == nil }?.question
     seconds = (ContinuousClock.now - start) / .seconds(1)
   }
 
@@ -103,9 +111,12 @@ extension HistoryReport {
   }
 
   /// Keeps the anomalies that matter to the models of the report, and lets them settle models that are still open.
-  private mutating func take(_ list: AnomalyList) {
+  ///
+  /// - Parameter doubted: The models that a gap leaves open. The anomalies that they forbid are equally doubtful.
+  private mutating func take(_ list: AnomalyList, sparing doubted: [ConsistencyModel]) {
     let whole = Lattice.models(of: history)
     anomalies = list.all.filter { anomaly in
+      if doubted.contains(where: { anomaly.violates($0, in: whole) }) { return false }
       let isTimed = anomaly.forbiddenBy.allSatisfy { whole[$0]?.needsRealTime == true }
       let isAsked = findings.contains { anomaly.violates($0.model, in: whole) || whole[$0.model] == nil }
       return (history.hasBeginnings || !isTimed) && (isAsked || !history.hasTransactions)

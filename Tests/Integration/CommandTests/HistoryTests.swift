@@ -76,11 +76,22 @@ import Testing
     #expect(outcome.code == 20 && outcome.output.contains("reading was stopped at line"), "\(outcome.output)")
   }
 
-  /// A pop returns what nobody pushed, and then forty time-outs make the search for a sequential order explode.
+  @Test func thePrintedCommandAcceptsAllGaps() async throws {
+    let rows = ["0,invoke,write,1,", "0,ok,write,1,", "1,inv", "0,invoke,read,,", "0,fail,read,,it's gone"]
+    let lines = ["process,type,f,value,error"] + rows + ["0,invoke,read,,", "0,ok,read,1,", "0,in"]
+    try workspace.write("gaps.csv", lines.joined(separator: "\n"))
+    let first = try await workspace.shell("\"$distcheck\" history gaps.csv")
+    let command = try #require(first.output.split(separator: "\n").last)
+    let second = try await workspace.shell(String(command).replacing("distcheck", with: "\"$distcheck\""))
+    #expect(first.code == 20 && second.code == 0, "\(first.output)\(second.output)")
+  }
+
+  /// One element is popped twice, and then forty time-outs make the search for a sequential order explode.
   @Test func violationComesFirstAndMemoryIsBounded() async throws {
-    var lines = ["process,type,f,value", "0,invoke,pop,", "0,ok,pop,0"]
+    var lines = ["process,type,f,value", "0,invoke,push,0", "0,ok,push,0"]
+    for _ in 1...2 { lines += ["0,invoke,pop,", "0,ok,pop,0"] }
     for number in 1...40 { lines += ["\(number),invoke,push,\(number)", "\(number),info,push,\(number)"] }
-    try workspace.write("stack.csv", lines.joined(separator: "\n"))
+    try workspace.write("stack.csv", lines.joined(separator: "\n") + "\n")
     let outcome = try await workspace.shell("\"$distcheck\" history stack.csv --memory 48M --timeout 10m")
     #expect(outcome.code == 20 && outcome.output.hasPrefix("stack.csv: violates linearizability"), "\(outcome.output)")
     #expect(outcome.output.contains("open       sequential") && outcome.output.contains("ran out of memory"))

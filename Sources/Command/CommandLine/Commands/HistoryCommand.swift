@@ -16,7 +16,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
       JSON and CSV (distcheck help histories). The format is detected from the content.
 
       The exit code is 0 if the models that you named hold, or if you named none, and 12 if one of them is violated. \
-      It is 20 if time ran out, the history has nothing to check, or a reply was not checked. It is 65 if the \
+      It is 20 if time ran out, the history has nothing to check, or it has a gap (see --allow). It is 65 if the \
       history is unreadable or ambiguous, and 75 if the --object type failed.
       """)
 
@@ -65,21 +65,41 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
   func run() async throws {
     var library: ObjectLibrary?
     if let path = reading.object { library = try await ObjectLibrary.load(path) }
-    var statuses: [Status] = []
-    for path in paths {
+
+    let ledger = Ledger()
+    var gaps: [HistoryGap] = []
+    for file in paths.map({ ledger.open(.file, $0) }) {
       if Interrupts.count > 0 { break }
       do throws(CommandError) {
-        statuses.append(try check(path, against: library))
+        let report = try check(file.name, against: library)
+        file.close(as: Ledger.Outcome(Self.status(of: report)))
+        if file.status == .inconclusive { gaps += report.gaps }
       } catch {
         Terminal.complain(error.message)
-        statuses.append(error.status)
+        file.close(as: Ledger.Outcome(error.status))
       }
     }
-    if Interrupts.count > 0 { statuses.append(.inconclusive) }
-    try Status.mostSerious(statuses).exitUnlessSuccess()
+    if Interrupts.count > 0 { ledger.open(.task, "the run").close(as: .partlyChecked(.interrupted)) }
+
+    if !json.isSet, let command = Self.command(accepting: gaps, Array(CommandLine.arguments.dropFirst())) {
+      for line in ["", "To accept what was not checked, run:", "  \(command)"] { Terminal.print(line) }
+    }
+    try ledger.status.exitUnlessSuccess()
   }
 
-  private func check(_ path: String, against library: ObjectLibrary?) throws(CommandError) -> Status {
+  /// The command line with the options that accept all gaps, or nil if no option accepts any of them.
+  static func command(accepting gaps: [HistoryGap], _ arguments: [String]) -> String? {
+    let added = gaps.flatMap(\.options).withoutRepetitions.flatMap { option in
+      option.value.hasPrefix("-") ? ["\(option.name)=\(option.value)"] : [option.name, option.value]
+    }
+    guard !added.isEmpty else { return nil }
+
+    var words = ["distcheck"] + arguments
+    words.insert(contentsOf: added, at: words.firstIndex(of: "--") ?? words.count)
+    return words.map(\.shellWord).joined(separator: " ")
+  }
+
+  private func check(_ path: String, against library: ObjectLibrary?) throws(CommandError) -> HistoryReport {
     let name = path == "-" ? "standard input" : path
     let deadline = timeout.limit.map { ContinuousClock.now + $0.duration }
     var history = try read(path, name: name, until: deadline)
@@ -108,7 +128,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
       for line in report.text(Self.color, after: early) { Terminal.print(line) }
     }
     if let picture { try writeOutput(Data(report.svg.utf8), to: picture, of: "--svg") }
-    return Self.status(of: report)
+    return report
   }
 
   private func models(for history: RecordedHistory, _ path: String) throws(CommandError) -> [ConsistencyModel] {
@@ -148,7 +168,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     if report.summary == .empty || report.isStopped || report.history.reading.stoppedAtLine != nil {
       return .inconclusive
     }
-    if report.history.unchecked != nil { return .inconclusive }
+    if !report.gaps.isEmpty { return .inconclusive }
     let open = report.findings.undecided.count
     return open == report.findings.count || report.isSelective && open > 0 ? .inconclusive : .success
   }

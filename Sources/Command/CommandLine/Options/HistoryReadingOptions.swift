@@ -1,6 +1,8 @@
 import ArgumentParser
 import DistCheckHistories
 
+extension HistoryGap.Kind: ExpressibleByArgument {}
+
 /// The settings that `distcheck history` would otherwise infer from a file.
 struct HistoryReadingOptions: ParsableArguments {
   @Option(
@@ -65,6 +67,11 @@ struct HistoryReadingOptions: ParsableArguments {
     })
   var errors: [(String, ErrorMeaning)] = []
 
+  @Option(
+    name: .customLong("allow"), parsing: .singleValue,
+    help: ArgumentHelp("Let a model hold even if the history has this kind of gap. Repeatable.", valueName: "gap"))
+  var allowedGaps: [HistoryGap.Kind] = []
+
   @Flag(help: "In a bank history, allow accounts to be overdrawn.")
   var negativeBalances = false
 
@@ -112,6 +119,7 @@ struct HistoryReadingOptions: ParsableArguments {
     options.allowsNegativeBalances = negativeBalances
     options.acknowledged = Set(acknowledged)
     options.errors = errors.map { ($0, $1) }
+    options.allowedGaps = Set(allowedGaps)
     return options
   }
 

@@ -18,6 +18,10 @@ struct Answers {
   private var unrecognisedOperations: [(index: Int, function: Function)] = []
   /// Whether a reply has fields that its function never sets, as in Go's structs.
   var hasZeroValues: Bool = false
+  /// Whether lock operations have numbers as arguments, which their replies may just repeat.
+  var locksHaveNumbers: Bool = false
+  /// The numbers that `cas`, `acquire` and `release` have returned.
+  private var conditionNumbers: [Function: [(index: Int, number: Int64)]] = [:]
 
   static let functions: Set<Function> = [.add, .remove, .delete, .cas, .acquire, .release]
 
@@ -35,19 +39,20 @@ struct Answers {
     let repeats = hasElement && isArgument(whole, effect.value)
     let reply = hasElement && !repeats ? event.membership(whole)?.answer ?? whole : whole
 
-    if !function.isConditional, let number = Int64(event.string(reply)) {
-      add(.number(number, repeatsArgument: repeats), to: function, at: index)
-    } else if event.kind(reply) == .boolean, !repeats {
-      if !function.isConditional || event.isFalse(reply) {
-        add(.truth(!event.isFalse(reply)), to: function, at: index)
+    if let number = Int64(event.string(reply)) {
+      if function.isConditional {
+        conditionNumbers[function, default: []].append((index, number))
+      } else {
+        add(.number(number, repeatsArgument: repeats), to: function, at: index)
       }
+    } else if let truth = event.truth(reply), !repeats {
+      if !function.isConditional || !truth { add(.truth(truth), to: function, at: index) }
     } else if function == .cas, let (old, new) = event.pair(reply) {
       if !isArgument(old, effect.value) || !isArgument(new, effect.other) {
         noteUnrecognisedReply(reply, in: event, to: function)
       }
     } else if !repeats,
       (reply..<event.next(reply)).contains(where: { isEqualIgnoringCase(event.text($0), "false") })
-        || function == .cas && !hasZeroValues && event.integer(reply) == 0
     {
       noteUnrecognisedReply(reply, in: event, to: function)
       unrecognisedOperations.append((index, function))
@@ -63,21 +68,40 @@ struct Answers {
     replies[function, default: []].append((index, reply))
   }
 
+  /// Reads 0 as a refusal for each conditional function that returns both 1 and 0, and no other number.
+  ///
+  /// - Returns: The other `cas` operations that returned 0, which may also be a status code or the previous value.
+  private mutating func readNumbersAsBooleans(of functions: [Function]) -> [Int] {
+    var unclear: [Int] = []
+    for function in functions where function == .cas || !locksHaveNumbers {
+      let all = conditionNumbers[function] ?? []
+      let zeros = all.filter { $0.number == 0 }.map(\.index)
+      if Set(all.map(\.number)) == [0, 1] {
+        for index in zeros { add(.truth(false), to: function, at: index) }
+      } else if function == .cas, !hasZeroValues {
+        unclear = zeros
+      }
+    }
+    return unclear
+  }
+
   /// Attaches the answers to their operations. Replies that may or may not be answers go into a rival interpretation.
-  func apply(to history: inout RecordedHistory, _ options: ReadingOptions) {
+  mutating func apply(to history: inout RecordedHistory, _ options: ReadingOptions) {
     let heeded = Function.allCases.filter { !options.acknowledged.contains("\($0.name)") }
     for function in heeded {
       if let reply = unrecognisedReplies[function] { history.leaveUnchecked(reply, to: function) }
     }
 
-    guard case .operations(var sure) = history.content, !replies.isEmpty || !unrecognisedReplies.isEmpty else { return }
+    let unclear = readNumbersAsBooleans(of: heeded)
+    guard case .operations(var sure) = history.content,
+      !replies.isEmpty || !unrecognisedReplies.isEmpty || !unclear.isEmpty
+    else { return }
     for (index, function) in unrecognisedOperations where heeded.contains(function) {
-      sure[index].span.outcome = .unknown
-      sure[index].span.end = .max
+      sure[index].span.forgetOutcome()
     }
 
-    var doubtful: [(index: Int, answer: Int32)] = []
-    var doubted: [String] = []
+    var doubtful: [(index: Int, answer: Int32)] = unclear.map { ($0, 0) }
+    var doubted: [String] = unclear.isEmpty ? [] : ["cas"]
     for function in Function.allCases {
       guard let all = replies[function] else { continue }
       guard heeded.contains(function) else {
@@ -103,6 +127,7 @@ struct Answers {
     }
 
     var strict = sure
+    for index in unclear { sure[index].span.forgetOutcome() }
     for (index, answer) in doubtful { strict[index].take(answer, of: history.type) }
     Self.dropTrivial(&sure)
     Self.dropTrivial(&strict)
@@ -115,7 +140,10 @@ struct Answers {
       "the model holds only if the replies to \(enumerated(doubted)) do not report "
       + (history.type == .counter ? "the new total" : "whether anything changed")
       + "; if they are just acknowledgements, pass --ignore-reply \(doubted[0])"
-    history.rivals.append(.init(history: rival, question: question, isEssential: false, role: .moreAnswers))
+    history.rivals.append(
+      .init(
+        history: rival, question: question, isEssential: false, role: .moreAnswers,
+        options: doubted.map { .init("--ignore-reply", $0) }))
   }
 
   private func answers(_ all: [(index: Int, reply: Reply)], to function: Function, in history: inout RecordedHistory)
@@ -171,9 +199,10 @@ struct Answers {
 
 extension RecordedHistory {
   fileprivate mutating func leaveUnchecked(_ reply: String, to function: Function) {
-    unchecked =
+    gaps.note(
       "the reply \(reply) to \(function.name) has no known meaning; "
-      + "if it is just an acknowledgement, pass --ignore-reply \(function.name)"
+        + "if it is just an acknowledgement, pass --ignore-reply \(function.name)",
+      acceptedBy: .init("--ignore-reply", "\(function.name)"))
   }
 }
 

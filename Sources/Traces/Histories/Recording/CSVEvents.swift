@@ -11,34 +11,121 @@ struct CSVEvents {
   /// A row whose quotes are not closed yet, and its first line.
   private var open: (text: [UInt8], line: Int)?
 
-  init?(header: UnsafeRawBufferPointer) {
+  /// The column that tells an event from other text: the type of an event, or the call time of a record.
+  private let anchor: Int
+  private let hasRecords: Bool
+  private let columns: [ReadingOptions.Field: Int]
+  /// The greatest length of a row's last cell so far.
+  private var longestEnding: Int = 0
+
+  /// Fails unless the line is the header of a history. Titles and comments above the header are not.
+  init?(header: UnsafeRawBufferPointer, _ options: ReadingOptions) {
     guard let table = CSV(header: Array(header), allowsOneColumn: false) else { return nil }
+    let names = table.names.map(OperationRecords.Members.plain)
+    var columns: [ReadingOptions.Field: Int] = [:]
+    for field in ReadingOptions.Field.allCases {
+      let name = options.fields[field] ?? field.rawValue
+      columns[field] = table.names.firstIndex(of: name) ?? names.firstIndex(of: OperationRecords.Members.plain(name))
+    }
+    columns[.f] = columns[.f] ?? names.firstIndex(where: ["op", "operation", "method", "kind"].contains)
+
+    let hasEnd = names.contains(where: (OperationRecords.returns + ["input"]).contains)
+    let call = hasEnd ? names.firstIndex(where: OperationRecords.calls.contains) : nil
+    guard let anchor = call ?? columns[.type], columns.count > 1 || names.count(where: { !$0.isEmpty }) > 2 else {
+      return nil
+    }
     self.table = table
+    self.anchor = anchor
+    self.columns = columns
+    hasRecords = call != nil
   }
 
-  var hasTypeColumn: Bool { names.contains { ["type", "call"].contains($0.lowercased()) } }
-
-  mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser) throws(LogError) {
+  mutating func take(
+    _ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser, _ cuts: inout PossibleCuts
+  ) throws(LogError) {
+    if let open,
+      number - open.line > 1000 || cells(of: Array(line)).map({ $0.count == names.count && isEvent($0) }) == true
+    {
+      finish(&events)
+    }
     let earlier = open.take()
     let row: [UInt8] = earlier.map { $0.text + [10] + line } ?? Array(line)
     let first = earlier?.line ?? number
-    guard let cells = table.cells(of: row) else {
-      open = (row, first)
-      if number - first > 1000 { try finish(events.builder) }
-      return
+    guard var cells = cells(of: row) else { return open = (row, first) }
+    guard cells.contains(where: { !$0.isEmpty }) else { return }
+    while cells.count > names.count, cells.last == [] { cells.removeLast() }
+
+    // A complete row with a wrong type is a mistake, which the parser explains.
+    guard isEvent(cells) || cells.count == names.count && namesFunction(cells) else {
+      return skip(cells, first, "the row is incomplete", &events)
     }
-    guard cells.contains(where: { !$0.bytes.isEmpty }) else { return }
     guard cells.count <= names.count else {
-      throw events.builder.error(
-        "the row has \(cells.count) cells, but the header has \(names.count); "
-          + "put quotes around a cell that contains a list", first)
+      let reason = "the row has \(cells.count) cells, but the header has \(names.count)"
+      let isSplit = cells.contains { $0.first == UInt8(ascii: "[") && $0.last != UInt8(ascii: "]") }
+      return events.skipDamagedLine(first, reason + (isSplit ? "; put quotes around a cell that contains a list" : ""))
     }
-    let members = zip(names, cells).filter { !$0.0.isEmpty }.map { "\(JSON.string($0)) \(Self.edn($1.bytes))" }
+    guard !isCut(cells, events.builder.options) else { return events.skipDamagedLine(first, "the row is incomplete") }
+
+    let members = zip(names, cells).filter { !$0.0.isEmpty }.map { "\(JSON.string($0)) \(Self.edn($1))" }
     try events.take(Array("{\(members.joined(separator: " "))}".utf8)[...], first, isJSON: false)
+
+    let last = cells[cells.count - 1]
+    if cells.count < names.count { cuts.addShortLine(first, operation: events.builder.latestOperationLine) }
+    if cuts.isLineUnfinished, row.last != UInt8(ascii: "\""), cells.count - 1 != columns[.time] {
+      let isShort = cells.count < names.count && last.isEmpty || hasRecords && last.count < longestEnding
+      cuts.ending = (String(decoding: last, as: UTF8.self), first, isShort)
+    }
+    longestEnding = max(longestEnding, last.count)
   }
 
-  func finish(_ builder: HistoryBuilder) throws(LogError) {
-    if let open { throw builder.error("a quote that opens here is not closed", open.line) }
+  /// Gives up on a row whose quotes are not closed.
+  mutating func finish(_ events: inout EventParser) {
+    guard let (text, line) = open.take() else { return }
+    let cells = cells(of: text + [UInt8(ascii: "\"")]) ?? []
+    skip(cells, line, "a quote that opens here is not closed", &events)
+  }
+
+  private func cells(of row: [UInt8]) -> [[UInt8]]? { table.cells(of: row)?.map(\.bytes) }
+
+  private func text(_ column: Int?, _ cells: [[UInt8]]) -> String? {
+    guard let column, column < cells.count else { return nil }
+    return String(decoding: cells[column].drop { $0 == UInt8(ascii: ":") }, as: UTF8.self)
+  }
+
+  private func isEvent(_ cells: [[UInt8]]) -> Bool {
+    if let type = text(columns[.type], cells), Self.types.contains(type.lowercased()) { return true }
+    guard hasRecords, cells.count > 2, let time = text(anchor, cells) else { return false }
+    return Double(time) != nil || time.first?.isNumber == true && cells.count >= names.count - 2
+  }
+
+  private static let types: Set<String> = ["invoke", "ok", "fail", "info"]
+
+  private func namesFunction(_ cells: [[UInt8]]) -> Bool {
+    text(columns[.f], cells).flatMap { Function(named: $0) } != nil
+  }
+
+  /// Whether a row lacks a cell that its event needs. Some writers leave out the empty cells at the end of a row.
+  private func isCut(_ cells: [[UInt8]], _ options: ReadingOptions) -> Bool {
+    guard cells.count < names.count else { return false }
+    func lacks(_ field: ReadingOptions.Field) -> Bool { columns[field].map { $0 >= cells.count } ?? false }
+
+    let isInvocation = hasRecords || text(anchor, cells)?.lowercased() == "invoke"
+    if lacks(.process) || lacks(.time) || isInvocation && (lacks(.f) || lacks(.key)) { return true }
+    guard let function = text(columns[.f], cells), lacks(.value) || columns[.f] == cells.count - 1 else { return false }
+    return PossibleCuts.isCut(after: function, lacksArgument: isInvocation && lacks(.value), options)
+  }
+
+  /// Skips a row that is not a complete event. It is damaged if it has the width, the words or the start of an event.
+  private func skip(_ cells: [[UInt8]], _ line: Int, _ reason: String, _ events: inout EventParser) {
+    let words = cells.indices.compactMap { text($0, cells) }
+    if words == names || words.first?.hasPrefix("#") == true { return events.skipComment(line) }
+
+    let isFullRow = cells.count >= names.count && !words[anchor].isEmpty && !words.contains { $0.contains(" ") }
+    let hasKeyword = words.count > 1 && words.contains { Self.types.contains($0) || Function(named: $0) != nil }
+    guard isFullRow || hasKeyword || words.first.flatMap({ Double($0) }) != nil else {
+      return events.skipForeignLine(line)
+    }
+    events.skipDamagedLine(line, isFullRow ? "the column \(names[anchor]) has an invalid value" : reason)
   }
 
   private static func edn(_ cell: [UInt8]) -> String {

@@ -16,7 +16,23 @@ struct DbcopDocument {
     self.data = data
   }
 
-  func read(into builder: inout HistoryBuilder) throws(LogError) {
+  /// Shortens a document that is cut off to its complete transactions, and closes its brackets.
+  static func closing(_ text: [UInt8]) -> [UInt8]? {
+    let isWrapped = text.first == UInt8(ascii: "{")
+    let session = Array((isWrapped ? "{[[" : "[[").utf8)
+    var strings = BracketCounter(allowsEDN: false)
+    var open: [UInt8] = []
+    var end: Int?
+    for (offset, byte) in text.enumerated() {
+      _ = strings.take(byte)
+      if strings.isQuoted { continue }
+      if "{[".utf8.contains(byte) { open.append(byte) }
+      if "}]".utf8.contains(byte), open.popLast() == UInt8(ascii: "{"), open == session { end = offset }
+    }
+    return end.map { Array(text[...$0]) + (isWrapped ? "]]}" : "]]").utf8 }
+  }
+
+  func read(into builder: inout HistoryBuilder, isCutOff: Bool) throws(LogError) {
     var all: [(session: Int, isCommitted: Bool, accesses: [Access])] = []
     func damaged(_ value: EventText.Value, _ what: String) -> LogError {
       builder.error("\(text.json(value).prefix(60)) is not a valid dbcop \(what)", text.line)
@@ -45,8 +61,10 @@ struct DbcopDocument {
       var accesses: [RecordedHistory.Access] = []
       for (isWrite, name, version) in transaction.accesses {
         let key = builder.number(ofKey: name, text)
+        // The write of version 0 may be in the part that was cut off.
         let isInitial =
-          text.integer(version) == 0 && !zeroed.contains(text.shown(name)) && builder.options.initial == nil
+          text.integer(version) == 0 && !isCutOff && !zeroed.contains(text.shown(name))
+          && builder.options.initial == nil
         accesses.append(
           .init(
             kind: isWrite ? .write : .read, key: key,

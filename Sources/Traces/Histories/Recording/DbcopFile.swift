@@ -26,7 +26,11 @@ struct DbcopFile {
     }
     func number(size: Int = 8) throws(LogError) -> UInt64 {
       let bytes = try input.bytes(size)
-      guard bytes.count == size else { throw damaged("is cut off") }
+      guard bytes.count == size else {
+        var error = damaged("is cut off")
+        error.isCutOff = true
+        throw error
+      }
       return bytes.reversed().reduce(0) { $0 << 8 | UInt64($1) }
     }
     func flag() throws(LogError) -> Bool {
@@ -36,7 +40,7 @@ struct DbcopFile {
 
     _ = try input.bytes(40)
     for _ in 0..<3 { for _ in 0..<(try number()) { _ = try number(size: 1) } }
-    for session in 0..<(try number()) {
+    func read(session: UInt64) throws(LogError) {
       for _ in 0..<(try number()) {
         var accesses: [RecordedHistory.Access] = []
         for _ in 0..<(try number()) {
@@ -54,6 +58,13 @@ struct DbcopFile {
           transaction: accesses, process: String(session), line: builder.transactions.count + 1, outcome: outcome)
         if builder.transactions.count % 1024 == 0, isStopped() { throw damaged("reading was stopped") }
       }
+    }
+
+    do throws(LogError) {
+      for session in 0..<(try number()) { try read(session: session) }
+    } catch {
+      guard error.isCutOff, !builder.transactions.isEmpty, !isStopped() else { throw error }
+      builder.skipDamagedLine(builder.transactions.count + 1, "the transaction is incomplete")
     }
 
     guard try input.bytes(1).isEmpty else { throw damaged("has extra bytes") }

@@ -9,35 +9,22 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
   /// The store answered that the condition of a `cas` is false, or that a lock is taken.
   case mismatch
 
-  /// Phrases in common errors, reduced to their letters. "Not found" is missing, because in a longer text it may refer
-  /// to a host or a table.
-  private static let phrases: [(ErrorMeaning, [String])] = [
-    (.absent, ["nokey", "nosuchkey", "keynotfound", "keydoesnotexist", "keynotexist", "redisnil", "norowsinresult"]),
-    (.mismatch, ["preconditionfailed", "comparefailed", "conditionalcheckfailed"]),
-    (
-      .info,
-      [
-        "timeout", "timedout", "deadline", "cancel", "unavailable", "connection", "brokenpipe", "unreachable", "leader",
-        "maybe", "indeterminate", "unexpectedeof", "network", "noroute",
-      ]
-    ),
-  ]
-  private static let words: [String: ErrorMeaning] = [
-    "notfound": .absent, "errnotfound": .absent, "eof": .info, "unknown": .info, "true": .info,
-  ]
-
-  /// Fails if neither the user's options nor the common phrases give the error a meaning.
+  /// Fails unless the user's options give the error a meaning, or the error is a code of a common client.
   init?(of text: String, _ options: ReadingOptions) {
-    let letters = text.lowercased().filter(\.isLetter).replacing("keyspace", with: "space")
-    // Recognise errors such as `key "leader" not found`.
-    let parts = text.lowercased().split(separator: ": ").last?.split(separator: " ", maxSplits: 2) ?? []
-    let namesKey = parts.count == 3 && parts[0] == "key" && ["not found", "does not exist"].contains(parts[2])
-    guard
-      let meaning = options.errors.first(where: { $0.text.isEmpty || text.contains($0.text) })?.meaning
-        ?? (namesKey ? .absent : Self.words[letters])
-        ?? Self.phrases.first(where: { $1.contains { letters.contains($0) } })?.0
-    else { return nil }
+    guard let meaning = Self(declaredFor: text, options) ?? ErrorCodes.meaning(of: text) else { return nil }
     self = meaning
+  }
+
+  /// Fails unless `--error` gives the error a meaning.
+  init?(declaredFor text: String, _ options: ReadingOptions) {
+    guard let rule = options.errors.first(where: { $0.text.isEmpty || text.contains($0.text) }) else { return nil }
+    self = rule.meaning
+  }
+
+  /// The answer that an unknown error could be. Fails for a plain update, whose outcome is then simply unknown.
+  init?(possibleAnswerTo function: Function) {
+    guard function.returnsValue || [.contains, .cas, .acquire].contains(function) else { return nil }
+    self = function.isConditional ? .mismatch : .absent
   }
 
   var isAnswer: Bool { self == .absent || self == .mismatch }
@@ -49,5 +36,30 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
     case .mismatch: function.isConditional
     case .info, .fail: false
     }
+  }
+}
+
+extension HistoryGap {
+  /// Asks what some errors mean, and lists their distinct texts.
+  init(unknownErrors texts: [String]) {
+    var seen: Set<String> = []
+    let distinct = texts.filter { seen.insert($0).inserted }
+    var listed = distinct.prefix(10).map { String($0.prefix(100)).debugDescription }
+    if distinct.count > 10 { listed.append("\(distinct.count - 10) more") }
+
+    let isShort = distinct.count <= 10 && distinct.allSatisfy { $0.count <= 100 }
+    self.init(
+      "the verdict depends on the meaning of the \(distinct.count == 1 ? "error" : "errors") \(enumerated(listed)); "
+        + "pass --error TEXT=absent for a missing key, TEXT=mismatch for a failed condition, or TEXT=info if the "
+        + "store gave no answer",
+      acceptedBy: isShort ? distinct.map { Option("--error", "\($0)=info") } : [Kind.unknownErrors.option])
+  }
+}
+
+extension RecordedHistory.Rival {
+  /// The interpretation in which all unknown errors are answers from the store.
+  init(_ history: RecordedHistory, unknownErrors texts: [String]) {
+    let gap = HistoryGap(unknownErrors: texts)
+    self.init(history: history, question: gap.reason, isEssential: false, role: .moreAnswers, options: gap.options)
   }
 }

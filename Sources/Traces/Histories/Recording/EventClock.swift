@@ -1,14 +1,19 @@
 import DistCheckLogs
 
-/// The times of the events in a file. Verdicts depend only on the order of the events; times only measure how stale a
-/// value was.
+/// The times of the events in a file. Verdicts follow the order of the events. Times measure how stale a value was,
+/// and can cast doubt on that order.
 struct EventClock {
   private var all: [Int64] = []
   /// The line in which the clock ran backwards. Times are ignored if there is one.
   private var stepBack: Int?
 
   /// The time of each event in nanoseconds. It is empty if the file has no useful times.
-  var times: [Int64] { all.last == all.first ? [] : all }
+  var times: [Int64] { stepBack != nil || all.last == all.first ? [] : all }
+
+  /// The times, if every event has one and they contradict the order of the events.
+  func unusedTimes(eventCount: Int) -> UnusedTimes? {
+    all.count == eventCount ? stepBack.map { UnusedTimes(times: all, line: $0) } : nil
+  }
 
   var remark: String? {
     stepBack.map {
@@ -18,7 +23,11 @@ struct EventClock {
 
   /// - Returns: A description of what is wrong with the time, or nil if nothing is.
   mutating func take(_ value: EventText.Value?, _ event: EventText, index: Int, isStrict: Bool) -> String? {
-    guard stepBack == nil else { return nil }
+    let complaint = append(value, event, index: index, isStrict: isStrict)
+    return stepBack == nil ? complaint : nil
+  }
+
+  private mutating func append(_ value: EventText.Value?, _ event: EventText, index: Int, isStrict: Bool) -> String? {
     guard let value else { return all.isEmpty ? nil : "this event has no timestamp, but earlier events do" }
     guard let time = event.integer(value) ?? Self.nanoseconds(value, event).flatMap({ Int64(exactly: $0) }) else {
       return "the time is neither a number nor a date; pass --field time=none to ignore it"
@@ -26,9 +35,7 @@ struct EventClock {
     guard all.count == index else { return "this event has a timestamp, but earlier events do not" }
     if let last = all.last, time < last {
       if isStrict { return "the clock runs backwards: \(time) comes after \(last)" }
-      stepBack = event.line
-      all = []
-      return nil
+      stepBack = stepBack ?? event.line
     }
     all.append(time)
     return nil

@@ -12,6 +12,12 @@ struct EventFields {
   /// The number that Jepsen gives the event.
   var index: Value?
   var error: Value?
+  /// A timestamp in a field that is not called `time`.
+  private(set) var otherTime: Value?
+  /// Whether the event has fields with names that the reader does not know.
+  private(set) var hasOthers: Bool = false
+
+  private static let timeNames: [StaticString] = ["timestamp", "ts", "t", "at", "when", "date", "datetime", "nanos"]
 
   /// - Parameter renamed: The fields that the file calls by other names.
   init(_ event: EventText, renamed: [(field: ReadingOptions.Field, name: String)]) {
@@ -27,11 +33,38 @@ struct EventFields {
         index = value
       } else if isEqualIgnoringCase(name, "error") || isEqualIgnoringCase(name, "err"), event.kind(value) != .null {
         error = value
+      } else if event.kind(value) != .null {
+        hasOthers = true
+        if otherTime == nil, Self.isTimeName(name) { otherTime = value }
       }
       for (field, own) in renamed
       where own.utf8.elementsEqual(name) || own.lowercased() == event.string(token).lowercased() && !hasExact(own) {
         set(field, value, event)
       }
+    }
+
+    // A file can have its results in one field, and its arguments in `value`.
+    if value.map(event.kind) ?? .null == .null, renamed.contains(where: { $0.field == .value && $0.name != "\0" }),
+      let type, isEqualIgnoringCase(event.text(type), "invoke")
+    {
+      value = event.member("value", of: 0) ?? value
+    }
+  }
+
+  /// The fields that have a value, but no meaning to the reader.
+  func others(in event: EventText) -> [(name: String, value: Value)] {
+    guard hasOthers else { return [] }
+    let used = [process, type, f, key, value, time, index, error, otherTime]
+    return event.members(0)
+      .filter { !used.contains($1) && event.kind($1) != .null && Self.standardField(event.text($0)) == nil }
+      .map { (event.shown($0), $1) }
+  }
+
+  /// Recognises names such as `ts`, `@timestamp`, `time_ns` and `wall-time`.
+  private static func isTimeName(_ name: UnsafeRawBufferPointer) -> Bool {
+    name.split { $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "@") }.contains { part in
+      let word = UnsafeRawBufferPointer(rebasing: part)
+      return isEqualIgnoringCase(word, "time") || timeNames.contains { isEqualIgnoringCase(word, $0) }
     }
   }
 

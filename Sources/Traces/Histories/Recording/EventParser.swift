@@ -11,7 +11,11 @@ struct EventParser {
   private var keyed: HistoryBuilder?
   /// The collected records, if the file has one record for each operation.
   private var records: OperationRecords?
-  private var isFirst = true
+  /// Whether no event has been read yet.
+  private(set) var isFirst: Bool = true
+  private(set) var shape: EventShape = EventShape()
+  /// Whether the next item is a document whose end was cut off, and whose brackets the splitter has closed.
+  var isRepaired: Bool = false
   private var json = JSONText()
   private var edn = EDNText()
 
@@ -32,7 +36,8 @@ struct EventParser {
     } catch {
       let before = event[..<min(error.place, event.count)]
       let column = before.count - (before.lastIndex(of: 10).map { $0 + 1 } ?? 0) + 1
-      throw builder.error("\(error.reason) (column \(column))", line + before.count { $0 == 10 })
+      guard shape.resembles(event) || before.contains(10) else { return skipForeignLine(line) }
+      return skipDamagedLine(line + before.count { $0 == 10 }, "\(error.reason) (column \(column))")
     }
     // A value that #_ discards is not an event.
     if !isJSON && edn.tokens.isEmpty { return }
@@ -41,16 +46,62 @@ struct EventParser {
     }
   }
 
+  mutating func skipComment(_ line: Int) {
+    let place = (line, builder.position)
+    builder.skipped.addComment(at: place)
+    keyed?.skipped.addComment(at: place)
+  }
+
+  mutating func skipForeignLine(_ line: Int) {
+    builder.skipForeignLine(line)
+    keyed?.skipForeignLine(line)
+  }
+
+  mutating func skipDamagedLine(_ line: Int, _ reason: String) {
+    builder.skipDamagedLine(line, reason)
+    keyed?.skipDamagedLine(line, reason)
+  }
+
+  /// Whether an object is some other output than an event, such as a structured log message.
+  private func isForeign(_ event: EventText, _ fields: EventFields) -> Bool {
+    guard fields.f == nil else { return false }
+    if fields.process != nil { return fields.type == nil && fields.value == nil }
+    guard let type = fields.type.map(event.text) else { return true }
+    // "info" is also a log level.
+    if isEqualIgnoringCase(type, "info") { return builder.namesProcesses != false && fields.value == nil }
+    return !isEqualIgnoringCase(type, "invoke") && RecordedHistory.Outcome(eventType: type) == nil
+  }
+
+  private mutating func noteFirst(_ event: EventText) {
+    guard isFirst else { return }
+    isFirst = false
+    shape = EventShape(event)
+  }
+
   private mutating func add(_ event: EventText) throws(LogError) {
-    if builder.hasEvents == false { throw builder.error("unexpected text after the dbcop history", event.line) }
-    if isFirst, try DbcopDocument(event)?.read(into: &builder) != nil { return }
-    if isFirst {
-      isFirst = false
-      records = OperationRecords(first: event, &builder)
+    if builder.hasEvents == false {
+      guard DbcopDocument(event) != nil || shape.resembles(event.bytes) else { return skipForeignLine(event.line) }
+      throw builder.error("unexpected text after the dbcop history", event.line)
     }
-    if try records?.take(event, builder) != nil { return }
+    if isFirst, try DbcopDocument(event)?.read(into: &builder, isCutOff: isRepaired) != nil { return isFirst = false }
+    if isRepaired { return }
+
+    if isFirst { records = OperationRecords(first: event, &builder) }
+    if let isRecord = try records?.take(event, builder) {
+      guard isRecord else { return skipForeignLine(event.line) }
+      noteFirst(event)
+      builder.latestOperationLine = event.line
+      return builder.countCollectedItem()
+    }
 
     let fields = try builder.fields(event)
+    if let fields, isForeign(event, fields) {
+      if !isFirst, shape.hasSameFields(as: event) { throw builder.error(HistoryBuilder.noType, event.line) }
+      builder.skipped.refusal = builder.skipped.refusal ?? builder.error(HistoryBuilder.noType, event.line)
+      return skipForeignLine(event.line)
+    }
+    noteFirst(event)
+
     if builder.arePairs == nil, let fields, let value = fields.value, event.kind(value) != .null {
       let isList = event.isTransaction(value) || event.isKafkaTransaction(value)
       let isAssignment = fields.f.map { event.isText($0, "assign") || event.isText($0, "subscribe") } ?? false
@@ -104,6 +155,9 @@ struct EventParser {
           .init(
             history: try read(orders.overlapping ?? orders.clients, of: strict), question: question, isEssential: false,
             role: .moreAnswers))
+      }
+      if let (strict, texts) = records.withUnknownErrors, case let orders = strict.orders() {
+        history.rivals.append(.init(try read(orders.overlapping ?? orders.clients, of: strict), unknownErrors: texts))
       }
       history.reading.processField = records.clientField
       return history

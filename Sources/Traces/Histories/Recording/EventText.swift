@@ -89,6 +89,13 @@ struct EventText {
 
   func isFalse(_ value: Value) -> Bool { kind(value) == .boolean && isEqual(text(value), "false") }
 
+  /// Reads a Boolean in its usual encodings: `true` or 1, and `false` or 0, with or without quotes.
+  func truth(_ value: Value) -> Bool? {
+    let text = text(value)
+    if isEqualIgnoringCase(text, "true") || isEqual(text, "1") { return true }
+    return isEqualIgnoringCase(text, "false") || isEqual(text, "0") ? false : nil
+  }
+
   /// The value for display and for comparison. Two lists, sets or maps have the same text exactly if they are equal.
   func shown(_ value: Value) -> String {
     switch kind(value) {

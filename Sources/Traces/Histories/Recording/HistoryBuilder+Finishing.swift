@@ -3,6 +3,7 @@ import DistCheckLogs
 extension HistoryBuilder {
   /// Builds the history. O(operations).
   mutating func finish() throws(LogError) -> RecordedHistory {
+    let withAnswers = try rivalWithUnknownErrorsAsAnswers()
     let type = try workload == nil ? inferredType() : .register
     if workload == .kafka {
       keys = kafka.keys
@@ -40,15 +41,25 @@ extension HistoryBuilder {
     }
     history.reading.processField = namesProcesses == true ? options.fields[.process] ?? "process" : nil
     history.ignoresUnseen = options.ignored.contains("unseen")
-    history.unchecked = unchecked
+    reportGaps(in: &history)
 
     history.divergence = history.findDivergence()
     answers.apply(to: &history, options)
     for index in history.rivals.indices { try complete(&history.rivals[index].history) }
     try complete(&history)
+    if let withAnswers { history.rivals.append(withAnswers) }
     history.service = service
     if service == .etcd { try history.useEtcd(file: file) }
     return history
+  }
+
+  private func reportGaps(in history: inout RecordedHistory) {
+    history.gaps = gaps + (untestedErrors.isEmpty ? [] : [HistoryGap(unknownErrors: untestedErrors)])
+    reportDamage(in: &history)
+    unusedResults.report(in: &history, options)
+    if !options.allowedGaps.contains(.unusedOrder) {
+      history.unusedTimes = [clock, otherClock].compactMap { $0.unusedTimes(eventCount: Int(eventIndex)) }.first
+    }
   }
 
   private func complete(_ history: inout RecordedHistory) throws(LogError) {
@@ -64,7 +75,7 @@ extension HistoryBuilder {
   }
 
   private var allRemarks: [String] {
-    var all = remarks + unused.remarks + [clock.remark, valueKinds.remark].compactMap { $0 }
+    var all = remarks + unused.remarks + [clock.remark, valueKinds.remark, skipped.remark].compactMap { $0 }
     if let text = keys.respelled ?? names.respelled ?? processes.respelled {
       all.append("Composed and decomposed accents are treated as equal, as in \(text.prefix(40)).")
     }
@@ -134,7 +145,7 @@ extension RecordedHistory {
     rivals.append(Rival(history: unchanged, question: question, isEssential: false, role: .moreOrders))
   }
 
-  private mutating func changeSpans(_ change: (Int, inout Span) -> Void) {
+  mutating func changeSpans(_ change: (Int, inout Span) -> Void) {
     switch content {
     case .operations(var operations):
       for index in operations.indices { change(index, &operations[index].span) }

@@ -26,7 +26,7 @@ extension HistoryBuilder {
           "--initial \(text): give either one balance for all accounts, or a map that lists every account", file: file)
       }
       if let unread = Set(byAccount.keys).subtracting((0..<Int32(keys.count)).map { keys[$0] }).min() {
-        history.unchecked = "--initial names the account \(unread), which appears in no read"
+        history.gaps.note("--initial names the account \(unread), which appears in no read")
       }
       history.initialBalances = balances
     default: throw unfit
@@ -104,7 +104,7 @@ extension RecordedHistory {
   }
 
   /// The reads and writes of registers, whether they are in transactions or not.
-  private func forEachAccess(_ body: (Access, Span) -> Void) {
+  func forEachAccess(_ body: (Access, Span) -> Void) {
     switch content {
     case .registerTransactions(let transactions), .listTransactions(let transactions):
       for transaction in transactions {

@@ -17,6 +17,9 @@ extension HistoryBuilder {
         "this \(function.name) seems to have a key, but other operations do not; pass --keys pairs or --keys none",
         event.line)
     }
+    if function == .acquire || function == .release, let value, Int64(event.string(value)) != nil {
+      answers.locksHaveNumbers = true
+    }
     if function == .drain { drains[operations.count] = [] }
     let key = named ?? Self.openKey
     let call = try call(function, event, value, key)
@@ -108,13 +111,13 @@ extension HistoryBuilder {
   ) throws(LogError) -> Int32 {
     let key = operations[index].key
     if function == .contains {
-      let pair = value.flatMap { event.membership($0) }
+      let pair = value.flatMap(event.pair)
       var call = operations[index].call
-      if let pair { call = .contains(try number(event, pair.element, key)) }
-      guard let answer = pair?.answer ?? value, event.kind(answer) == .boolean, call == operations[index].call else {
+      if let pair { call = .contains(try number(event, pair.0, key)) }
+      guard let answer = (pair?.1 ?? value).flatMap(event.truth), call == operations[index].call else {
         throw error("the value of contains must be [ELEMENT true] or [ELEMENT false]", event.line)
       }
-      return event.isFalse(answer) ? 0 : 1
+      return answer ? 1 : 0
     }
 
     guard let value, event.kind(value) != .null else { return Names.none }
@@ -150,38 +153,6 @@ extension HistoryBuilder {
   }
 
   static let noSet = "a read of a set must return a list; see --type and --keys"
-
-  /// The answer that the store has given in the form of an error, or nil if the error only explains why there is no
-  /// answer.
-  mutating func answer(in error: String, to function: Function, _ index: Int) -> ErrorMeaning? {
-    let meaning = ErrorMeaning(of: error, options)
-    if workload != nil { return workload == .object && service == nil && meaning?.isAnswer == true ? meaning : nil }
-    if function == .txn, meaning == .absent {
-      unchecked =
-        "the transaction in line \(line(of: index)) reports a missing key, but not which one; "
-        + "record that read, or pass --error TEXT=fail"
-    }
-    guard meaning?.answers(function) == true else { return nil }
-    if operations[index].key != Self.openKey || arePairs != true && !hasKeyField { return meaning }
-    unchecked = "the operation in line \(line(of: index)) is answered with an error, but its invocation has no key"
-    return nil
-  }
-
-  mutating func takeError(_ json: String, _ meaning: ErrorMeaning, _ function: Function, _ index: Int) {
-    if workload != nil {
-      calls[index].result = #"{"error":\#(json)}"#
-    } else if function.returnsValue || function == .cas && meaning == .absent {
-      if function == .cas { operations[index].call = .read }
-      operations[index].result = Names.none
-      absentReads.append(index)
-    } else if function == .contains {
-      operations[index].result = 0
-    } else {
-      answers.add(.truth(false), to: function, at: index)
-    }
-    guard !remarks.contains(where: { $0.hasPrefix("Errors") }) else { return }
-    remarks.append("Errors such as \(json.prefix(60)) are checked as answers from the store. See --error.")
-  }
 
   /// Processes the reply to an update. The invocation has said what was written, but the reply may say what the
   /// operation found.
@@ -268,27 +239,39 @@ extension HistoryBuilder {
   }
 
   private mutating func settleCounter() throws(LogError) {
-    for index in absentReads { operations[index].result = names.number(of: "0") }
     for index in operations.indices {
       let operation = operations[index]
       switch operation.call {
       case .add(let value):
-        guard let amount = value == Names.unknown ? 0 : Int64(names[value]) else {
+        guard let amount = value == Names.unknown ? 0 : integer(value) else {
           throw error("cannot add \(names[value]) to a counter, because it is not an integer", Int(operation.span.line))
         }
         operations[index].call = .increment(by: amount)
       default:
-        guard operation.result < 0 || Int64(names[operation.result]) != nil else {
+        guard operation.result != Names.unknown, Int64(names[operation.result]) == nil else { continue }
+        // A store has no key for a counter that nobody has added to.
+        guard let total = operation.result == Names.none ? 0 : integer(operation.result) else {
           throw error(
             "the counter returned \(names[operation.result]), which is not an integer", Int(operation.span.line))
         }
+        operations[index].result = names.number(of: String(total))
       }
     }
+  }
+
+  /// Reads a number for a counter. Stores such as Redis return numbers as strings, and Go writes "" for a missing value.
+  private func integer(_ value: Int32) -> Int64? {
+    var text = names[value]
+    if let number = Int64(text) { return number }
+    for part in [" (\(ValueKinds.name(.string)))", " (\(ValueKinds.name(.number)))", "\""] {
+      text.replace(part, with: "")
+    }
+    return text.isEmpty ? 0 : Int64(text)
   }
 }
 
 extension RecordedHistory.Call {
-  fileprivate var lacksArgument: Bool {
+  var lacksArgument: Bool {
     switch self {
     case .write(let value), .append(let value), .add(let value), .remove(let value), .contains(let value),
       .enqueue(let value), .push(let value):

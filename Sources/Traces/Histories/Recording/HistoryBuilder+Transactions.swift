@@ -87,7 +87,7 @@ extension EventText {
   }
 
   /// Parses one part of a transaction, such as `[:w 2 5]`. It returns nil for any other value.
-  fileprivate func access(_ part: Value) -> (kind: RecordedHistory.Access.Kind, key: Value, value: Value?)? {
+  func access(_ part: Value) -> (kind: RecordedHistory.Access.Kind, key: Value, value: Value?)? {
     var all = elements(part)
     guard let name = all.next(), isText(name), let key = all.next() else { return nil }
     let function = text(name)

@@ -7,6 +7,8 @@ struct HistoryBuilder {
   typealias Event = EventText
   typealias Value = EventText.Value
 
+  static let noType: String = "the event has no type; if the field has a different name, pass --field type=NAME"
+
   /// The name of the file in errors.
   let file: String
   let options: ReadingOptions
@@ -25,9 +27,21 @@ struct HistoryBuilder {
   var calls: [WrittenCall] = []
   var kafka: KafkaReader = KafkaReader()
   var answers: Answers = Answers()
-  /// The reads whose reply said that the key does not exist.
-  var absentReads: [Int] = []
-  var unchecked: String?
+  var gaps: [HistoryGap] = []
+  var errorMeanings: [String: ErrorMeaning?] = [:]
+  /// The failed operations whose errors have no known meaning, each with the answer that its error could be.
+  var unknownErrors: [(text: String, answer: ErrorMeaning, function: Function, index: Int)] = []
+  /// The unknown errors whose effect on the verdict cannot be tested, so that the user has to be asked.
+  var untestedErrors: [String] = []
+  private(set) var unusedResults: UnusedResults = UnusedResults()
+
+  var skipped: SkippedLines = SkippedLines()
+  /// For a file that is not a sequence of events, the number of records or accesses so far.
+  var collectedCount: Int32?
+  /// Whether events have arbitrary text in front of them, which can hide the remains of a cut line.
+  var hasLinePrefixes: Bool = false
+  /// The line in which the operation of the latest event begins.
+  var latestOperationLine: Int = 0
 
   /// The types of object that the user and the operations so far allow.
   var types: Set<ObjectType>
@@ -56,6 +70,8 @@ struct HistoryBuilder {
   /// The operations with an unknown outcome after which their process continued.
   private(set) var abandoned: [Int] = []
   private var running: [Running] = []
+  /// The index of each process's latest event, or -1.
+  private var latestEvents: [Int32] = []
   /// Whether events name their process, or nil before the first event.
   private(set) var namesProcesses: Bool?
   private(set) var unused = UnusedFields()
@@ -64,8 +80,10 @@ struct HistoryBuilder {
   private(set) var ignoredCount = 0
   /// Whether the file has events, rather than only a list of transactions.
   private(set) var hasEvents = true
-  private var eventIndex: Int32 = 0
+  private(set) var eventIndex: Int32 = 0
   var clock = EventClock()
+  /// The times in a field with another name than `time`.
+  private(set) var otherClock: EventClock = EventClock()
 
   init(file: String, options: ReadingOptions) {
     self.file = file
@@ -96,16 +114,17 @@ struct HistoryBuilder {
   mutating func add(_ event: Event, _ fields: EventFields?) throws(LogError) {
     guard let fields else { return ignoredCount += 1 }
     guard let type = fields.type, event.isText(type) else {
-      throw error("the event has no type; if the field has a different name, pass --field type=NAME", event.line)
+      throw error(Self.noType, event.line)
     }
     guard eventIndex < Int32.max - 2 else {
       throw error("the history has more than two billion events", event.line)
     }
 
-    unused.note(event, fields, options)
+    if collectedCount == nil { unused.note(event, fields, options) }
     let kind = event.text(type)
     if isEqualIgnoringCase(kind, "invoke") {
       if let firstCompletion { throw firstCompletion }
+      unusedResults.noteInvocation(event, fields)
       return try begin(event, fields)
     }
 
@@ -113,7 +132,9 @@ struct HistoryBuilder {
       throw error("the type \"\(event.string(type))\" is not one of invoke, ok, fail and info", event.line)
     }
 
-    if eventIndex == 0 { firstCompletion = notRunning(fields.process.map(event.shown) ?? "0", event.line) }
+    if eventIndex == 0, skipped.firstDamage == nil {
+      firstCompletion = notRunning(fields.process.map(event.shown) ?? "0", event.line)
+    }
     if firstCompletion != nil { try begin(event, fields) }
     try end(event, fields, outcome)
   }
@@ -124,6 +145,7 @@ struct HistoryBuilder {
   ) throws(LogError) {
     if transactions.isEmpty { try narrow(to: [.rwRegister], "a transaction of reads and writes", line) }
     hasEvents = false
+    latestOperationLine = line
     guard accesses.count + transaction.count < Int(Int32.max) else {
       throw error("there are too many reads and writes", line)
     }
@@ -143,6 +165,7 @@ struct HistoryBuilder {
     switch running[Int(process)] {
     case .idle: break
     case .gone(let index): abandoned.append(index)
+    case .busy(let index, _) where blameSkippedLine(forEventOf: process, event.line): abandoned.append(index)
     case .busy(let index, _):
       throw error(
         "process \(processes[process]) invokes an operation while its operation "
@@ -153,6 +176,8 @@ struct HistoryBuilder {
     var span = RecordedHistory.Span(
       process: process, begin: try tick(event, fields), end: .max, outcome: .unknown,
       line: Int32(truncatingIfNeeded: event.line))
+    latestEvents[Int(process)] = span.begin
+    latestOperationLine = event.line
     let function = try function(event, fields)
     span.isFinal = fields.isFinal || function == .finalRead
     running[Int(process)] = .busy(index: operations.count + transactions.count, function)
@@ -170,11 +195,48 @@ struct HistoryBuilder {
   {
     let process = try process(event, fields, begins: false)
     guard case .busy(let index, let function) = running[Int(process)] else {
+      if blameSkippedLine(forEventOf: process, event.line) { return }
       throw notRunning(processes[process], event.line)
     }
 
-    let hasResult = outcome == .ok && function.returnsValue && fields.value.map(event.kind) ?? .null != .null
-    let answer = (hasResult ? nil : fields.error).flatMap { self.answer(in: event.shown($0), to: function, index) }
+    let spansDamage = collectedCount == nil && latestEvents[Int(process)] < skipped.lastDamage?.place.event ?? 0
+    latestEvents[Int(process)] = eventIndex
+    latestOperationLine = line(of: index)
+    do {
+      try complete(index, function, of: process, event, fields, outcome)
+    } catch {
+      // The completion may belong to a later operation of this process, whose invocation was lost.
+      guard spansDamage else { throw error }
+      if transactions.isEmpty {
+        operations[index].span.forgetOutcome()
+      } else {
+        transactions[index].span.forgetOutcome()
+      }
+      running[Int(process)] = .gone(index: index)
+    }
+  }
+
+  /// Explains a missing event by a line that was skipped since the process's previous event.
+  ///
+  /// - Returns: False if no such line exists, so that the file itself is wrong.
+  private mutating func blameSkippedLine(forEventOf process: Int32, _ line: Int) -> Bool {
+    let previous = latestEvents[Int(process)]
+    if previous < skipped.lastDamage?.place.event ?? -1 { return true }
+    guard let place = skipped.first(after: previous) ?? (hasLinePrefixes ? (line, previous + 1) : nil) else {
+      return false
+    }
+    skipped.addDamage(at: place, "an event of process \(processes[process]) is missing before line \(line)")
+    return true
+  }
+
+  private mutating func complete(
+    _ index: Int, _ function: Function, of process: Int32, _ event: Event, _ fields: EventFields,
+    _ outcome: RecordedHistory.Outcome
+  ) throws(LogError) {
+    if outcome == .ok, workload == nil {
+      unusedResults.noteCompletion(event, fields, of: function, line: line(of: index))
+    }
+    let answer = answer(in: event, fields, outcome, to: function, index)
     let outcome = answer == nil ? outcome : .ok
     running[Int(process)] = outcome == .unknown ? .gone(index: index) : .idle
 
@@ -196,8 +258,8 @@ struct HistoryBuilder {
     } else if outcome != .ok, function == .drain, let value = try? keyAndValue(event, fields).value,
       event.next(value) > value + 1
     {
-      unchecked =
-        "the drain that ends in line \(event.line) returned elements, but its type is not ok; record them as dequeues"
+      gaps.note(
+        "the drain that ends in line \(event.line) returned elements, but its type is not ok; record them as dequeues")
     } else if outcome != .failed {
       try endOperation(function, index, event, fields)
     }
@@ -207,6 +269,9 @@ struct HistoryBuilder {
   private mutating func tick(_ event: Event, _ fields: EventFields) throws(LogError) -> Int32 {
     if let complaint = clock.take(fields.time, event, index: Int(eventIndex), isStrict: isStrict) {
       throw error(complaint, event.line)
+    }
+    if fields.time == nil, fields.otherTime != nil, options.fields[.time] == nil, collectedCount == nil {
+      _ = otherClock.take(fields.otherTime, event, index: Int(eventIndex), isStrict: false)
     }
     eventIndex += 1
     return eventIndex - 1
@@ -242,12 +307,15 @@ struct HistoryBuilder {
       process = processes.number(of: value, in: event)
     } else {
       // Each operation gets a process of its own. A completion can be matched to its operation only if none overlap.
-      if begins, case .busy? = running.last {
+      if begins, case .busy? = running.last, skipped.lastDamage?.place.event != eventIndex {
         throw error("operations overlap, and the events name no process; \(processAdvice)", event.line)
       }
-      process = processes.number(of: String(begins ? running.count : running.count - 1))
+      process = processes.number(of: String(begins ? running.count : max(0, running.count - 1)))
     }
-    if process == running.count { running.append(.idle) }
+    if process == running.count {
+      running.append(.idle)
+      latestEvents.append(-1)
+    }
     return process
   }
 
@@ -268,7 +336,7 @@ private enum Running {
 
 extension RecordedHistory.Outcome {
   /// The outcome that the `type` of a completion names. It fails for any other text.
-  fileprivate init?(eventType type: UnsafeRawBufferPointer) {
+  init?(eventType type: UnsafeRawBufferPointer) {
     if isEqualIgnoringCase(type, "ok") {
       self = .ok
     } else if isEqualIgnoringCase(type, "fail") {

@@ -33,8 +33,16 @@ extension RecordedHistory {
     var reader = HistoryReader(file: name, options: options)
     reader.events.isStopped = stops
     var unpolledBytes = 0
-    while !wasStopped, let line = try input.nextBytes() {
-      try reader.take(line, input.line)
+    func nextLine() throws(LogError) -> UnsafeRawBufferPointer? {
+      do { return try input.nextBytes() } catch {
+        // A crash leaves a compressed file without its end.
+        guard input.line > 0, error.isCutOff else { throw error }
+        reader.events.skipDamagedLine(input.line + 1, error.reason)
+        return nil
+      }
+    }
+    while !wasStopped, let line = try nextLine() {
+      try reader.take(line, input.line, isUnfinished: input.isUnfinished)
       unpolledBytes += line.count + 1
       guard unpolledBytes >= 1 << 16 else { continue }
       unpolledBytes = 0
@@ -70,7 +78,7 @@ extension RecordedHistory {
   }
 }
 
-/// Parses the lines of a history. The first line with content decides the format.
+/// Parses the lines of a history. The first event, or the header of a table, decides the format.
 struct HistoryReader {
   private enum Format { case unknown, events, jepsenLog, jepsenTable, sessions, plume, csv }
 
@@ -80,81 +88,146 @@ struct HistoryReader {
   private var sessions = SessionText()
   private var plume = PlumeText()
   private var table: CSVEvents?
-  /// The lines of `history.txt` that have no operation, such as the rest of a multi-line error.
-  private var otherLines: (first: Int, count: Int)?
+  private var cuts: PossibleCuts = PossibleCuts()
+  /// The last line, if it has no line ending and its format has no closing bracket to show that it is complete.
+  private var unfinished: (bytes: [UInt8], number: Int)?
+  /// The error to throw if no line has a known format.
+  private var unknownFormat: LogError?
 
   init(file: String, options: ReadingOptions) {
     events = EventParser(builder: HistoryBuilder(file: file, options: options))
     splitter = ItemSplitter(file: file)
   }
 
-  mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int) throws(LogError) {
-    if format == .unknown {
-      guard let found = try format(of: line, number) else { return }
-      format = found
-      if format == .csv { return }
+  /// - Parameter isUnfinished: Whether the line is the last of a file, and has no line ending.
+  mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, isUnfinished: Bool = false) throws(LogError) {
+    if isUnfinished, [.jepsenLog, .jepsenTable, .sessions, .csv].contains(format) {
+      return unfinished = (Array(line), number)
     }
     switch format {
-    case .unknown: break
+    case .unknown: try detectFormat(line, number)
     case .events: try splitter.take(line, number, &events)
-    case .jepsenLog, .jepsenTable:
-      if let event = JepsenLog.event(line, isTable: format == .jepsenTable) {
-        try events.take(event[...], number, isJSON: false)
-      } else if format == .jepsenTable, line.contains(where: { $0 > 0x20 }) {
-        if String(decoding: line.prefix(30), as: UTF8.self).contains(/^\d+(\t| +:)/) {
-          events.builder.unchecked = "line \(number) looks like an operation, but cannot be parsed; fix or remove it"
-        }
-        otherLines = (otherLines?.first ?? number, (otherLines?.count ?? 0) + 1)
-      }
-    case .sessions: try sessions.take(line, number, &events.builder)
+    case .jepsenLog, .jepsenTable: try takeJepsenLine(line, number)
+    case .sessions:
+      try sessions.take(line, number, &events.builder)
+      if cuts.isLineUnfinished, SessionText.beginsAccess(line) { noteEnding(of: line, number) }
     case .plume: try plume.take(line, number, &events.builder)
-    case .csv: try table?.take(line, number, &events)
+    case .csv: try table?.take(line, number, &events, &cuts)
     }
   }
 
+  private mutating func takeJepsenLine(_ line: UnsafeRawBufferPointer, _ number: Int) throws(LogError) {
+    switch JepsenLog.parse(line, isTable: format == .jepsenTable) {
+    case .event(let event): try events.take(event[...], number, isJSON: false)
+    case .short(let event, let isInvocation, let function)
+    where !PossibleCuts.isCut(after: function, lacksArgument: isInvocation, events.builder.options):
+      try events.take(event[...], number, isJSON: false)
+      cuts.addShortLine(number, operation: events.builder.latestOperationLine)
+    case .short, .damaged: return events.skipDamagedLine(number, Self.brokenOperation)
+    case .foreign:
+      guard line.contains(where: { $0 > 0x20 }) else { return }
+      // Other messages are normal in jepsen.log, so the report does not mention them.
+      return format == .jepsenLog ? events.skipComment(number) : events.skipForeignLine(number)
+    }
+    if cuts.isLineUnfinished { noteEnding(of: line, number) }
+  }
+
+  private static let brokenOperation: String = "the line looks like an operation, but cannot be parsed"
+
+  private mutating func noteEnding(of line: UnsafeRawBufferPointer, _ number: Int) {
+    guard events.builder.skipped.lastDamage?.place.line != number else { return }
+    let start = line.lastIndex { $0 <= 0x20 }.map { $0 + 1 } ?? 0
+    cuts.ending = (String(decoding: line[start...], as: UTF8.self), number, false)
+  }
+
   mutating func finish() throws(LogError) -> RecordedHistory {
-    switch format {
-    case .events: try splitter.finish()
-    case .sessions: try sessions.endTransaction(&events.builder)
-    case .plume: try plume.finish(&events.builder)
-    case .csv: try table?.finish(events.builder)
-    default: break
+    if let (bytes, number) = unfinished.take() {
+      // An error can leave a reader in any state, so a copy tries the line.
+      var trial = self
+      trial.cuts.isLineUnfinished = true
+      do throws(LogError) {
+        try bytes.withUnsafeBufferPointer { line throws(LogError) in
+          try trial.take(UnsafeRawBufferPointer(line), number)
+        }
+        return try trial.finish()
+      } catch {
+        events.skipDamagedLine(number, error.reason)
+      }
     }
 
+    switch format {
+    case .events, .unknown: try splitter.finish(&events)
+    case .sessions: try sessions.endTransaction(&events.builder)
+    case .plume: try plume.finish(&events.builder)
+    case .csv: table?.finish(&events)
+    case .jepsenLog, .jepsenTable: break
+    }
+    if events.isFirst, events.builder.position == 0 {
+      if let refusal = events.builder.skipped.refusal { throw refusal }
+      if format == .unknown, !splitter.hasList, let unknownFormat { throw unknownFormat }
+    }
+
+    let isInTimeOrder = events.builder.collectedCount == nil && events.builder.firstCompletion == nil
     var history = try events.finish()
     if format == .plume, events.builder.options.initial == nil {
       history.begin(with: PlumeText.initial)
       history.reading.initial = PlumeText.initial
     }
-    if let (first, count) = otherLines {
-      history.remarks.append("Ignored \(counted(count, "line")) without an operation, starting with line \(first).")
-    }
+    cuts.report(in: &history, lastOperation: events.builder.latestOperationLine, isInTimeOrder: isInTimeOrder)
     return history
   }
 
-  /// The format that a line implies, or nil for a line without content.
-  private mutating func format(of line: UnsafeRawBufferPointer, _ number: Int) throws(LogError) -> Format? {
-    guard let start = line.firstIndex(where: { $0 > 0x20 && $0 != UInt8(ascii: ",") }) else { return nil }
-    let text = UnsafeRawBufferPointer(rebasing: line[start...])
-    let second = text.count > 1 ? text[1] : 0xff
-    switch text.first {
-    case UInt8(ascii: ";"): return nil
-    case UInt8(ascii: "#"): return ItemSplitter.isComment(text) ? nil : .events
-    case UInt8(ascii: "{"), UInt8(ascii: "["), UInt8(ascii: "("): return .events
-    case UInt8(ascii: "-"), UInt8(ascii: "="): return .sessions
-    case UInt8(ascii: "r") where second <= 0x20, UInt8(ascii: "w") where second <= 0x20: return .sessions
-    case UInt8(ascii: "r") where second == UInt8(ascii: "("), UInt8(ascii: "w") where second == UInt8(ascii: "("):
-      return .plume
-    default: break
+  /// Processes a line before the first event. Only the splitter can tell whether a bracket opens an event, so it gets
+  /// all lines that are in no other format.
+  private mutating func detectFormat(_ line: UnsafeRawBufferPointer, _ number: Int) throws(LogError) {
+    let text = line.drop { $0 <= 0x20 || $0 == UInt8(ascii: ",") }
+    // A semicolon begins a comment in EDN, but also a header whose first column has no name.
+    let isComment = text.first == UInt8(ascii: ";") && text.first { $0 != UInt8(ascii: ";") } ?? 0 <= 0x20
+    let isBracketed = text.prefix(2).contains(where: "{#".utf8.contains)
+    let continuesItem = splitter.isInItem && (text.startIndex > 0 || text.first.map("\":[]}".utf8.contains) == true)
+
+    if !text.isEmpty, !isComment, !isBracketed, !continuesItem {
+      if SessionText.isSeparator(line) { return try sessions.take(line, number, &events.builder) }
+      if let found = lineFormat(of: line) {
+        format = found
+        events.builder.isStrict = false
+        events.builder.hasLinePrefixes = found == .jepsenLog
+        if found != .csv { try take(line, number) }
+        return
+      }
+      if !splitter.isInItem, case .damaged = JepsenLog.parse(line, isTable: true) {
+        return events.skipDamagedLine(number, Self.brokenOperation)
+      }
     }
 
-    if JepsenLog.event(line, isTable: true) != nil { return .jepsenTable }
-    table = CSVEvents(header: line)
-    if table?.hasTypeColumn != true, JepsenLog.isLine(line) { return .jepsenLog }
-    guard table != nil else {
-      throw events.builder.error(
-        "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT", number)
+    if unknownFormat == nil, let first = text.first, !";#".utf8.contains(first) {
+      let reason =
+        CSV(header: Array(line.prefix(4096)), allowsOneColumn: false) != nil && !isBracketed
+        ? "the table has no column called type; if the column has a different name, pass --field type=NAME"
+        : "unknown history format; expected JSON, EDN, CSV, or the text format of Jepsen, Plume or AWDIT"
+      unknownFormat = events.builder.error(reason, number)
     }
-    return .csv
+    try splitter.take(line, number, &events)
+    if !events.isFirst { format = .events }
+  }
+
+  /// The format of a line, if it is one of the formats without brackets around their events.
+  private mutating func lineFormat(of line: UnsafeRawBufferPointer) -> Format? {
+    // Look only at the start of the line, which may be a whole document.
+    let line = UnsafeRawBufferPointer(rebasing: line.prefix(1 << 16))
+    if line.first(where: { $0 > 0x20 && !"[(".utf8.contains($0) }).map("{#".utf8.contains) ?? true { return nil }
+    if SessionText.beginsAccess(line) { return .sessions }
+    if ["r(", "w("].contains(where: { line.drop { $0 <= 0x20 }.starts(with: $0.utf8) }) { return .plume }
+
+    for isTable in [true, false] where !events.shape.resembles(line) || line.contains(9) {
+      switch JepsenLog.parse(line, isTable: isTable) {
+      case .event, .short: return isTable ? .jepsenTable : .jepsenLog
+      case .damaged where isTable: return nil
+      case .damaged, .foreign: continue
+      }
+    }
+    table = CSVEvents(header: line, events.builder.options)
+    if table != nil { return .csv }
+    return JepsenLog.isLine(line) ? .jepsenLog : nil
   }
 }

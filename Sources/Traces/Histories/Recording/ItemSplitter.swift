@@ -5,6 +5,8 @@ import DistCheckLogs
 ///
 /// Events follow each other, or are the elements of one list. An event may span several lines, or share a line. Memory
 /// is bounded by the longest event, and time is linear in the bytes.
+///
+/// Text between events is skipped. An event that is never closed is given up where the next event begins.
 struct ItemSplitter {
   enum Notation { case unknown, edn, json }
 
@@ -19,11 +21,15 @@ struct ItemSplitter {
   /// The part of the current event that earlier lines held.
   private var carried: [UInt8] = []
   private var firstLine = 0
-  private var isInItem = false
+  private var firstColumn: Int = 0
+  /// Whether the later lines of the current event are indented further than its first.
+  private var isIndented: Bool = false
+  private(set) var isInItem: Bool = false
   /// Whether the file is JSON lines, in which no event spans several lines.
   private var hasWholeLines = false
 
   static let longestEvent = 64 << 20
+  private static let notClosed: String = "the event is not closed"
 
   init(file: String) { self.file = file }
 
@@ -35,12 +41,19 @@ struct ItemSplitter {
   ) throws(LogError) {
     var offset = 0
     var start = 0
+    if isInItem, beginsNextEvent(line, events.shape) { try abandonItem(Self.notClosed, &events) }
     if isInItem {
+      if !brackets.isQuoted, EventShape.isProse(line) { return events.skipForeignLine(number) }
+      if line.firstIndex(where: { $0 > 0x20 }) ?? 0 > firstColumn { isIndented = true }
       carried.append(10)
       if notation == .unknown { recogniseNotation(line, after: 0, &events) }
-    } else if line.first == UInt8(ascii: "#"), notation == .json || Self.isComment(line) {
-      return
+    } else if line.first == UInt8(ascii: "#"), notation == .json && !events.isFirst || Self.isComment(line) {
+      return events.skipComment(number)
+    } else if events.isFirst {
+      // Any earlier objects were foreign, and say nothing about the notation.
+      notation = .unknown
     }
+
     while true {
       if isInItem, !brackets.isQuoted { while offset < line.count, !Self.isMark(line[offset]) { offset &+= 1 } }
       guard offset < line.count else { break }
@@ -52,6 +65,11 @@ struct ItemSplitter {
         if let wrapper, byte == wrapper.closing, !isClosed {
           isClosed = true
           continue
+        }
+        let rest = UnsafeRawBufferPointer(rebasing: line[(offset - 1)...])
+        guard opensItem(rest) else { return skip(rest, number, &events) }
+        if isClosed, byte == UInt8(ascii: "{"), !events.shape.resembles(rest), rest.count > 1 {
+          return events.skipForeignLine(number)
         }
         if isClosed { throw error("unexpected text after the list of events", number) }
         if wrapper == nil, notation == .unknown, byte == UInt8(ascii: "[") || byte == UInt8(ascii: "(") {
@@ -65,26 +83,23 @@ struct ItemSplitter {
           _ = brackets.take(byte)
         }
         guard !carried.isEmpty || byte == UInt8(ascii: "{") || byte == UInt8(ascii: "#") else {
-          let isClosing = "])}".utf8.contains(byte)
-          throw error(
-            isClosing
-              ? "a closing bracket has no matching opening bracket"
-              : "\"\(word(line, offset - 1))\" is not an event", number)
+          return events.skipDamagedLine(number, "expected an event, but found a list")
         }
-        if notation == .unknown {
-          recogniseNotation(line, after: offset, &events)
-          hasWholeLines = notation == .json && wrapper == nil
-        }
+        if notation == .unknown { recogniseNotation(line, after: offset, &events) }
         isInItem = true
         firstLine = number
         start = offset - 1
+        firstColumn = start
+        isIndented = false
       }
       if byte == UInt8(ascii: ";"), notation == .edn, !brackets.isQuoted { break }
       guard brackets.take(byte) else { continue }
       isInItem = false
       let part = UnsafeRawBufferPointer(rebasing: line[start..<offset])
       if carried.isEmpty {
+        let wasFirst = events.isFirst
         try events.take(part, firstLine, isJSON: notation == .json)
+        if wasFirst, !events.isFirst { hasWholeLines = notation == .json && wrapper == nil }
       } else {
         carried.append(contentsOf: part)
         try passCarried(&events)
@@ -93,8 +108,7 @@ struct ItemSplitter {
 
     guard isInItem else { return }
     carried.append(contentsOf: line[start...])
-    // In JSON lines an unfinished event is an error, which the parser reports at once.
-    if hasWholeLines { try passCarried(&events) }
+    if hasWholeLines { try abandonItem(Self.notClosed, &events) }
     if carried.count > Self.longestEvent {
       throw error(
         "the event that begins here is longer than \(Self.longestEvent >> 20) MB; is a closing bracket missing?",
@@ -117,11 +131,56 @@ struct ItemSplitter {
     carried.removeAll(keepingCapacity: true)
   }
 
-  /// - Throws: `LogError` if the file ends in the middle of an event or of the outer list.
-  func finish() throws(LogError) {
-    if isInItem { throw error("the file ends in the middle of the event that begins here", firstLine) }
-    if let wrapper, !isClosed {
-      throw error("the list that begins here is not closed: is the file cut off?", wrapper.line)
+  /// Whether a text begins like an event or a list of events, unlike `[INFO] ready` or `#3 main.c:12`.
+  private func opensItem(_ text: UnsafeRawBufferPointer) -> Bool {
+    switch text[0] {
+    case UInt8(ascii: "{"): true
+    case UInt8(ascii: "#"): notation != .json && (text.count == 1 || text[1] > UInt8(ascii: "9"))
+    case UInt8(ascii: "["), UInt8(ascii: "("):
+      text.first { $0 > 0x20 && !"[(".utf8.contains($0) }.map("{])#;".utf8.contains) ?? true
+    default: false
+    }
+  }
+
+  private func skip(_ text: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser) {
+    guard events.shape.resembles(text) else { return events.skipForeignLine(number) }
+    events.skipDamagedLine(number, "\"\(word(text, 0))\" is not an event")
+  }
+
+  /// Whether a line begins a new event, although the current event is not closed.
+  private func beginsNextEvent(_ line: UnsafeRawBufferPointer, _ shape: EventShape) -> Bool {
+    guard let column = line.firstIndex(where: { $0 > 0x20 }), column <= firstColumn, "{#".utf8.contains(line[column])
+    else { return false }
+    if column == line.count - 1 { return isIndented || carried.count == 1 }
+    return shape.opens(line[column...]) || shape.resembles(line)
+  }
+
+  private mutating func abandonItem(_ reason: String, _ events: inout EventParser) throws(LogError) {
+    if events.isFirst, notation == .json, let document = DbcopDocument.closing(carried) {
+      events.isRepaired = true
+      try events.take(document[...], firstLine, isJSON: true)
+      events.isRepaired = false
+    }
+    events.skipDamagedLine(firstLine, reason)
+    if let event = events.shape.appendedEvent(in: carried) {
+      if events.isFirst { event.withUnsafeBytes { recogniseNotation($0, after: 1, &events) } }
+      try events.take(event, firstLine, isJSON: notation == .json)
+    }
+
+    isInItem = false
+    carried.removeAll(keepingCapacity: true)
+    brackets = BracketCounter(allowsEDN: true)
+  }
+
+  /// Whether the file has a list of events, which may be empty.
+  var hasList: Bool { wrapper != nil }
+
+  /// Reports the file as cut off if it ends in the middle of an event or of the outer list.
+  mutating func finish(_ events: inout EventParser) throws(LogError) {
+    if isInItem {
+      try abandonItem("the file ends in the middle of the event that begins here", &events)
+    } else if let wrapper, !isClosed {
+      events.skipDamagedLine(wrapper.line, "the list that begins here is not closed")
     }
   }
 

@@ -4,36 +4,74 @@
 ///     INFO  jepsen.util - 4	:invoke	:write	3
 ///     4	:invoke	:write	3
 enum JepsenLog {
-  /// Whether the line may come from `jepsen.log`, with or without an operation.
-  static func isLine(_ line: UnsafeRawBufferPointer) -> Bool {
-    let start = String(decoding: line.prefix(200), as: UTF8.self)
-    return start.contains("jepsen.") || ["INFO", "WARN", "ERROR", "DEBUG"].contains { start.contains($0) }
+  enum Line {
+    /// An operation, as a map in EDN.
+    case event([UInt8])
+    /// An operation without a value. Jepsen always writes a value, so the line may be cut.
+    case short([UInt8], isInvocation: Bool, function: String)
+    case damaged
+    case foreign
   }
 
-  /// The operation of a line as a map in EDN, or nil if it has none.
-  ///
+  /// Whether the line is a message of one of Jepsen's loggers, with or without an operation.
+  static func isLine(_ line: UnsafeRawBufferPointer) -> Bool {
+    let start = String(decoding: line.prefix(200), as: UTF8.self)
+    return start.contains("jepsen.") && ["INFO", "WARN", "ERROR", "DEBUG"].contains { start.contains($0) }
+  }
+
   /// - Parameter isTable: Whether the process begins the line. Otherwise it follows the name of a logger.
-  static func event(_ line: UnsafeRawBufferPointer, isTable: Bool) -> [UInt8]? {
+  static func parse(_ line: UnsafeRawBufferPointer, isTable: Bool) -> Line {
     var rest = line[...]
     var process = word(&rest)
     var followsLogger = false
     while true {
       let type = word(&rest)
-      guard !type.isEmpty else { return nil }
-      if isType(type),
-        isTable || followsLogger && rest.first(where: { $0 > 0x20 }) == UInt8(ascii: ":")
-          || process.allSatisfy({ $0 &- 48 < 10 })
-      {
-        let function = word(&rest)
-        let head = [("{:process ", process), (" :type ", type), (" :f ", function)].flatMap { $0.utf8 + Array($1) }
-        // The value of a fault need not be EDN, and is not needed.
-        let isFault = process.suffix(7).elementsEqual("nemesis".utf8)
-        return head + (isFault ? [] : " :value ".utf8 + value(in: rest)) + [UInt8(ascii: "}")]
+      let isNumber = !process.isEmpty && process.allSatisfy { $0 &- 48 < 10 }
+      if isType(type), isTable || isNumber || followsLogger && rest.first(where: { $0 > 0x20 }) == UInt8(ascii: ":") {
+        return operation(process, type, rest)
       }
-      guard !isTable, !isType(type) else { return nil }
+
+      if isNumber, isTable ? process.startIndex == 0 : followsLogger {
+        let hasTab = line[process.endIndex...].first == 9
+        if hasTab || type.first == UInt8(ascii: ":") || isTable && type.isEmpty { return .damaged }
+      }
+      guard !type.isEmpty, !isTable, !isType(type) else { return .foreign }
       followsLogger = process.elementsEqual("-".utf8) || process.elementsEqual("jepsen.util:".utf8)
       process = type
     }
+  }
+
+  private typealias Text = Slice<UnsafeRawBufferPointer>
+
+  private static func operation(_ process: Text, _ type: Text, _ text: Text) -> Line {
+    var rest = text
+    let function = word(&rest)
+    guard function.count > 1, !containsOperation(text) else { return .damaged }
+
+    let head = [("{:process ", process), (" :type ", type), (" :f ", function)].flatMap { $0.utf8 + Array($1) }
+    // The value of a fault need not be EDN, and is not needed.
+    if process.suffix(7).elementsEqual("nemesis".utf8) { return .event(head + "}".utf8) }
+
+    let event = head + " :value ".utf8 + value(in: rest) + "}".utf8
+    let value = rest.drop { $0 <= 0x20 }
+    if value.count < 3, "nil".utf8.starts(with: value) {
+      let name = String(decoding: function.drop { $0 == UInt8(ascii: ":") }, as: UTF8.self)
+      return value.isEmpty ? .short(event, isInvocation: type.count == ":invoke".count, function: name) : .damaged
+    }
+    return .event(event)
+  }
+
+  /// Whether the rest of a line has a second operation, which was appended to a cut line.
+  private static func containsOperation(_ text: Text) -> Bool {
+    var rest = text
+    var previous = word(&rest)
+    while case let next = word(&rest), !next.isEmpty {
+      // Inside a value, the words are separated by single spaces.
+      let isColumn = rest.first == 9 || rest.starts(with: "  ".utf8) || next.startIndex > previous.endIndex + 1
+      if isType(next), isColumn, previous.last.map({ $0 &- 48 < 10 }) == true { return true }
+      previous = next
+    }
+    return false
   }
 
   private static func isType(_ word: Slice<UnsafeRawBufferPointer>) -> Bool {

@@ -21,6 +21,8 @@ struct OperationRecords {
     /// If `ok` may be an answer of the store: the function, that flag, and the completion that the operation would then
     /// have.
     var answer: (function: Function, flag: Bool, completion: String)?
+    /// An error without a known meaning, which could be an answer of the store.
+    var unknownError: String?
     /// The members of the invocation event, in JSON.
     var invocation: String
     /// The members of the completion event, in JSON.
@@ -28,7 +30,7 @@ struct OperationRecords {
   }
 
   /// The members of an object, keyed by their names in lower case and without `_` and `-`.
-  private struct Members {
+  struct Members {
     private var all: [String: (name: String, value: EventText.Value?)] = [:]
 
     init(_ event: EventText, _ object: EventText.Value?) {
@@ -47,9 +49,9 @@ struct OperationRecords {
   }
 
   private static let suffixes: [String] = ["", "time", "at", "ts", "ns", "us", "ms"]
-  private static let calls: [String] = ["call", "start", "invoke", "begin"].flatMap { stem in suffixes.map { stem + $0 }
+  static let calls: [String] = ["call", "start", "invoke", "begin"].flatMap { stem in suffixes.map { stem + $0 }
   }
-  private static let returns: [String] = ["return", "end", "complete", "finish", "ret"].flatMap { stem in
+  static let returns: [String] = ["return", "end", "complete", "finish", "ret"].flatMap { stem in
     suffixes.map { stem + $0 }
   }
   private static let outcomes: [String: String] = [
@@ -62,11 +64,14 @@ struct OperationRecords {
   ]
   private var records: [Record] = []
   private var unused: Set<String> = []
+  /// The unused fields outside the request and the reply. Completions include them, in case they hold results.
+  private var otherFields: Set<String> = []
   /// The unconditional functions for which `ok` is ever true.
   private var confirmed: Set<String> = []
   /// The first line that has a false `ok` and says nothing else about its outcome.
   private var bareRefusal: Int?
-  private var unchecked: String?
+  private var gaps: [HistoryGap] = []
+  private var untestedErrors: [String] = []
   private var hasZeroValues: Bool = false
   private var firstAnswer: String?
   let clientField: String?
@@ -92,8 +97,12 @@ struct OperationRecords {
     }
   }
 
-  mutating func take(_ event: EventText, _ builder: HistoryBuilder) throws(LogError) {
+  /// - Returns: False if the object is not a record, but some other output such as a log message.
+  mutating func take(_ event: EventText, _ builder: HistoryBuilder) throws(LogError) -> Bool {
     let record = Members(event, 0)
+    guard record.name(Self.calls) ?? record.name(Self.returns + ["input", "output", "f", "op"]) != nil else {
+      return false
+    }
     let request = record[["input"]]
     let reply = record[["output", "result"]]
     let input = Members(event, request)
@@ -104,6 +113,7 @@ struct OperationRecords {
     func member(_ name: String, _ value: EventText.Value?) -> String {
       value.map { ",\"\(name)\":\(event.json($0))" } ?? ""
     }
+    func isFalse(_ flag: EventText.Value) -> Bool { event.truth(flag) == false }
     func fail(_ reason: String) -> LogError { builder.error(reason, event.line) }
 
     guard let call = try time(record[Self.calls], event, builder) else {
@@ -117,7 +127,8 @@ struct OperationRecords {
     let name = field(.f).map(event.shown) ?? "call"
     let function = isWhole ? nil : Function(named: builder.options.functions[name] ?? name)
 
-    let status = (output[names[.type]!] ?? record[names[.type]!]).map { event.shown($0).lowercased() } ?? "ok"
+    let recorded = (output[names[.type]!] ?? record[names[.type]!]).map { event.shown($0).lowercased() }
+    let status = recorded ?? "ok"
     guard var outcome = Self.outcomes[status] ?? (isWhole ? "ok" : nil) else {
       throw fail(
         "the status \"\(status.prefix(40))\" is not one of \(Self.outcomes.keys.sorted().joined(separator: ", "))")
@@ -129,27 +140,23 @@ struct OperationRecords {
     }
     let error = text("error") ?? text("err") ?? (builder.service == .etcd ? text("clienterror") : nil)
     var answer: String?
+    var unknownError: String?
     if let error, end != .max {
-      let meaning = ErrorMeaning(of: error, builder.options)
-      let isAnswer: Bool =
-        if builder.service == .etcd {
-          EtcdStore.isAnswer(error: error)
-        } else if isWhole {
-          meaning?.isAnswer ?? (outcome == "ok")
-        } else {
-          function.map { meaning?.answers($0) } == true
-        }
-      if isAnswer {
+      // The status "error" only says that the record has an error.
+      let stated = status == "error" ? nil : recorded.flatMap { Self.outcomes[$0] }
+      switch role(of: error, function, statedOutcome: stated, builder) {
+      // A user's type expects errors among its replies, but not a status that marks the call itself as broken.
+      case .answer
+      where isWhole && builder.service == nil && status == "error" && ErrorMeaning(of: error, builder.options) == nil:
+        if !builder.options.allowedGaps.contains(.unknownErrors) { untestedErrors.append(error) }
+      case .answer:
         answer = error
         outcome = isWhole ? "ok" : "fail"
         if isWhole, builder.service == nil { firstAnswer = firstAnswer ?? error }
-      } else if outcome == "ok" || status == "error" {
-        outcome = meaning == .fail ? "fail" : "info"
-        if meaning?.isAnswer != false, builder.service == nil, unchecked == nil {
-          unchecked =
-            "the error \"\(error.prefix(60))\" in line \(event.line) may be an answer from the store; "
-            + "specify what it means, as in --error TEXT=info, or use --object"
-        }
+      case .outcome(let implied): outcome = stated ?? implied
+      case .unknown:
+        outcome = stated ?? "info"
+        if isWhole { untestedErrors.append(error) } else { unknownError = error }
       }
     }
 
@@ -163,6 +170,7 @@ struct OperationRecords {
       outcome = "info"
       answer = nil
     }
+    if isFlagged { unknownError = nil }
 
     var unconfirmed: String?
     var isRefused = false
@@ -170,8 +178,8 @@ struct OperationRecords {
     let common = "\"f\":\(JSON.string(name))" + member("key", field(.key)) + member("final", field(.final))
     if !isWhole, outcome == "ok", let flag = output[["ok", "success"]] ?? record[["ok", "success"]] {
       let isConditional = function?.isConditional == true
-      isRefused = isConditional && event.isFalse(flag)
-      if !event.isFalse(flag) {
+      isRefused = isConditional && isFalse(flag)
+      if !isFalse(flag) {
         if !isConditional { confirmed.insert(name) }
       } else if output.name(doubts) ?? record.name(doubts) == nil {
         // A bare false does not say whether the operation may still take effect.
@@ -184,7 +192,7 @@ struct OperationRecords {
       if let function, !builder.options.acknowledged.contains("\(function.name)"), !isConditional || outcome == "info",
         function.returnsValue || Answers.functions.contains(function)
       {
-        doubtful = (function, !event.isFalse(flag), common + member("value", function.returnsValue ? nil : flag))
+        doubtful = (function, !isFalse(flag), common + member("value", function.returnsValue ? nil : flag))
       }
     }
 
@@ -197,7 +205,7 @@ struct OperationRecords {
 
     if !isWhole, let reply, event.kind(reply) == .object {
       let known = names[.value]! + names[.type]! + doubts + ["ok", "success", "exists", "found", "key"]
-      result = output[["exists", "found"]].map(event.isFalse) == true ? nil : output[names[.value]!]
+      result = output[["exists", "found"]].map(isFalse) == true ? nil : output[names[.value]!]
       if [.contains, .remove, .delete].contains(function) { result = output[["exists", "found"]] ?? result }
       if function?.returnsValue == true, outcome == "ok" || unconfirmed != nil, output.name(names[.value]!) == nil,
         let other = output.others(than: known).min()
@@ -208,23 +216,21 @@ struct OperationRecords {
       if let key = output[["key"]].map(event.shown), !Self.isZero(key), field(.key).map(event.shown) ?? key != key {
         throw fail("the reply has a different key from the request")
       }
-      if output[["exists", "found"]].map(event.isFalse) == true, function?.returnsValue == true, outcome == "ok",
+      if output[["exists", "found"]].map(isFalse) == true, function?.returnsValue == true, outcome == "ok",
         output[names[.value]!].map({ Self.isZero(event.shown($0)) }) == false
       {
-        unchecked = "the reply in line \(event.line) has a value, but also says that nothing was found"
+        gaps.note("the reply in line \(event.line) has a value, but also says that nothing was found")
       }
       let others = output.others(than: known).filter { !builder.options.ignored.contains($0) }
       unused.formUnion(others)
-      if outcome == "ok", unchecked == nil,
-        let other = others.filter({
-          text(Members.plain($0)) != nil
-            || function.map(Answers.functions.contains) == true
-              && output[[Members.plain($0)]].map(event.isFalse) == true
-        }).min()
-      {
-        unchecked =
+      for other in others.sorted() where outcome == "ok" {
+        let mayRefuse = function.map(Answers.functions.contains) == true
+        guard
+          text(Members.plain(other)) != nil || mayRefuse && output[[Members.plain(other)]].map(event.isFalse) == true
+        else { continue }
+        gaps.note(
           "the field \(other) of the reply in line \(event.line) is not checked; "
-          + "pass --ignore \(other), or use --object"
+            + "pass --ignore \(other), or use --object", acceptedBy: .init("--ignore", other))
       }
     }
 
@@ -232,7 +238,7 @@ struct OperationRecords {
     if function?.returnsValue == true {
       argument = nil
       if end == .max, let result, !Self.isZero(event.shown(result)) {
-        unchecked = "the record in line \(event.line) has a result, but no return time"
+        gaps.note("the record in line \(event.line) has a result, but no return time")
       }
       if outcome == "ok", result != nil, let chosen = builder.options.fields[.value],
         case let name = [Members.plain(chosen)],
@@ -251,6 +257,7 @@ struct OperationRecords {
       let known =
         names.values.joined() + Self.calls + Self.returns + doubts + ["input", "output", "result", "ok", "success"]
       unused.formUnion(record.others(than: known) + (isWhole ? [] : input.others(than: known)))
+      otherFields.formUnion(record.others(than: known + ["time", "index", "process", "type", "f", "key", "final"]))
     }
 
     if reply.map(event.kind) == .object { hasZeroValues = true }
@@ -263,14 +270,33 @@ struct OperationRecords {
       }
     }
 
+    for name in otherFields where !isWhole {
+      if let value = record[[Members.plain(name)]] { completion += ",\(JSON.string(name)):\(event.json(value))" }
+    }
+
     records.append(
       Record(
         client: record[names[.process]!].map(event.shown), line: event.line, call: call, end: end, outcome: outcome,
-        unconfirmed: unconfirmed, answer: doubtful,
+        unconfirmed: unconfirmed, answer: doubtful, unknownError: unknownError,
         invocation: common + member("value", argument), completion: common + completion))
+    return true
   }
 
-  private static func isZero(_ text: String) -> Bool {
+  /// The same records, in which the operations with unknown errors have failed with those errors. It is nil if there are
+  /// no such operations.
+  var withUnknownErrors: (records: OperationRecords, texts: [String])? {
+    let texts = records.compactMap(\.unknownError)
+    guard !texts.isEmpty else { return nil }
+    var copy = self
+    for (index, record) in records.enumerated() {
+      guard let error = record.unknownError else { continue }
+      copy.records[index].outcome = "fail"
+      copy.records[index].completion += #","error":\#(JSON.string(error))"#
+    }
+    return (copy, texts)
+  }
+
+  static func isZero(_ text: String) -> Bool {
     ["", "0", "false", "ok", "nil", "<nil>", "null", "none", "[]", "{}"].contains(text.lowercased())
   }
 
@@ -387,7 +413,8 @@ struct OperationRecords {
           + "Use the status fail for a definite failure.")
     }
     builder.renamedFields = []
-    builder.unchecked = unchecked
+    builder.gaps = gaps
+    builder.untestedErrors = untestedErrors
     builder.answers.hasZeroValues = hasZeroValues
     if let firstAnswer {
       builder.remarks.append(

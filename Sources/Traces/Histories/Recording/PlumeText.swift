@@ -13,16 +13,27 @@ struct PlumeText {
   private var abortedWrites: [(session: Int, line: Int, access: RecordedHistory.Access)] = []
   private var initialWrites = 0
 
+  /// Whether a line is an access, or the remains of one.
+  static func resemblesAccess(_ line: UnsafeRawBufferPointer) -> Bool {
+    let text = trimmed(line[...])
+    let name = text.prefix { $0 != UInt8(ascii: "(") }
+    if !name.isEmpty, name.allSatisfy("rw".utf8.contains) { return true }
+    return text.last == UInt8(ascii: ")") && !text.contains(0x20) && text.count { $0 == UInt8(ascii: ",") } >= 3
+  }
+
   mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, _ builder: inout HistoryBuilder) throws(LogError) {
     let text = Self.trimmed(line[...])
     guard let letter = text.first, letter != UInt8(ascii: "#") else { return }
     let parts = text.dropFirst(2).dropLast().split(separator: UInt8(ascii: ",")).map(Self.trimmed)
     guard "rw".utf8.contains(letter), parts.count == 4, text[text.startIndex + 1] == UInt8(ascii: "("),
-      text.last == UInt8(ascii: ")"), let session = Int(String(decoding: parts[2], as: UTF8.self)),
+      !parts[0].contains(UInt8(ascii: "(")), text.last == UInt8(ascii: ")"),
+      let session = Int(String(decoding: parts[2], as: UTF8.self)),
       let transaction = Int(String(decoding: parts[3], as: UTF8.self))
     else {
-      throw builder.error("expected r(KEY,VALUE,SESSION,TRANSACTION) or w(KEY,VALUE,SESSION,TRANSACTION)", number)
+      guard Self.resemblesAccess(line) else { return builder.skipForeignLine(number) }
+      return builder.skipDamagedLine(number, "expected r(KEY,VALUE,SESSION,TRANSACTION), or the same with w")
     }
+    builder.countCollectedItem()
 
     let isRead = letter == UInt8(ascii: "r")
     // Some files write the initial values explicitly.

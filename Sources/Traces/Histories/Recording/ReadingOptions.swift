@@ -21,6 +21,8 @@ public struct ReadingOptions: Sendable {
   package var acknowledged: Set<String> = []
   /// The meaning of the errors that contain each text. The first match counts.
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
+  /// The kinds of gap in spite of which a model can hold.
+  package var allowedGaps: Set<HistoryGap.Kind> = []
   /// Whether a bank lets its accounts be overdrawn.
   public var allowsNegativeBalances = false
   /// The models that will be checked. They decide between types that fit the file equally well.
@@ -65,6 +67,8 @@ extension RecordedHistory {
     /// Whether the question makes the whole report worthless, rather than only some of its verdicts.
     var isEssential: Bool
     var role: Role = .alternative
+    /// The options that rule out this interpretation.
+    var options: [HistoryGap.Option] = []
 
     enum Role {
       case alternative

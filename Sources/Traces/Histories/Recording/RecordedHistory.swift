@@ -145,9 +145,10 @@ public struct RecordedHistory: Sendable {
   public internal(set) var reading = Reading()
   public internal(set) var workload: Workload?
 
-  /// Describes something in the file that no check covers, and what to do about it. If it is set, no model is reported
-  /// to hold.
-  package internal(set) var unchecked: String?
+  /// The parts of the file that no check covers, except for those that the user has accepted.
+  var gaps: [HistoryGap] = []
+  var damage: HistoryDamage = HistoryDamage()
+  var unusedTimes: UnusedTimes?
   /// Whether the file says when operations began. If not, each is taken to begin just before it ends.
   var hasBeginnings = true
   /// The initial value of a counter.

@@ -18,6 +18,7 @@ extension HistoryReport {
       ]),
       "remarks": strings(history.remarks),
       "notes": strings(notes),
+      "gaps": .array(gaps.map(json(gap:))),
       "strongest": strings(findings.strongest(in: lattice).map(\.model.name)),
       "weakestViolated": strings(findings.weakestViolated(in: lattice).map(\.model.name)),
       "models": .array(findings.map(json(finding:))),
@@ -40,6 +41,10 @@ extension HistoryReport {
     }
     add("follows", finding.follows?.name)
     return .object(members)
+  }
+
+  private func json(gap: HistoryGap) -> JSON {
+    .object(["reason": .string(gap.reason), "options": strings(gap.options.map { "\($0.name)=\($0.value)" })])
   }
 
   private func json(anomaly: Anomaly) -> JSON {

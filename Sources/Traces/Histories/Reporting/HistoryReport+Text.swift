@@ -17,6 +17,8 @@ extension HistoryReport {
     guard summary != .empty else { return lines }
     // For a single model, the first line says everything.
     if findings.count > 1 || !findings.undecided.isEmpty { lines += overview(style) }
+    let reasons = openReasons
+    let notes = gaps.filter { !reasons.contains($0.reason) }.map { "Gap: \($0.reason)." } + notes
     if !notes.isEmpty { lines += [""] + notes.flatMap { wrapped($0) }.map { "  " + $0 } }
 
     let printed = early?.boundaries.map(\.violation) ?? []
@@ -97,19 +99,23 @@ extension HistoryReport {
     return parts.joined(separator: ", ")
   }
 
+  /// The first three distinct reasons why models are open.
+  private var openReasons: [String] {
+    var reasons: [String] = []
+    for case .unknown(let reason) in findings.map(\.verdict) where !reasons.contains(reason) { reasons.append(reason) }
+    return Array(reasons.prefix(3))
+  }
+
   /// Which models hold, which do not, and which are open.
   private func overview(_ style: (Emphasis, String) -> String) -> [String] {
     var groups: [(String, Emphasis, [String])] = [
       ("holds", .good, []), ("violated", .bad, []), ("open", .doubtful, []),
     ]
-    var reasons: [String] = []
     for finding in findings {
       switch finding.verdict {
       case .holds: groups[0].2.append(finding.model.name)
       case .violated: groups[1].2.append(finding.model.name)
-      case .unknown(let reason):
-        groups[2].2.append(finding.model.name)
-        if !reasons.contains(reason) { reasons.append(reason) }
+      case .unknown: groups[2].2.append(finding.model.name)
       }
     }
 
@@ -120,7 +126,7 @@ extension HistoryReport {
         lines.append("  " + (index == 0 ? style(emphasis, head) : String(repeating: " ", count: 11)) + row)
       }
     }
-    for row in reasons.prefix(3).flatMap({ wrapped("no answer: \($0)") }) {
+    for row in openReasons.flatMap({ wrapped("no answer: \($0)") }) {
       lines.append("             " + style(.faint, row))
     }
     return lines

@@ -15,6 +15,8 @@ public struct HistoryReport: Sendable {
   public var anomalies: [Anomaly] = []
   /// If a verdict depends on something that the file leaves open, that question and the option that settles it.
   public var refusal: String?
+  /// The parts of the file that were not checked, and the open questions that decide a verdict.
+  package var gaps: [HistoryGap] = []
   /// Whether the report has only the first violation, while other models are still being checked.
   var isEarly = false
 

@@ -1,0 +1,70 @@
+import DistCheckLogs
+
+/// What the events of a file in JSON or EDN look like. The shape tells the remains of an event from other output.
+struct EventShape {
+  private static let usualNames: Set<String> = [
+    "process", "type", "f", "value", "input", "output", "call", "return", "client", "op", "start", "end",
+  ]
+
+  private var names: Set<String> = usualNames
+  /// The bytes with which the first event begins, up to the end of its first field name.
+  private var opening: [UInt8] = []
+
+  /// The shape to expect before the first event is known.
+  init() {}
+
+  init(_ event: EventText) {
+    names = Self.names(in: event)
+    if !names.isEmpty { opening = Array(event.bytes[Int(event.tokens[0].start)..<Int(event.tokens[1].end)]) }
+  }
+
+  private static func names(in event: EventText) -> Set<String> {
+    Set(event.members(0).map { event.string($0.name).lowercased() })
+  }
+
+  func opens(_ text: some Sequence<UInt8>) -> Bool { !opening.isEmpty && text.starts(with: opening) }
+
+  func hasSameFields(as event: EventText) -> Bool { Self.names(in: event) == names }
+
+  /// Whether a text has at least two fields of an event, written as `:name`, `"name":` or `'name':`.
+  func resembles(_ text: UnsafeRawBufferPointer) -> Bool {
+    var found: Set<String> = []
+    for word in text.prefix(4096).split(whereSeparator: { $0 <= 0x20 || "\"'\\:,{}[]".utf8.contains($0) }) {
+      let isKeyword = word.startIndex > 0 && text[word.startIndex - 1] == UInt8(ascii: ":")
+      let isQuoted = ["\":", "':", "\\\":"].contains { text[word.endIndex...].starts(with: $0.utf8) }
+      let name = String(decoding: word, as: UTF8.self).lowercased()
+      if isKeyword || isQuoted, names.contains(name) { found.insert(name) }
+    }
+    return found.count >= 2
+  }
+
+  /// The complete event that a restarted writer has appended directly to a cut line, if there is one.
+  func appendedEvent(in text: [UInt8]) -> ArraySlice<UInt8>? {
+    let line = text.prefix { $0 != 10 }
+    let opening = opening.isEmpty ? [UInt8(ascii: "{")] : opening
+    guard let start = line.indices.dropFirst().last(where: { line[$0...].starts(with: opening) }) else { return nil }
+
+    var brackets = BracketCounter(allowsEDN: true)
+    guard let end = line[start...].firstIndex(where: { brackets.take($0) }) else { return nil }
+    // Before the first event, a nested object could be mistaken for an event. Its field name comes before it.
+    let isNested = self.opening.isEmpty && line[..<start].last { $0 > 0x20 } == UInt8(ascii: ":")
+    return !isNested && line[start...end].withUnsafeBytes(resembles) ? line[start...end] : nil
+  }
+
+  /// Whether a line in the middle of a multi-line event is prose, which another writer has put there.
+  static func isProse(_ line: UnsafeRawBufferPointer) -> Bool {
+    guard let first = line.first(where: { $0 > 0x20 }), !"\":;#{}])".utf8.contains(first),
+      first == line[0] || !"[(".utf8.contains(first)
+    else { return false }
+
+    let unquoted = line.split(separator: UInt8(ascii: "\""), omittingEmptySubsequences: false).enumerated()
+      .filter { $0.offset % 2 == 0 }.flatMap { $0.element + [0x20] }
+    guard !unquoted.contains(UInt8(ascii: "{")),
+      unquoted.count(where: "[(".utf8.contains) == unquoted.count(where: "])}".utf8.contains)
+    else { return false }
+
+    let words = unquoted.split { $0 <= 0x20 || ",[]()".utf8.contains($0) }.map { String(decoding: $0, as: UTF8.self) }
+    return words.count { !$0.hasPrefix(":") && Double($0) == nil && !["nil", "null", "true", "false"].contains($0) }
+      >= 2
+  }
+}

@@ -1,0 +1,145 @@
+/// The reasons why a violation may be an artefact of the file, rather than a bug in the store.
+struct HistoryDamage: Sendable {
+  enum Loss: Equatable {
+    /// The file is in real-time order, and only its end is missing.
+    case end
+    /// The file is in real-time order, and is complete before this event.
+    case from(event: Int32)
+    /// The file is not in real-time order, so the missing operations may have run at any time.
+    case anywhere
+  }
+
+  var loss: Loss?
+  /// The first damaged line.
+  var line: Int = 0
+  /// The operations whose results may have been misread, identified by the lines in which they begin.
+  var doubtfulLines: Set<Int32> = []
+  /// Why those results are doubtful.
+  var doubt: HistoryGap?
+  /// Whether the value of a doubtful write may be cut, although earlier lines read that value.
+  var doubtsWrites: Bool = false
+
+  /// Whether a violation has to be confirmed in a part of the history that the damage cannot affect.
+  var needsConfirmation: Bool { doubt != nil || loss != nil && loss != .end }
+
+  /// The gap to report for a violation that could not be confirmed.
+  var question: HistoryGap {
+    doubt
+      ?? HistoryGap(
+        "the remaining operations violate the model, but the operations that were lost at line \(line) may explain "
+          + "that; repair or remove the damaged line")
+  }
+}
+
+extension RecordedHistory {
+  /// Weaker versions of a damaged history. A violation in any of them is also a violation of the undamaged history.
+  ///
+  /// Operations keep their indices. `isWhole` says whether a part lacks only the reads of lost writes.
+  var reliableParts: [(history: RecordedHistory, isWhole: Bool)] {
+    var base = self
+    base.rivals = []
+    base.damage = HistoryDamage(loss: damage.loss == nil ? nil : .end, line: damage.line)
+    base.forgetResults { damage.doubtfulLines.contains($0.line) }
+
+    guard let loss = damage.loss, loss != .end else {
+      return [((damage.doubtsWrites ? base.withoutReadsOfLostWrites() : nil) ?? base, false)]
+    }
+    var parts: [(history: RecordedHistory, isWhole: Bool)] = []
+    if case .from(let event) = loss { parts.append((base.prefix(before: event), false)) }
+    if let explained = base.withoutReadsOfLostWrites() { parts.append((explained, damage.doubt == nil)) }
+    return parts
+  }
+
+  /// The history as it was known just before an event.
+  private func prefix(before event: Int32) -> RecordedHistory {
+    var history = self
+    history.select(Array((0..<count).prefix { span($0).begin < event }))
+    history.forgetResults { $0.end >= event }
+    return history
+  }
+
+  /// Keeps only the given operations, in the given order.
+  mutating func select(_ indices: [Int]) {
+    if !calls.isEmpty { calls = indices.map { calls[$0] } }
+    if !kafkaSteps.isEmpty { kafkaSteps = indices.map { kafkaSteps[$0] } }
+    switch content {
+    case .operations(let all): content = .operations(indices.map { all[$0] })
+    case .registerTransactions(let all): content = .registerTransactions(indices.map { all[$0] })
+    case .listTransactions(let all): content = .listTransactions(indices.map { all[$0] })
+    }
+  }
+
+  /// Gives some operations an unknown outcome.
+  private mutating func forgetResults(where isForgotten: (Span) -> Bool) {
+    switch content {
+    case .operations(var operations):
+      for index in operations.indices where isForgotten(operations[index].span) {
+        operations[index].answer = Names.none
+        if workload == nil { operations[index].result = Names.unknown }
+      }
+      content = .operations(operations)
+    case .registerTransactions(let transactions), .listTransactions(let transactions):
+      for slot in transactions.filter({ isForgotten($0.span) }).flatMap(\.accesses)
+      where accesses[Int(slot)].kind == .read {
+        accesses[Int(slot)].value = Names.unknown
+      }
+    }
+
+    changeSpans { _, span in
+      if isForgotten(span) { span.forgetOutcome() }
+    }
+    divergence = findDivergence()
+  }
+
+  /// Leaves out the reads of values that no operation in the file writes.
+  ///
+  /// If no value is written twice, a lost write cannot explain any other read. The result is nil if the file shows that
+  /// values repeat, or if results depend on more than the writes that they name, as in a counter or a queue.
+  private func withoutReadsOfLostWrites() -> RecordedHistory? {
+    guard workload == nil, [.register, .casRegister, .kv, .rwRegister, .listAppend].contains(type) else { return nil }
+    var written = Set((0..<Int32(keys.count)).map { KeyedValue($0, Names.none) })
+    var repeats = false
+    forEachAccess { access, span in
+      guard access.kind != .read, span.outcome != .failed || hasTransactions else { return }
+      if !written.insert(KeyedValue(access.key, access.value)).inserted { repeats = true }
+    }
+    guard !repeats else { return nil }
+
+    var history = self
+    func isLost(_ key: Int32, _ value: Int32) -> Bool { value >= 0 && !written.contains(KeyedValue(key, value)) }
+    switch content {
+    case .operations(var operations):
+      for (index, operation) in operations.enumerated() {
+        switch operation.call {
+        case .append: return nil
+        // Any lost write explains a refusal.
+        case .compareAndSet where operation.answer == 0: operations[index].span.outcome = .failed
+        case .compareAndSet(let old, let new) where isLost(operation.key, old): operations[index].call = .write(new)
+        case .read where isLost(operation.key, operation.result): operations[index].span.outcome = .failed
+        default: break
+        }
+      }
+      history.content = .operations(operations)
+    case .registerTransactions(var transactions), .listTransactions(var transactions):
+      history.accesses = []
+      for (index, transaction) in transactions.enumerated() {
+        let first = Int32(history.accesses.count)
+        history.accesses += accesses(of: transaction).filter { access in
+          guard access.kind == .read else { return true }
+          return !(type == .listAppend ? elements(access.value) : [access.value]).contains { isLost(access.key, $0) }
+        }
+        transactions[index].accesses = first..<Int32(history.accesses.count)
+      }
+      history.content = type == .listAppend ? .listTransactions(transactions) : .registerTransactions(transactions)
+    }
+    history.divergence = nil
+    return history
+  }
+}
+
+extension RecordedHistory.Span {
+  mutating func forgetOutcome() {
+    outcome = .unknown
+    end = .max
+  }
+}

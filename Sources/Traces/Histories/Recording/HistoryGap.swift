@@ -1,0 +1,41 @@
+/// A part of a history that no check covers. While a history has a gap, no model is reported to hold.
+package struct HistoryGap: Equatable, Sendable {
+  /// The gaps that `--allow` accepts.
+  package enum Kind: String, CaseIterable, Sendable {
+    case cutOff = "cut-off"
+    case missingLines = "missing-lines"
+    case unusedOrder = "unused-order"
+    case unknownErrors = "unknown-errors"
+
+    var option: Option { Option("--allow", rawValue) }
+  }
+
+  /// A command-line option with its value.
+  package struct Option: Hashable, Sendable {
+    package let name: String
+    package let value: String
+
+    init(_ name: String, _ value: String) {
+      self.name = name
+      self.value = value
+    }
+  }
+
+  /// What was not checked, and what to do about it.
+  package let reason: String
+  /// The options that accept the gap. The list is empty if only a change to the file closes the gap.
+  package let options: [Option]
+
+  init(_ reason: String, acceptedBy options: [Option] = []) {
+    self.reason = reason
+    self.options = options
+  }
+}
+
+extension [HistoryGap] {
+  /// Adds a gap, unless the same options accept an earlier gap. A mistake that every line repeats is thus listed once.
+  mutating func note(_ reason: String, acceptedBy options: HistoryGap.Option...) {
+    guard count < 100, !contains(where: { $0.options == options }) else { return }
+    append(HistoryGap(reason, acceptedBy: options))
+  }
+}

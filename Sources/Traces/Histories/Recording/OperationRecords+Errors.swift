@@ -1,0 +1,31 @@
+extension OperationRecords {
+  /// What the error in a record says about its operation.
+  enum ErrorRole {
+    case answer
+    /// The error implies this outcome, unless the record states another.
+    case outcome(String)
+    /// The error may or may not be an answer from the store.
+    case unknown
+  }
+
+  /// - Parameter statedOutcome: `ok`, `fail` or `info`, if the record has a status. The status wins over the error's text.
+  func role(of error: String, _ function: Function?, statedOutcome: String?, _ builder: HistoryBuilder) -> ErrorRole {
+    let options = builder.options
+    if statedOutcome == "info", ErrorMeaning(declaredFor: error, options) == nil { return .outcome("info") }
+
+    let meaning = ErrorMeaning(of: error, options)
+    let noAnswer = ErrorRole.outcome(meaning == .fail ? "fail" : "info")
+    let unknown = options.allowedGaps.contains(.unknownErrors) || statedOutcome == "ok" ? noAnswer : .unknown
+    if builder.service == .etcd { return EtcdStore.isAnswer(error: error) ? .answer : noAnswer }
+
+    if builder.workload == .object {
+      if let meaning { return meaning.isAnswer ? .answer : noAnswer }
+      if statedOutcome == "fail" { return ErrorCodes.suggestsAnswer(error) ? unknown : noAnswer }
+      return ErrorCodes.suggestsNoAnswer(error) ? unknown : .answer
+    }
+
+    guard let function else { return noAnswer }
+    if let meaning { return meaning.answers(function) || function == .txn && meaning == .absent ? .answer : noAnswer }
+    return ErrorMeaning(possibleAnswerTo: function) == nil ? noAnswer : unknown
+  }
+}

@@ -1,0 +1,139 @@
+import DistCheckLogs
+import TestSupport
+import Testing
+
+@testable import DistCheckHistories
+
+/// Cuts and foreign lines never invent a violation, and never hide one whose evidence remains.
+@Suite(.timed) struct DamagedFileTests {
+  /// One client writes 1 and then 12, and reads twice. In the bad file, the first read returns 1.
+  enum Format: CaseIterable {
+    case jsonLines, jsonArray, indentedJSON, edn, indentedEDN, csv, jepsenTable, jepsenLog
+    case jsonRecords, csvRecords, plume, sessions, dbcop
+
+    var model: String { [.plume, .sessions, .dbcop].contains(self) ? "strong-session-serializable" : "linearizable" }
+
+    /// The file, and the offset at which each operation ends.
+    func file(isGood: Bool) -> (bytes: [UInt8], ends: [Int]) {
+      var text = frame.head
+      var ends: [Int] = []
+      for (index, value) in [1, 12, isGood ? 12 : 1, 12].enumerated() {
+        text += operation(index, index < 2 ? "write" : "read", value) + "\n"
+        ends.append(text.utf8.count)
+      }
+      return (Array((text + frame.foot).utf8), ends)
+    }
+
+    private var frame: (head: String, foot: String) {
+      switch self {
+      case .jsonArray: ("[\n", "]\n")
+      case .csv: ("process,type,f,value\n", "")
+      case .csvRecords: ("client,op,start,end,value\n", "")
+      case .dbcop: ("{\"params\": {}, \"data\": [\n[\n", "]]}\n")
+      default: ("", "")
+      }
+    }
+
+    private func operation(_ index: Int, _ function: String, _ value: Int) -> String {
+      let start = 10 + 2 * index
+      let letter = function.prefix(1)
+      func events(null: String, _ line: (String, String) -> String) -> String {
+        line("invoke", function == "read" ? null : "\(value)") + "\n" + line("ok", "\(value)")
+      }
+      func json(_ type: String, _ value: String) -> String {
+        #""process":0,"type":"\#(type)","f":"\#(function)","value":\#(value)"#
+      }
+
+      return switch self {
+      case .jsonLines: events(null: "null") { "{\(json($0, $1))}" }
+      case .jsonArray: events(null: "null") { "{\(json($0, $1))}," }
+      case .indentedJSON: events(null: "null") { "{\n \(json($0, $1).replacing(",", with: ",\n "))\n}" }
+      case .edn: events(null: "nil") { "{:process 0 :type :\($0) :f :\(function) :value \($1)}" }
+      case .indentedEDN: events(null: "nil") { "{:process 0\n :type :\($0) :f :\(function) :value\n \($1)}" }
+      case .csv: events(null: "") { "0,\($0),\(function),\($1)" }
+      case .jepsenTable: events(null: "nil") { "0\t:\($0)\t:\(function)\t\($1)" }
+      case .jepsenLog: events(null: "nil") { "INFO jepsen.util - 0\t:\($0)\t:\(function)\t\($1)" }
+      case .jsonRecords: #"{"client":0,"op":"\#(function)","start":\#(start),"end":\#(start + 1),"value":\#(value)}"#
+      case .csvRecords: "0,\(function),\(start),\(start + 1),\(value)"
+      case .plume: "\(letter)(7,\(value),0,\(index))"
+      case .sessions: "\(letter) 7 \(value)\n--"
+      case .dbcop: #"{"events":[["\#(letter)",7,\#(value)]],"committed":true}"# + (index < 3 ? "," : "")
+      }
+    }
+  }
+
+  private func answer(_ bytes: [UInt8], _ format: Format) -> String {
+    do { return try RecordedHistory(file: bytes).answer(format.model) } catch { return "unreadable" }
+  }
+
+  private func shown(_ bytes: [UInt8]) -> Comment { "\(String(decoding: bytes, as: UTF8.self).debugDescription)" }
+
+  @Test(arguments: Format.allCases, [true, false]) func cutAtEachByte(format: Format, isGood: Bool) {
+    let (bytes, ends) = format.file(isGood: isGood)
+    #expect(answer(bytes, format) == (isGood ? "holds" : "violated"))
+
+    // The two files have the same first two operations.
+    for length in (isGood ? 0 : ends[1])..<bytes.count {
+      let cut = Array(bytes[..<length])
+      let answer = answer(cut, format)
+      if length >= ends[0] { #expect(answer != "unreadable", shown(cut)) }
+      if isGood || length >= ends[2] { #expect((answer == "violated") != isGood, shown(cut)) }
+    }
+  }
+
+  /// A writer crashes in the middle of a line, and continues with the next line after its restart.
+  @Test(arguments: Format.allCases.filter { ![.indentedJSON, .indentedEDN, .dbcop].contains($0) }, [true, false])
+  func cutInTheMiddle(format: Format, isGood: Bool) {
+    let (bytes, ends) = format.file(isGood: isGood)
+    for length in (isGood ? ends[0]..<ends[2] : ends[2]..<ends[3]) where bytes[length - 1] != 10 && bytes[length] != 10
+    {
+      let lineEnd = bytes[length...].firstIndex(of: 10)!
+      // Without brackets, a line with a shortened value and a line break looks complete. So does a longer first word.
+      let hasBrackets = bytes[..<lineEnd].suffix(2).contains(where: "})".utf8.contains)
+      var continuations: [Int] = []
+      if hasBrackets || lineEnd - length > 2 { continuations.append(lineEnd) }
+      if hasBrackets || bytes[length - 2] != 10 { continuations.append(lineEnd + 1) }
+
+      for next in continuations {
+        let cut = Array(bytes[..<length] + bytes[next...])
+        let answer = answer(cut, format)
+        #expect(answer != "unreadable" && (answer == "violated") != isGood, shown(cut))
+      }
+    }
+  }
+
+  private static let foreignText: [String] = [
+    "Traceback (most recent call last):\n  File \"client.py\", line 3, in read\nKeyError: 'x'",
+    "java.io.IOException: it said \"no\n\tat a.B.read(B.java:12)",
+    #"127.0.0.1 - - [02/Jan/2026:10:00:00 +0000] "GET /x HTTP/1.1" 200 5"#,
+    "[INFO] retrying, attempt 2",
+  ]
+
+  @Test(arguments: Format.allCases, [true, false]) func foreignLines(format: Format, isGood: Bool) {
+    let (bytes, ends) = format.file(isGood: isGood)
+    for offset in 0...bytes.count where offset == 0 || bytes[offset - 1] == 10 {
+      let isBetweenEvents = offset == 0 || ends.contains(offset) && format != .dbcop
+      for text in Self.foreignText + (isBetweenEvents ? [#"{"level": "info", "msg": "up"}"#, "{'a': 1}"] : []) {
+        let mixed = Array(bytes[..<offset]) + Array("\(text)\n".utf8) + bytes[offset...]
+        #expect(answer(mixed, format) == (isGood ? "holds" : "violated"), shown(mixed))
+      }
+    }
+  }
+
+  @Test(arguments: [("3", "violated"), ("1", "inconclusive"), ("12", "holds")])
+  func aLastLineWithoutALineBreak(value: String, expected: String) {
+    let text = "process,type,f,value\n0,invoke,write,12\n0,ok,write,12\n0,invoke,read,\n0,ok,read,\(value)"
+    #expect(answer(Array(text.utf8), .csv) == expected)
+  }
+}
+
+extension RecordedHistory {
+  /// Reads bytes as the contents of a file, in which a last line without a line ending may be cut.
+  init(file bytes: [UInt8]) throws {
+    var reader = HistoryReader(file: "text", options: ReadingOptions())
+    for (index, line) in bytes.split(separator: 10).enumerated() {
+      try line.withUnsafeBytes { try reader.take($0, index + 1, isUnfinished: line.endIndex == bytes.count) }
+    }
+    self = try reader.finish()
+  }
+}

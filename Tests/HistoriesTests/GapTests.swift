@@ -1,0 +1,98 @@
+import TestSupport
+import Testing
+
+@testable import DistCheckHistories
+
+/// No model holds while a part of the file is unchecked, and the report names the options that accept all such parts.
+@Suite(.timed) struct GapTests {
+  private func remedies(_ history: RecordedHistory) -> [String] {
+    history.report().gaps.flatMap(\.options).map { "\($0.name) \($0.value)" }
+  }
+
+  @Test func allGapsAreListedTogether() throws {
+    let errors = ["E1", "E2", "E1"].map { "0 read nil :error :\($0) !" }.joined(separator: ";")
+    let text = [Script.edn("0 write 1; 0 read nil -> 1"), "{:process 7, :ty", Script.edn(errors), "{:pro"]
+      .joined(separator: "\n")
+    let history = try RecordedHistory(parsing: text)
+    #expect(remedies(history) == ["--allow missing-lines", "--allow cut-off", "--error E1=info", "--error E2=info"])
+    #expect(history.report().json.contains("--allow=cut-off"))
+
+    var options = ReadingOptions()
+    options.allowedGaps = [.missingLines, .cutOff]
+    #expect(try RecordedHistory(parsing: text, options: options).answer("linearizable") == "inconclusive")
+    options.allowedGaps.insert(.unknownErrors)
+    #expect(try RecordedHistory(parsing: text, options: options).answer("linearizable") == "holds")
+  }
+
+  @Test(arguments: [
+    ("0 write 1; 0 read nil -> nil :result 1", "result", "holds"),
+    ("0 write 1; 0 read nil -> nil :payload 2", "payload", "violated"),
+    ("0 write 1; 0 read 1 -> 1 :got 2", "got", "violated"),
+    ("0 write 1; 0 cas [1 2] -> [1 2] :swapped false", "swapped", "violated"),
+  ]) func aResultInAnUnusedField(script: String, field: String, answer: String) throws {
+    let history = try Script.history(script)
+    #expect(history.answer("linearizable") == "inconclusive" && remedies(history) == ["--ignore \(field)"])
+
+    var options = ReadingOptions()
+    options.fields[.value] = field
+    #expect(try Script.history(script, options).answer("linearizable") == answer)
+  }
+
+  @Test func resultsOfTransactionsAndRecords() throws {
+    #expect(remedies(try Script.history("0 txn [[:r :x nil]] -> [[:r :x nil]] :seen [[:r :x 1]]")) == ["--ignore seen"])
+    let records = "client,op,value,start,end,response\n0,write,1,1,2,\n0,read,,3,4,1"
+    #expect(remedies(try RecordedHistory(parsing: records)) == ["--ignore response"])
+  }
+
+  @Test func metadataIsNoResult() throws {
+    let script = "0 write 1 -> 1 :latency 3; 0 read nil :node :a -> nil :node :a :latency 4"
+    #expect(try Script.history(script).answer("linearizable") == "violated")
+  }
+
+  /// The lines of the reader come first, and then the lines of the writer.
+  @Test(
+    arguments: ["time", "timestamp"],
+    [(1, "", "holds"), (4, "", "holds"), (7, "", "inconclusive"), (7, "1", "inconclusive"), (7, "2", "violated")])
+  func timesThatContradictTheLines(field: String, read: (time: Int, value: String, answer: String)) throws {
+    let text = """
+      process,type,f,value,\(field)
+      1,invoke,read,,\(read.time)
+      1,ok,read,\(read.value),\(read.time + 1)
+      0,invoke,write,1,3
+      0,ok,write,1,6
+      """
+    #expect(try RecordedHistory(parsing: text).answer("linearizable") == read.answer)
+
+    var options = ReadingOptions()
+    options.allowedGaps = [.unusedOrder]
+    let trusted = try RecordedHistory(parsing: text, options: options)
+    #expect(trusted.answer("linearizable") == (read.value.isEmpty ? "holds" : "violated"))
+  }
+
+  @Test(arguments: [("read", "inconclusive"), ("final-read", "violated")])
+  func aLaterReadMayReturnAnElement(read: String, answer: String) throws {
+    let text = Script.edn("0 add 1; 0 add 2; 1 \(read) nil -> [1]") + "\n{:process 1"
+    #expect(try RecordedHistory(parsing: text).answer("set-full") == answer)
+    #expect(try RecordedHistory(parsing: text).answer("linearizable") == "violated")
+  }
+
+  @Test(arguments: [(5, "violated"), (2, "inconclusive")])
+  func aLostAddExplainsOnlyLaterReads(total: Int, answer: String) throws {
+    let text = Script.edn("0 add 2; 0 read nil -> \(total)") + "\n{:process 1\n" + Script.edn("0 read nil -> 9")
+    #expect(try RecordedHistory(parsing: text).answer("linearizable") == answer)
+  }
+
+  @Test(arguments: [
+    "r(1,5,0,0)\nw(1,5,", "r 1 5\n===\nw 1", "r 1 57\n===\nw 1 5",
+    "client,op,value,start,end\n0,read,5,2,3\n1,write,",
+    #"[[{"events":[["r",1,5]],"committed":true}],[{"events":[["w",1"#,
+  ]) func theWriteMayBeInTheMissingEnd(text: String) throws {
+    #expect(try RecordedHistory(file: Array(text.utf8)).report().summary == .inconclusive)
+  }
+
+  @Test(arguments: ["sep=;", "Run 7;;;\nExported, by type\n;;;", "# process;type\n// a note"])
+  func textAboveAHeader(preamble: String) throws {
+    let text = "\(preamble)\nprocess;type;f;value\n0;invoke;read;\n0;ok;read;"
+    #expect(try RecordedHistory(parsing: text).answer("linearizable") == "holds")
+  }
+}
