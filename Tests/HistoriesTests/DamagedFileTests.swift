@@ -85,8 +85,10 @@ import Testing
   @Test(arguments: Format.allCases.filter { ![.indentedJSON, .indentedEDN, .dbcop].contains($0) }, [true, false])
   func cutInTheMiddle(format: Format, isGood: Bool) {
     let (bytes, ends) = format.file(isGood: isGood)
-    for length in (isGood ? ends[0]..<ends[2] : ends[2]..<ends[3]) where bytes[length - 1] != 10 && bytes[length] != 10
-    {
+    let range = isGood ? ends[0]..<ends[2] : ends[2]..<ends[3]
+    let step = range.count < 50 ? 1 : Scale.size(5, nightly: 1)
+    for length in stride(from: range.lowerBound, to: range.upperBound, by: step)
+    where bytes[length - 1] != 10 && bytes[length] != 10 {
       let lineEnd = bytes[length...].firstIndex(of: 10)!
       // Without brackets, a line with a shortened value and a line break looks complete. So does a longer first word.
       let hasBrackets = bytes[..<lineEnd].suffix(2).contains(where: "})".utf8.contains)

@@ -90,6 +90,7 @@ import Testing
     ("delete", #""Found":false"#, "violated", "holds"),
     ("put", #""Err":"E42""#, "holds", "holds"), ("get", #""Found":0"#, "violated", "violated"),
     ("get", #""Err":"ErrNoKey","Status":"timeout""#, "holds", "holds"),
+    ("get", #""Err":"ErrNoKey","Status":"ok","Value":1"#, "holds", "holds"),
   ]) func records(function: String, output: String, plain: String, withOptions: String) throws {
     let text = [("put", "1", ""), ("get", "0", #""Value":1,"Ok":true"#), (function, "[1,2]", output)].enumerated().map {
       #"{"ClientId":0,"Call":\#(2 * $0),"Return":\#(2 * $0 + 1),"Input":{"Op":"\#($1.0)","Value":\#($1.1)},"Output":{\#($1.2)}}"#

@@ -44,6 +44,11 @@ import Testing
     #expect(remedies(try RecordedHistory(parsing: records)) == ["--ignore response"])
   }
 
+  @Test func wholeSecondsAmongFractions() throws {
+    let text = "process,type,f,time\n0,invoke,read,1\n0,ok,read,1.5\n0,invoke,read,2.0"
+    #expect(try RecordedHistory(parsing: text).times == [1_000_000_000, 1_500_000_000, 2_000_000_000])
+  }
+
   @Test func metadataIsNoResult() throws {
     let script = "0 write 1 -> 1 :latency 3; 0 read nil :node :a -> nil :node :a :latency 4"
     #expect(try Script.history(script).answer("linearizable") == "violated")
@@ -88,6 +93,14 @@ import Testing
     #"[[{"events":[["r",1,5]],"committed":true}],[{"events":[["w",1"#,
   ]) func theWriteMayBeInTheMissingEnd(text: String) throws {
     #expect(try RecordedHistory(file: Array(text.utf8)).report().summary == .inconclusive)
+  }
+
+  @Test(arguments: [
+    "process,type,f\n0,invoke,read\n" + #"{"process": 1, "type": "invoke"}"# + "\n0,ok,read",
+    "0 :invoke :read nil\n12:00 1 :invoke :read nil\n0 :ok :read nil",
+    "{:process 0 :type :invoke :f :read}\n12:00 {:process 1 :type :invoke}\n{:process 0 :type :ok}",
+  ]) func anEventInAnotherFormatIsAGap(text: String) throws {
+    #expect(remedies(try RecordedHistory(parsing: text)) == ["--allow missing-lines"])
   }
 
   @Test(arguments: ["sep=;", "Run 7;;;\nExported, by type\n;;;", "# process;type\n// a note"])

@@ -57,6 +57,7 @@ struct CSVEvents {
 
     // A complete row with a wrong type is a mistake, which the parser explains.
     guard isEvent(cells) || cells.count == names.count && namesFunction(cells) else {
+      if events.shape.resembles(line) { return events.skipDamagedLine(first, "the event is not in CSV") }
       return skip(cells, first, "the row is incomplete", &events)
     }
     guard cells.count <= names.count else {
@@ -67,7 +68,13 @@ struct CSVEvents {
     guard !isCut(cells, events.builder.options) else { return events.skipDamagedLine(first, "the row is incomplete") }
 
     let members = zip(names, cells).filter { !$0.0.isEmpty }.map { "\(JSON.string($0)) \(Self.edn($1))" }
-    try events.take(Array("{\(members.joined(separator: " "))}".utf8)[...], first, isJSON: false)
+    do {
+      try events.take(Array("{\(members.joined(separator: " "))}".utf8)[...], first, isJSON: false)
+    } catch {
+      // A short record may end in the middle of a time.
+      guard hasRecords, cells.count < names.count else { throw error }
+      return events.skipDamagedLine(first, error.reason)
+    }
 
     let last = cells[cells.count - 1]
     if cells.count < names.count { cuts.addShortLine(first, operation: events.builder.latestOperationLine) }
@@ -120,7 +127,9 @@ struct CSVEvents {
     let words = cells.indices.compactMap { text($0, cells) }
     if words == names || words.first?.hasPrefix("#") == true { return events.skipComment(line) }
 
-    let isFullRow = cells.count >= names.count && !words[anchor].isEmpty && !words.contains { $0.contains(" ") }
+    let hasNumber = words.contains { $0.first?.isNumber == true }
+    let isFullRow =
+      cells.count >= names.count && hasNumber && !words[anchor].isEmpty && !words.contains { $0.contains(" ") }
     let hasKeyword = words.count > 1 && words.contains { Self.types.contains($0) || Function(named: $0) != nil }
     guard isFullRow || hasKeyword || words.first.flatMap({ Double($0) }) != nil else {
       return events.skipForeignLine(line)

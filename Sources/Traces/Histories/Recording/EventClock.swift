@@ -6,6 +6,8 @@ struct EventClock {
   private var all: [Int64] = []
   /// The line in which the clock ran backwards. Times are ignored if there is one.
   private var stepBack: Int?
+  /// Whether a time had a fraction. Whole numbers are then seconds too, because many writers shorten 2.0 to 2.
+  private var countsSeconds: Bool = false
 
   /// The time of each event in nanoseconds. It is empty if the file has no useful times.
   var times: [Int64] { stepBack != nil || all.last == all.first ? [] : all }
@@ -29,7 +31,12 @@ struct EventClock {
 
   private mutating func append(_ value: EventText.Value?, _ event: EventText, index: Int, isStrict: Bool) -> String? {
     guard let value else { return all.isEmpty ? nil : "this event has no timestamp, but earlier events do" }
-    guard let time = event.integer(value) ?? Self.nanoseconds(value, event).flatMap({ Int64(exactly: $0) }) else {
+    if event.kind(value) == .number, !countsSeconds {
+      countsSeconds = true
+      all = all.map(scaled)
+    }
+    guard let time = event.integer(value).map(scaled) ?? Self.nanoseconds(value, event).flatMap({ Int64(exactly: $0) })
+    else {
       return "the time is neither a number nor a date; pass --field time=none to ignore it"
     }
     guard all.count == index else { return "this event has a timestamp, but earlier events do not" }
@@ -39,6 +46,12 @@ struct EventClock {
     }
     all.append(time)
     return nil
+  }
+
+  /// Converts a whole number to nanoseconds. A number that is too large for seconds already counts nanoseconds.
+  private func scaled(_ time: Int64) -> Int64 {
+    let (product, overflows) = time.multipliedReportingOverflow(by: countsSeconds ? 1_000_000_000 : 1)
+    return overflows ? time : product
   }
 
   /// Reads seconds with a fraction, or a date.

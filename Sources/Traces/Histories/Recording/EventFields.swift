@@ -17,7 +17,7 @@ struct EventFields {
   /// Whether the event has fields with names that the reader does not know.
   private(set) var hasOthers: Bool = false
 
-  private static let timeNames: [StaticString] = ["timestamp", "ts", "t", "at", "when", "date", "datetime", "nanos"]
+  private static let timeNames: [StaticString] = ["timestamp", "ts", "t", "at", "date", "datetime"]
 
   /// - Parameter renamed: The fields that the file calls by other names.
   init(_ event: EventText, renamed: [(field: ReadingOptions.Field, name: String)]) {
@@ -62,7 +62,10 @@ struct EventFields {
 
   /// Recognises names such as `ts`, `@timestamp`, `time_ns` and `wall-time`.
   private static func isTimeName(_ name: UnsafeRawBufferPointer) -> Bool {
-    name.split { $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "@") }.contains { part in
+    // Every such name has a "t", and this test needs no allocation.
+    guard name.contains(where: { $0 | 0x20 == UInt8(ascii: "t") }) else { return false }
+    return name.split { $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "@") }.contains {
+      part in
       let word = UnsafeRawBufferPointer(rebasing: part)
       return isEqualIgnoringCase(word, "time") || timeNames.contains { isEqualIgnoringCase(word, $0) }
     }

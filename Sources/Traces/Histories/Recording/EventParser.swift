@@ -64,7 +64,7 @@ struct EventParser {
 
   /// Whether an object is some other output than an event, such as a structured log message.
   private func isForeign(_ event: EventText, _ fields: EventFields) -> Bool {
-    guard fields.f == nil else { return false }
+    guard fields.f == nil, fields.type != nil || !OperationRecords.hasTimes(event) else { return false }
     if fields.process != nil { return fields.type == nil && fields.value == nil }
     guard let type = fields.type.map(event.text) else { return true }
     // "info" is also a log level.

@@ -126,6 +126,9 @@ struct HistoryReader {
     case .short, .damaged: return events.skipDamagedLine(number, Self.brokenOperation)
     case .foreign:
       guard line.contains(where: { $0 > 0x20 }) else { return }
+      if format == .jepsenTable, case .event = JepsenLog.parse(line, isTable: false) {
+        return events.skipDamagedLine(number, Self.brokenOperation)
+      }
       // Other messages are normal in jepsen.log, so the report does not mention them.
       return format == .jepsenLog ? events.skipComment(number) : events.skipForeignLine(number)
     }

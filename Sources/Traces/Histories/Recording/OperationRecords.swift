@@ -76,11 +76,17 @@ struct OperationRecords {
   private var firstAnswer: String?
   let clientField: String?
 
+  /// Whether an object has the times of an operation, or a call time and a request.
+  static func hasTimes(_ event: EventText) -> Bool {
+    let record = Members(event, 0)
+    return record[calls] != nil && record.name(returns + ["input"]) != nil
+  }
+
   /// Fails unless the event is such a record.
   init?(first event: EventText, _ builder: inout HistoryBuilder) {
     let record = Members(event, 0)
     let type = EventFields(event, renamed: builder.renamedFields).type.map { event.string($0).lowercased() }
-    guard record[Self.calls] != nil, record.name(Self.returns + ["input"]) != nil, type != "invoke" else { return nil }
+    guard Self.hasTimes(event), type != "invoke" else { return nil }
     if type.flatMap({ Self.outcomes[$0] }) != nil { names[.type] = ["type"] }
     for (field, name) in builder.options.fields {
       // A request and a reply may have different names for their values.
@@ -149,6 +155,8 @@ struct OperationRecords {
       case .answer
       where isWhole && builder.service == nil && status == "error" && ErrorMeaning(of: error, builder.options) == nil:
         if !builder.options.allowedGaps.contains(.unknownErrors) { untestedErrors.append(error) }
+      // A successful operation keeps its value.
+      case .answer where stated == "ok" && !isWhole && names[.value]!.contains(where: { text($0) != nil }): break
       case .answer:
         answer = error
         outcome = isWhole ? "ok" : "fail"

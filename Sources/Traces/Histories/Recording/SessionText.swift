@@ -25,7 +25,11 @@ struct SessionText {
     if key == nil, Self.isSeparator(first) { return try separate(by: first[0], &builder) }
 
     let isRead = first[0] == UInt8(ascii: "r")
-    guard let key, let value, Self.word(&rest) == nil, first.count == 1, isRead || first[0] == UInt8(ascii: "w") else {
+    let suffix = value?.drop { $0 &- 48 < 10 }
+    let endsInSeparator = suffix.map { $0.count > 1 && Self.isSeparator(UnsafeRawBufferPointer(rebasing: $0)) } == true
+    guard let key, let value, !endsInSeparator, Self.word(&rest) == nil, first.count == 1,
+      isRead || first[0] == UInt8(ascii: "w")
+    else {
       let isRemains = first.allSatisfy("rw-=".utf8.contains) && first.contains(where: "rw".utf8.contains)
       let hasNumbers = key.flatMap(decimalInteger) != nil && value.flatMap(decimalInteger) != nil
       guard isRemains || hasNumbers else { return builder.skipForeignLine(number) }

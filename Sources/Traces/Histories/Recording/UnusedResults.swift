@@ -31,7 +31,7 @@ struct UnusedResults {
 
   /// Looks at the completion of a successful operation that began in `line`.
   mutating func noteCompletion(_ event: EventText, _ known: EventFields, of function: Function, line: Int) {
-    guard !hasValues || known.hasOthers else { return }
+    guard !hasValues || known.hasOthers && Self.hasTellingName(event) else { return }
     let value = known.value.flatMap { event.kind($0) == .null ? nil : $0 }
     let steps = function == .txn ? value.map { event.elements($0).compactMap(event.access) } ?? [] : []
     let reads = steps.filter { $0.kind == .read }
@@ -43,7 +43,7 @@ struct UnusedResults {
     if !isRead { hasAcknowledgements = true }
 
     for (name, other) in known.others(in: event) {
-      let plainName = name.lowercased().filter(\.isLetter)
+      let plainName = Self.plain(name)
       var differs: Bool { value.map(event.shown) != event.shown(other) }
       if isRead {
         let looksLikeResult = Self.resultNames.contains(plainName) || event.isTransaction(other)
@@ -58,6 +58,17 @@ struct UnusedResults {
         metadata.insert(name)
       }
     }
+  }
+
+  /// A quick test for long histories. Once `value` is known to hold results, only a field's name can raise a doubt.
+  private static func hasTellingName(_ event: EventText) -> Bool {
+    event.members(0).contains { name, _ in
+      EventFields.standardField(event.text(name)) == nil && flagNames.contains(plain(event.string(name)))
+    }
+  }
+
+  private static func plain(_ name: String) -> String {
+    name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") } ? name : name.lowercased().filter(\.isLetter)
   }
 
   private static func isStatus(_ value: EventText.Value, _ event: EventText) -> Bool {
