@@ -3,8 +3,8 @@ import DistCheckLogs
 /// What the events of a file in JSON or EDN look like. The shape tells the remains of an event from other output.
 struct EventShape {
   private static let usualNames: Set<String> = [
-    "process", "type", "f", "value", "input", "output", "call", "return", "client", "op", "start", "end", "events",
-    "committed",
+    "process", "type", "f", "value", "input", "output", "call", "return", "client", "op", "start", "end", "params",
+    "data",
   ]
 
   private var names: Set<String> = usualNames
