@@ -156,7 +156,7 @@ let package = Package(
     .testTarget(
       name: "HistoriesTests", dependencies: ["DistCheck", "DistCheckHistories", "DistCheckLogs", "TestSupport"],
       exclude: ["Fixtures"]),
-    .testTarget(name: "LogsTests", dependencies: ["DistCheckLogs", "TestSupport"], exclude: ["Corpus"]),
+    .testTarget(name: "LogsTests", dependencies: ["DistCheck", "DistCheckLogs", "TestSupport"], exclude: ["Corpus"]),
     .testTarget(name: "MessagesTests", dependencies: ["DistCheckMessages", "DistCheckReporting", "TestSupport"]),
     .testTarget(name: "ProbabilityTests", dependencies: ["DistCheckProbability", "TestSupport"]),
     // These run the executable. So do the many more tests in the package Tests/Integration.

@@ -319,8 +319,12 @@ package final class Campaign {
           report.verdict = .inconclusive
           report.stopReason = "interrupted during the driver's shutdown"
         } else if case .killed = ending {
-          report.notes.append(
-            "driver \(number) did not exit when its input was closed, so it was killed and has no exit status")
+          let text =
+            "driver \(number) did not exit when its input was closed, so it was killed and has no exit status; "
+            + "make it exit at the end of its input, or give it more time with --reply-timeout"
+          guard report.agrees else { return report.notes.append(text) }
+          report.verdict = .inconclusive
+          report.stopReason = text
         }
       }
     }

@@ -23,6 +23,7 @@ final class ModelJudge: Judge {
   /// Whether a refusable step may be requested even if no run has met it. This is true for the steps of a saved run.
   var trustsSteps: Bool = false
   private let decoder: PlainDecoder
+  private let hasMapOfStructs: Bool
   private let results: ResultCheck
   private var initial: Int = 0
   /// The notes of the replies, keyed by the tracker's line numbers.
@@ -57,6 +58,7 @@ final class ModelJudge: Judge {
     table = StepTable(system)
     tracker = LogTracker(system, options: options)
     decoder = PlainDecoder(system.layout, hasDefaults: true)
+    hasMapOfStructs = decoder.hasMapOfStructs
     words = system.layout.words
     scratch = .allocate(capacity: system.layout.words)
     source = system.initialStates[0]
@@ -262,6 +264,7 @@ final class ModelJudge: Judge {
     }
 
     if mapping == nil { coverage.noteFields(of: reply) }
+    if mapping == nil, hasMapOfStructs { noteLostRow() }
     coverage.mostStates = max(coverage.mostStates, tracker.stateCount)
 
     var isWithin = false
@@ -269,6 +272,18 @@ final class ModelJudge: Judge {
       isWithin = (0..<tracker.stateCount).contains { system.isWithinConstraint(tracker.current[$0]) }
     }
     if !isWithin { throw .outOfBounds("the state is outside the state constraint") }
+  }
+
+  /// A struct that a map omits is not compared. Unless it has its initial value, the code may have lost it.
+  private func noteLostRow() {
+    guard coverage.unchecked == nil, reply.fields.partial == nil, let state = reply.fields.state else { return }
+    var lost: String?
+    for index in 0..<tracker.stateCount {
+      lost = decoder.lostKey(
+        in: state, of: reply, tracker.current[index], initial: system.initialStates[initial], ofStructs: true)
+      if lost == nil { return }
+    }
+    if let lost { coverage.noteLostKey(lost) }
   }
 
   /// - Parameter named: The step that the code has taken in place of the one that was asked.
@@ -330,6 +345,10 @@ final class ModelJudge: Judge {
       guard var observation = read ?? (line == 0 ? Observation() : nil) else { continue }
       if line == 0, observation.alternatives.isEmpty || reply.fields.refused != nil {
         observation.alternatives = pattern
+      }
+      if observation.isBlank {
+        coverage.unchecked =
+          "the mapping gives no step or value for one of the \"lines\"; to ignore it, call event.skip()"
       }
       for name in observation.fields.map(\.name) + observation.parameters.map(\.name) {
         coverage.note(field: fnv1a(name.utf8), name)

@@ -10,11 +10,21 @@ extension PlainDecoder {
     return parts.indices.filter { !present.contains($0) }
   }
 
-  /// The path of a key that a map of plain values lacks, although its value is no longer the initial one.
-  func lostKey(in value: Int, of reply: Reply, _ current: UnsafeRawPointer, initial: UnsafeRawPointer) -> String? {
+  /// Whether a reply can omit a struct from a map in this type.
+  var hasMapOfStructs: Bool {
+    form == .map && isStruct || (form == .record || form == .hidden) && parts.contains { $0?.hasMapOfStructs == true }
+  }
+
+  /// The path of a key that a map lacks, although its value is no longer the initial one.
+  ///
+  /// - Parameter ofStructs: Whether to look at the maps of structs, instead of the maps of plain values.
+  func lostKey(
+    in value: Int, of reply: Reply, _ current: UnsafeRawPointer, initial: UnsafeRawPointer, ofStructs: Bool = false
+  ) -> String? {
     guard form == .record || form == .map || form == .hidden, memcmp(current, initial, size) != 0 else { return nil }
     if form == .hidden {
-      return parts[0]!.lostKey(in: value, of: reply, current + offsets[0], initial: initial + offsets[0])
+      return parts[0]!.lostKey(
+        in: value, of: reply, current + offsets[0], initial: initial + offsets[0], ofStructs: ofStructs)
     }
 
     let isArray = reply.kind(value) == .array
@@ -23,11 +33,12 @@ extension PlainDecoder {
       guard let index = isArray ? present.count : index(of: child, reply) else { continue }
       present.append(index)
       let inner = parts[index]!.lostKey(
-        in: isArray ? child : child + 1, of: reply, current + offsets[index], initial: initial + offsets[index])
+        in: isArray ? child : child + 1, of: reply, current + offsets[index], initial: initial + offsets[index],
+        ofStructs: ofStructs)
       if let inner { return (form == .map ? "[\(names[index])]" : ".\(names[index])") + inner }
     }
 
-    guard form == .map, present.count < parts.count, !canBeEmpty, !isStruct else { return nil }
+    guard form == .map, present.count < parts.count, !canBeEmpty, isStruct == ofStructs else { return nil }
     let lost = parts.indices.first {
       !present.contains($0) && memcmp(current + offsets[$0], initial + offsets[$0], parts[$0]!.size) != 0
     }

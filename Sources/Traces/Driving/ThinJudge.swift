@@ -92,12 +92,13 @@ final class ThinJudge: Judge {
       try states.withUnsafeMutableBufferPointer { all throws(PlainDecoder.Failure) in
         try decoder.decode(state, of: reply, to: all.baseAddress! + all.count - words)
         system.packing.clearUnusedPayloads(all.baseAddress! + all.count - words)
-        guard reply.fields.partial == nil,
-          let key = decoder.lostKey(
-            in: state, of: reply, all.baseAddress! + all.count - words, initial: initialState)
-        else { return }
-        coverage.unchecked =
-          "a reply omits \(key.dropFirst()), which cannot be nil; report all keys, or add \"partial\": true"
+        guard reply.fields.partial == nil else { return }
+
+        let current = all.baseAddress! + all.count - words
+        if let key = decoder.lostKey(in: state, of: reply, current, initial: initialState) { coverage.noteLostKey(key) }
+        if coverage.keptStruct == nil, decoder.hasMapOfStructs {
+          coverage.keptStruct = decoder.lostKey(in: state, of: reply, current, initial: initialState, ofStructs: true)
+        }
       }
     } catch {
       guard error.isTooLarge else { throw .malformed("state\(error.path): \(error.reason)") }

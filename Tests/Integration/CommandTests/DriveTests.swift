@@ -89,6 +89,11 @@ import Testing
     #expect(try await drive("", "--replay saved").code == 0)
   }
 
+  @Test func aDriverThatHasToBeKilledIsInconclusive() async throws {
+    let (code, report) = try await drive("import atexit; atexit.register(time.sleep, 600)")
+    #expect(code == 20 && report["stopReason"].string?.contains("has no exit status") == true, "\(report)")
+  }
+
   @Test func aListedStepIsAskedAndSavedWithAllItsDigits() async throws {
     let large = "reply['steps'] = [{'action': 'Get', 'args': [2**64 - 3]}]; reply['error'] = 'hit' * (c == 2**64 - 3)"
     for options in ["--save saved", "--replay saved"] {
