@@ -118,13 +118,17 @@ package struct SpecificationFile: Sendable {
 
   /// Adds the file that relates a log to the specification.
   package mutating func addMapping(_ path: String) throws(CommandError) {
-    let found = try Self.declarations(of: ["LogMapping"], in: add(path)[0])
+    let parts = try add(path)
+    let found = try Self.declarations(of: ["LogMapping"], in: parts[0])
     guard let first = found.first else {
       throw CommandError(.notASpecification, "\(path): is not a mapping: no struct in it conforms to LogMapping")
     }
     guard found.count == 1 else {
       let names = found.map(\.name).joined(separator: ", ")
       throw CommandError(.notASpecification, "\(path): has several mappings: \(names); put each in a separate file")
+    }
+    if let complaint = MappingMembers(of: first.name, in: parts.map(\.source).joined(separator: "\n")).complaint {
+      throw CommandError(.notASpecification, "\(path): \(complaint)")
     }
     mapping = first
   }
