@@ -208,9 +208,9 @@ import Testing
     #expect(reading.events == Self.expected && reading.lines == [1, 2, 1], "\(reading)")
   }
 
-  @Test func spansComeAfterParentsAndLinks() throws {
+  @Test func spansComeAfterParents() throws {
     let spans = [
-      #"{"traceId":"1","spanId":"c","links":[{"traceId":"1","spanId":"B"}],"startTimeUnixNano":"1",\#(Self.attributes(2))}"#,
+      #"{"traceId":"1","spanId":"c","parentSpanId":"B","startTimeUnixNano":"1",\#(Self.attributes(2))}"#,
       #"{"traceId":"1","spanId":"b","parentSpanId":"a","startTimeUnixNano":"2",\#(Self.attributes(1))}"#,
       #"{"traceId":"1","spanId":"a","parentSpanId":"","startTimeUnixNano":"3",\#(Self.attributes(0))}"#,
     ]

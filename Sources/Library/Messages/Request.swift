@@ -250,6 +250,10 @@ public struct Request: ReflectedCodable, Sendable {
       case cutOff = "cut-off"
       case missingLines = "missing-lines"
       case unusedOrder = "unused-order"
+      case unmappedLines = "unmapped-lines"
+
+      /// The beginning of the note that lists the options which allow all gaps of a log.
+      package static let advice: String = "to accept the log anyway, pass "
     }
 
     package struct Guards: ReflectedCodable, Sendable {

@@ -120,7 +120,7 @@ extension VerificationReport.Ordering {
     let names = means.map { means in
       switch means {
       case .times: "times with a skew of \(skew.map { $0 == $0.rounded() && $0 < 1e15 ? "\(Int($0))" : "\($0)" } ?? "")"
-      case .spans: "parent spans and links"
+      case .spans: "parent spans"
       default: means.rawValue
       }
     }

@@ -48,6 +48,10 @@ extension VerificationReport {
     let checked = "the best order explains \(counted(files.map(\.checked).reduce(0, +), "line"))"
     let progress = ordering.means == [.lines] ? "nothing is wrong up to there" : checked
     return switch stopReason {
+    case "unchecked" where rejection != nil:
+      "\(rejection!.place.text(withFile: logs.count > 1)) does not fit, but a gap in the log may be the cause"
+    case "unchecked" where trace != nil: "the log leads to a failure, but a gap in the log may be the cause"
+    case "unchecked" where files.allSatisfy({ $0.checked == 0 }): "the log is cut off before its first event"
     case _ where rejection != nil:
       "no order that was tried gets past \(rejection!.place.text(withFile: true)), but not all orders were tried"
     case "states":

@@ -9,6 +9,9 @@ public struct LogError: Error, Equatable {
   public var reason: String
   /// Whether the log ends in the middle of a line. The earlier lines can still be verified.
   public var isCutOff = false
+  /// For a damaged line, the greatest number of events that it may have held, or `Int.max` if that is unknown. The
+  /// reader can continue after such an error.
+  package var lostEvents: Int = 0
 
   package static let missingField = "the field is missing"
 
@@ -17,6 +20,13 @@ public struct LogError: Error, Equatable {
     self.path = path
     self.file = file
     self.line = line
+  }
+
+  /// This error as the report of a damaged line.
+  package func losing(events: Int) -> LogError {
+    var error = self
+    error.lostEvents = events
+    return error
   }
 }
 

@@ -52,6 +52,15 @@ public final class LogNames {
     if let print = value.fingerprint, fingerprints.count < 256 { fingerprints.append((print, number)) }
   }
 
+  fileprivate func forgetNames(from count: Int) {
+    guard !isDeclared else { return }
+    while names.count > count {
+      numbers[names.removeLast()] = nil
+      named &= ~(1 << UInt64(names.count))
+    }
+    fingerprints.removeAll { $0.number >= count }
+  }
+
   private var list: String {
     names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", …" : "")
   }
@@ -100,6 +109,16 @@ public final class LogNameTables {
   public func existing(_ type: ObjectIdentifier) -> LogNames? {
     for index in byType.indices where byType[index].type == type { return byType[index].table }
     return nil
+  }
+
+  /// The number of names in each table.
+  package var counts: [Int] { byType.map(\.table.names.count) }
+
+  /// Forgets the names that have appeared since `counts` was read, because their line was not an event.
+  package func restore(_ counts: [Int]) {
+    for (index, entry) in byType.enumerated() {
+      entry.table.forgetNames(from: index < counts.count ? counts[index] : 0)
+    }
   }
 
   /// All tables, in the order in which their first names appeared.

@@ -2,7 +2,12 @@
 extension LogReader {
   /// Reads a line that does not begin with JSON. It returns nil for other text and for a header.
   func readText(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
+    if !forms.contains(.logfmt), shapes.isJoined(line.bytes) { throw damage(Self.joinedLines, in: line, events: 2) }
     if forms.isEmpty { continueTable(line) }
+    if forms.isEmpty, table == nil, let (csv, header) = spareHeader, csv.cells(of: line.bytes)?.count == csv.names.count
+    {
+      table = (csv, header, [])
+    }
     if table != nil { return try readRow(line, into: record) }
     let plain = LinePrefix.withoutColours(line.bytes)
     let start = forms.contains(where: \.isJSON) ? nil : Logfmt.start(in: plain)
@@ -11,12 +16,24 @@ extension LogReader {
     if !endsPairs, let form = try readPrefixedJSON(line, into: record) { return form }
 
     if let start {
+      if let offset = Logfmt.appendedEvent(in: plain[start...], firstKey: eventKeys.first) {
+        // The prefix of the second event cannot be told from the end of the first.
+        guard start == 0 else { throw damage(Self.joinedLines, in: line, events: 2) }
+        var second = line
+        second.bytes = Array(plain[offset...])
+        lines.putBack([second])
+        throw LogError(Self.joinedLines, file: name, line: line.number).losing(events: 1)
+      }
       if let fields = Logfmt.fields(of: plain[start...].trimmed) {
+        lastKeys = fields.map(\.name)
         try read(line, fields, into: record)
         record.madeExtras.prefix = LinePrefix(plain[..<start]).bytes
         return .logfmt
       }
-      if line.isUnfinished, !forms.isEmpty { throw cutOff("it ends inside a quoted string", line: line.number) }
+      let beginsAsEvent = eventKeys.first.map { plain[start...].starts(with: "\($0)=".utf8) } ?? false
+      if beginsAsEvent || line.isUnfinished && !forms.isEmpty {
+        throw damage("it ends inside a quoted string", in: line)
+      }
     }
 
     if forms.isEmpty, try beginsTable(line) { return nil }
@@ -33,7 +50,7 @@ extension LogReader {
   private func read(_ line: ProgramOutput.Line, _ fields: [TextField], into record: LogRecord) throws(LogError) {
     for (field, value) in fields where value.bytes.count <= 64 && !value.bytes.allSatisfy(\.isDigit) {
       let known = knownValues[field]
-      if line.isUnfinished, line.bytes.reversed().starts(with: value.bytes.reversed()), let known,
+      if line.isUnfinished, line.bytes.ends(with: value.bytes), let known,
         !known.contains(value.bytes), let whole = known.first(where: { $0.starts(with: value.bytes) })
       {
         throw cutOff("\"\(value.bytes.text)\" looks like the start of \"\(whole.text)\"", line: line.number)
@@ -52,11 +69,22 @@ extension LogReader {
     guard let pattern else { return false }
     while true {
       try pollStop()
+      if let loss = pendingLosses.popFirst() { throw loss }
+
       var window: [ProgramOutput.Line] = []
       while window.count < pattern.lineCount, let bytes = try lines.next() { window.append(lines.keep(bytes)) }
       guard var line = window.first else { return false }
+      if stackTraces.isFrame(line.bytes) {
+        countOther(line.bytes, line: line.number)
+        lines.putBack(Array(window.dropFirst()))
+        continue
+      }
+
       line.bytes = LinePrefix.withoutColours(window.map(\.bytes).joined(separator: [10]).map { $0 })
       line.isUnfinished = window.last!.isUnfinished
+      lastLine = line.bytes
+      if shapes.isJoined(line.bytes) { throw damage(Self.joinedLines, in: line, events: 2) }
+
       // A pattern can also be written for the envelope.
       if window.count == pattern.lineCount,
         let fields = pattern.fields(in: line.bytes.text)
@@ -65,7 +93,7 @@ extension LogReader {
         try read(line, fields, into: record)
         return true
       }
-      noteOther(window[0].bytes, line: line.number)
+      noteOther(LinePrefix.withoutColours(window[0].bytes), line: line.number)
       lines.putBack(Array(window.dropFirst()))
     }
   }
@@ -75,7 +103,9 @@ extension LogReader {
   /// Begins a CSV table if the line looks like a header and the next line looks like a row.
   private func beginsTable(_ line: ProgramOutput.Line) throws(LogError) -> Bool {
     let isNamed = RotatedFiles.withoutCompression(name).lowercased().hasSuffix(".csv")
-    guard let csv = CSV(header: line.bytes, allowsOneColumn: isNamed), let next = try lines.peek(),
+    guard let csv = CSV(header: line.bytes, allowsOneColumn: isNamed) else { return false }
+    if csv.names.count > 1, !line.bytes.contains(0x20), spareHeader == nil { spareHeader = (csv, line) }
+    guard let next = try lines.peek(),
       next.bytes.first != UInt8(ascii: "{"), isNamed || (csv.cells(of: next.bytes)?.count ?? csv.names.count) > 1
     else { return false }
     table = (csv, line, [])
@@ -93,33 +123,52 @@ extension LogReader {
     forms = [.csv]
   }
 
+  /// Whether a line in a table is a sentence: unlike the header, it has a space after every comma.
+  func isProse(_ line: [UInt8]) -> Bool {
+    func hasSpaces(_ line: [UInt8]) -> Bool {
+      let parts = line.split(separator: UInt8(ascii: ","))
+      return parts.count > 1 && parts.dropFirst().allSatisfy { $0.first == 0x20 }
+    }
+    guard let header = table?.header.bytes, header.contains(UInt8(ascii: ",")) else { return false }
+    return hasSpaces(line) && !hasSpaces(header) && !hasSpacedRows
+  }
+
   private func readRow(_ first: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     guard let (csv, header, _) = table, first.bytes != header.bytes else { return nil }
 
     var row = first
     var parts = [first]
     var cells = csv.cells(of: row.bytes)
+    /// The error for a row that was cut inside quotes. The lines that it has swallowed are read again.
+    func cutRow(_ reason: String) -> LogError {
+      lines.putBack(Array(parts.dropFirst()))
+      lastRepeatedLine = max(lastRepeatedLine, parts[parts.count - 1].number - 1)
+      return damage(reason, in: first, events: 2)
+    }
+
     // A quoted cell can span several lines.
     while cells == nil {
-      let unclosed = LogError("a quote is never closed", file: name, line: first.number)
-      guard let bytes = try lines.next() else {
-        throw parts.count == 1 ? cutOff("it ends inside a quoted string", line: first.number) : unclosed
+      guard first.number > lastRepeatedLine, row.bytes.count <= LogInput.longestLine, let bytes = try lines.next()
+      else {
+        // If the rest has no complete row, the file was cut within this cell.
+        let hasRows = parts.dropFirst().contains { csv.cells(of: $0.bytes)?.count == csv.names.count }
+        if !hasRows, try lines.peek() == nil { throw cutOff("it ends inside a quoted string", line: first.number) }
+        throw cutRow("a quote is never closed")
       }
       parts.append(lines.keep(bytes))
       row.bytes += [10] + bytes
       row.isUnfinished = lines.isUnfinished
-      if row.bytes.count > LogInput.longestLine { throw unclosed }
-      if bytes.contains(UInt8(ascii: "\"")) { cells = csv.cells(of: row.bytes) }
+      guard bytes.contains(UInt8(ascii: "\"")) else { continue }
+
+      cells = csv.cells(of: row.bytes)
+      guard csv.hasProperQuotes(cells == nil ? row.bytes + [UInt8(ascii: "\"")] : row.bytes) else {
+        throw cutRow("a quote opens in this line, but closes in the middle of a cell in line \(lines.number)")
+      }
     }
 
     guard let cells, cells.contains(where: { !$0.bytes.isEmpty }) else {
       noteOther([], line: first.number)
       return nil
-    }
-    if parts.count > 1, !csv.hasProperQuotes(row.bytes) {
-      throw LogError(
-        "a quote opens in this line, but closes in the middle of a cell in line \(lines.number)", file: name,
-        line: first.number)
     }
 
     if !forms.contains(.csv) { table?.firstRow = parts }
@@ -139,14 +188,14 @@ extension LogReader {
     } else if row.isUnfinished, cells.count < needed {
       throw cutOff(reason, line: first.number)
     } else if cells.count == 1, csv.fitsWithAnotherSeparator(row.bytes) {
-      throw LogError("the row uses a different separator from the header", file: name, line: first.number)
+      throw damage("the row uses a different separator from the header", in: first)
     } else if zip(csv.names, cells).contains(where: { !$1.bytes.isEmpty && knownValues[$0]?.contains($1.bytes) == true }
     ) {
-      throw LogError(reason, file: name, line: first.number)
-    } else if cells.count == 1 || first.bytes[0].isSpace || 2 * cells.count < needed {
+      throw damage(reason, in: first, events: cells.count > needed ? 2 : 1)
+    } else if cells.count == 1 || first.bytes[0].isSpace || 2 * cells.count < needed || isProse(row.bytes) {
       for part in parts { noteOther(part.bytes, line: part.number) }
     } else {
-      throw LogError(reason, file: name, line: first.number)
+      throw damage(reason, in: first, events: cells.count > needed ? 2 : 1)
     }
     return nil
   }

@@ -11,7 +11,10 @@ public final class LogReader {
     /// Text within an envelope, which has only the envelope's fields.
     case envelope
 
-    var isJSON: Bool { if case .prefixedJSON = self { true } else { self == .json || self == .splitJSON } }
+    var hasPrefix: Bool { if case .prefixedJSON = self { true } else { false } }
+    var isJSON: Bool { hasPrefix || self == .json || self == .splitJSON }
+    /// Whether a cut line of this form can pass for other text.
+    var isText: Bool { hasPrefix || self == .logfmt || self == .csv || self == .pattern || self == .jsonValue }
   }
 
   let lines: ProgramOutput
@@ -22,14 +25,41 @@ public final class LogReader {
   var table: (csv: CSV, header: ProgramOutput.Line, firstRow: [ProgramOutput.Line])?
   /// The table of the file that was rotated before this one.
   var earlierTable: (csv: CSV, header: ProgramOutput.Line)?
-  private var telemetry: OpenTelemetry?
+  /// A line that may be the header of a table, although no row has followed it directly.
+  var spareHeader: (csv: CSV, header: ProgramOutput.Line)?
+  /// Whether an event in the table has had a space after every comma.
+  var hasSpacedRows: Bool = false
+  package var context: LogFileContext
+
+  var telemetry: OpenTelemetry?
+  var isCollectingTelemetry: Bool = false
+  /// The complete records of batches that were cut off.
+  var cutBatches: [LogRecord] = []
+  var lostBatches: [LogError] = []
+  /// Whether the mapping has found an event in the file. A batch of telemetry after an event is an ordinary line.
+  @exclusivity(unchecked) package var hasEvents: Bool = false
+
+  var backlog: Backlog = Backlog()
+  /// The last line that was put back from the backlog.
+  var lastRepeatedLine: Int = 0
+  /// The errors for damaged lines, which are thrown after the records before them have been read.
+  var pendingLosses: ArraySlice<LogError> = []
+  var stackTraces: StackTraces = StackTraces()
+  var shapes: EventShapes = EventShapes()
+  /// The text of the last line, unless it was plain JSON.
+  var lastLine: [UInt8] = []
+  /// The keys of the last line of logfmt, and those of the last such line that was an event.
+  var lastKeys: [String] = []
+  var eventKeys: [String] = []
+  /// The first lines of other text. Later events may show that they were cut.
+  private(set) var earlyText: [(line: Int, bytes: [UInt8])] = []
   /// The values seen so far in each field. They help to decide whether a last line without a line feed is complete.
   var knownValues: [String: Set<[UInt8]>] = [:]
 
   /// The forms of the lines that were events.
   @exclusivity(unchecked) var forms: [Form] = []
   /// The last record's format. It is added to `forms` only once the record is known to be an event (see `dismisses`).
-  @exclusivity(unchecked) private var lastForm: Form?
+  @exclusivity(unchecked) private(set) var lastForm: Form?
   /// Whether the file has had one JSON object per line so far, which enables a fast path.
   @exclusivity(unchecked) private var isPlainJSON = false
   private var emptyLines = 0
@@ -64,6 +94,7 @@ public final class LogReader {
     self.format = format
     self.name = name
     suspects = SuspectText(file: name)
+    context = LogFileContext(name: name)
     if case .pattern(let text) = format { pattern = try LinePattern(text, needsNames: true) } else { pattern = nil }
     lines = ProgramOutput(try LogInput(path: path, name: name, spool: spool, isStopped: isStopped))
   }
@@ -74,6 +105,7 @@ public final class LogReader {
   /// - Returns: Whether this file's first line completes the last line of the earlier file.
   package func resume(after earlier: LogReader) throws(LogError) -> Bool {
     earlierTable = earlier.table.map { ($0.csv, $0.header) } ?? earlier.earlierTable
+    shapes = earlier.shapes
     guard pattern == nil, let start = earlier.lines.unfinishedBytes,
       let offset = LinePrefix.objectStart(in: start[...]),
       parse(Array(start[offset...]), into: LogRecord(), line: 0) != nil, let bytes = try lines.next()
@@ -84,6 +116,9 @@ public final class LogReader {
     lines.putBack([first])
     return isWhole
   }
+
+  /// Closes the file. The counts and the losses remain available.
+  package func close() { lines.input.close() }
 
   /// The file's name, as the user gave it.
   public let name: String
@@ -99,17 +134,15 @@ public final class LogReader {
       guard let bytes = try lines.next() else { return false }
       if bytes.first == UInt8(ascii: "{"), record.parse(bytes, file: name, line: lines.number) == nil { return true }
       lines.putBack([lines.keep(bytes)])
+      isPlainJSON = false
     }
 
     if let form = lastForm.take(), !forms.contains(form) { forms.append(form) }
-    guard var form = try nextForm(into: record) else { return try end() }
-    if forms.isEmpty, form == .json || form == .splitJSON, OpenTelemetry.isBatch(record.root) {
-      form = .openTelemetry
-      guard try collectTelemetry(record) else { return try end() }
-    }
+    guard let form = try nextForm(into: record) else { return try end() }
 
     lastForm = form
     isPlainJSON = form == .json && lines.wrapping == .some(.none) && forms.contains(.json)
+    if form.isText { record.madeExtras.isText = true }
     if let envelope = lines.envelope, form != .envelope { record.madeExtras.envelope = envelope }
     if form == .envelope || !forms.contains(form) && isDoubtful(form, record) {
       record.madeExtras.doubt = record.doubt ?? .foreign
@@ -129,33 +162,22 @@ public final class LogReader {
   private func nextForm(into record: LogRecord) throws(LogError) -> Form? {
     if telemetry != nil { return try telemetry!.next(into: record, file: name) ? .openTelemetry : nil }
     switch format {
-    case .json: return try nextWithFields(into: record)
+    case .json:
+      let form = try nextWithFields(into: record)
+      let isDocument = form == .json || form == .splitJSON || form == .jsonValue
+      guard !hasEvents, form == nil ? !cutBatches.isEmpty : isDocument && OpenTelemetry.isBatch(record.root) else {
+        return form
+      }
+      try collectTelemetry(from: form == nil ? nil : record)
+      return try nextForm(into: record)
     case .pattern: return try nextMatch(into: record) ? .pattern : nil
     case .itf:
-      if states == nil { states = try ITFTrace(lines.input) }
+      if states == nil {
+        states = try ITFTrace(lines.input) { countOther($0, line: $1) }
+        pendingCutOff = states?.cutOff
+      }
       return try states!.next(into: record) ? .itf : nil
     }
-  }
-
-  private func collectTelemetry(_ record: LogRecord) throws(LogError) -> Bool {
-    var batches = OpenTelemetry()
-    do throws(LogError) {
-      repeat {
-        if OpenTelemetry.isBatch(record.root) {
-          try batches.add(record)
-        } else if ["resource_logs", "resource_spans"].contains(where: { record.root[$0].isPresent }) {
-          throw record.error(
-            "OpenTelemetry's JSON uses camel-case field names such as resourceLogs, without underscores")
-        } else {
-          noteOther(record)
-        }
-      } while try nextWithFields(into: record) != nil
-    } catch {
-      guard error.isCutOff else { throw error }
-      pendingCutOff = error
-    }
-    telemetry = batches
-    return try telemetry!.next(into: record, file: name)
   }
 
   // MARK: Other text
@@ -175,12 +197,19 @@ public final class LogReader {
   /// - Parameter error: The error that the mapping threw, if any.
   /// - Returns: Whether the record was dismissed as not being an event.
   package func dismisses(_ record: LogRecord, after error: LogError?) -> Bool {
+    if lastForm == .csv, error != nil, isProse(lastLine) {
+      lastForm = nil
+      noteOther(record)
+      return true
+    }
+
     guard let extras = record.extras, extras.doubt == .foreign else { return false }
     let isKnown = lastForm == .logfmt && forms.contains(.logfmt)
     let isEvent =
       error.map { extras.wasFound && (isKnown || $0.reason != LogError.missingField) }
       ?? (extras.wasFound || extras.wasListed)
     if isEvent { return false }
+    if lastForm == .csv { spareHeader = nil }
     // The supposed header may have been a title, and the supposed first row may be the header.
     if lastForm.take() == .csv, let table = table.take() {
       noteOther(table.header.bytes, line: table.header.number)
@@ -191,7 +220,7 @@ public final class LogReader {
     return true
   }
 
-  private func noteOther(_ record: LogRecord) {
+  func noteOther(_ record: LogRecord) {
     // The text of a logfmt line already includes its prefix.
     let text = Array(record.text(limit: .max).utf8)
     let prefix = record.extras?.prefix ?? []
@@ -200,19 +229,24 @@ public final class LogReader {
 
   func noteOther(_ bytes: [UInt8], line: Int) {
     if bytes.isBlank { return emptyLines += 1 }
-    otherLines += 1
+    if shapes.isBeginning(bytes) {
+      let isUnfinished = lines.isUnfinished && line == lines.number
+      return pendingLosses.append(damage(Self.cutLine, in: .init(bytes: [], number: line, isUnfinished: isUnfinished)))
+    }
+
     if pattern == nil { suspects.add(bytes, line: line) }
+    if earlyText.count < 1_000, bytes.count < 1_000 { earlyText.append((line, bytes)) }
+    countOther(bytes, line: line)
+  }
+
+  /// Counts a line that is certainly not an event.
+  func countOther(_ bytes: [UInt8], line: Int) {
+    otherLines += 1
     if otherText.count < 3 { otherText.append((line, LinePrefix.withoutColours(bytes.prefix(400)).trimmed.text)) }
   }
 
   func pollStop() throws(LogError) {
     if line & 255 == 255, isStopped() { throw LogError("reading was stopped", file: name) }
-  }
-
-  func cutOff(_ reason: String, line: Int) -> LogError {
-    var error = LogError("the last line is cut off: \(reason)", file: name, line: line)
-    error.isCutOff = true
-    return error
   }
 
   /// The encodings and forms in which the file was read, such as `gzip, Docker's json-file, JSON`.

@@ -28,6 +28,9 @@ public final class LogRecord {
   /// State that the reader of the log attaches to it.
   @exclusivity(unchecked) public var context: AnyObject?
 
+  /// The log that the line belongs to.
+  @exclusivity(unchecked) package var log: LogFileContext?
+
   /// If set, records which fields are read.
   @exclusivity(unchecked) public var use: FieldUse?
 
@@ -52,6 +55,7 @@ public final class LogRecord {
     var prefix: [UInt8] = []
     var origin: RecordOrigin?
     var doubt: Doubt?
+    var isText: Bool = false
     /// Whether the mapping found a field by its name. `wasListed` says whether it asked for all fields.
     var wasFound = false
     var wasListed = false
@@ -81,6 +85,9 @@ public final class LogRecord {
   }
 
   package var doubt: Doubt? { extras?.doubt }
+
+  /// Whether the line is in a format in which a cut line can be mistaken for a complete one.
+  package var isText: Bool { extras?.isText == true }
 
   /// An error for a field that the mapping has read, and that the line has twice.
   package var ambiguity: LogError? {

@@ -41,6 +41,15 @@ extension LogValue {
     return record.root.part(bytes, bytes.isEmpty ? [] : [("prefix", .text(bytes))]).root["prefix"]
   }
 
+  /// The path of the file that the line came from, as it was given on the command line.
+  ///
+  /// Use it if a node does not name itself in its log: `try line.file.as(Node.self)`. All lines of a rotated log have
+  /// the path of its current file, so `app.log.1` counts as `app.log`.
+  public var file: LogValue {
+    let bytes = Array((record.log?.name ?? record.file).utf8)
+    return record.root.part(bytes, [("file", .text(bytes))]).root["file"]
+  }
+
   /// The name of one of this object's fields, as a string value.
   package func key(_ name: String) -> LogValue {
     let bytes = Array(name.utf8)
@@ -55,6 +64,7 @@ extension LogValue {
 
   private func attached(_ part: LogRecord) -> LogRecord {
     part.context = record.context
+    part.log = record.log
     part.patterns = record.patterns
     part.madeExtras.path = error("").path
     return part

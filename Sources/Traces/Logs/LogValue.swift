@@ -61,6 +61,7 @@ public struct LogValue {
     }
     if token == 0, let envelope = record.extras?.envelope {
       envelope.context = record.context
+      envelope.log = record.log
       let outer = envelope.root[name]
       if outer.token != nil { return outer }
     }

@@ -9,6 +9,8 @@ final class LineVerification {
     var observation: Observation
     var place: VerificationReport.Place
     var isUnfinished: Bool
+    /// Whether this is the substitute for an event that was lost before the line.
+    var isSubstitute: Bool
   }
 
   private let pass: LogVerification
@@ -23,6 +25,8 @@ final class LineVerification {
   /// The observation of the previous line. It is valid only if `hasPrevious` is true.
   @exclusivity(unchecked) private var previous = Observation()
   @exclusivity(unchecked) private var hasPrevious = false
+  /// The observation of the line in `record`, while the substitutes for lost events before it are followed.
+  @exclusivity(unchecked) private var postponed: Observation?
 
   private static let mostFollowing = 20
 
@@ -66,21 +70,36 @@ final class LineVerification {
 
   /// Advances to the next line that the mapping does not skip.
   private func next() throws -> Bool {
+    if postponed != nil { return nextAfterLoss() }
     while try isPending || source.interpretNext(record, by: pass.follower) {
       isPending = false
       if event.pointee.hasOrderingInformation { unused.note(event.pointee, record) }
       if event.pointee.isSkipped { continue }
-      pass.noteChecked(in: source)
-      return true
+      pass.noteChecked(record, in: source)
+      guard source.lostEvents > 0 else { return true }
+      postponed = event.pointee.observation
+      return nextAfterLoss()
     }
     return false
+  }
+
+  /// Substitutes any step or none for each lost event, so that the lines after a damaged line are still checked.
+  private func nextAfterLoss() -> Bool {
+    if source.lostEvents > 0 {
+      source.lostEvents -= 1
+      event.pointee.observation = Observation()
+      event.pointee.observation.alternatives = [[], [StepPattern(action: nil)]]
+    } else if let observation = postponed.take() {
+      event.pointee.observation = observation
+    }
+    return true
   }
 
   private var line: Line {
     Line(
       observation: event.pointee.observation,
       place: .init(file: record.file, line: record.line, text: record.text(limit: LogVerification.longestText)),
-      isUnfinished: record.doubt == .unfinished)
+      isUnfinished: record.doubt == .unfinished, isSubstitute: postponed != nil)
   }
 
   /// Reads the lines after a rejected line, which help to choose between possible corrections. A log that is still
@@ -161,7 +180,7 @@ final class LineVerification {
   }
 
   private func noteUnchecked(_ lines: ArraySlice<Line>) {
-    pass.noteUnchecked(lines.lazy.map { ($0.place.file, $0.observation) })
+    pass.noteUnchecked(lines.lazy.filter { !$0.isSubstitute }.map { ($0.place.file, $0.observation) })
   }
 
   // MARK: Reports
@@ -172,11 +191,6 @@ final class LineVerification {
   private func conclude(_ outcome: LogTracker.Outcome, _ line: Line, following: () -> [Observation])
     -> VerificationReport
   {
-    if line.isUnfinished {
-      pass.draft.notes.append(
-        "line \(line.place.line) is the last line and has no newline; if it was cut off, remove it")
-    }
-
     var report = concluding {
       switch outcome {
       case .fits, .stopped: pass.stopped()
@@ -187,6 +201,8 @@ final class LineVerification {
       }
     }
     guard report.verdict != .inconclusive else { return report }
+    // The following lines can reveal that an earlier line was cut.
+    defer { doubtFailure(at: line) }
 
     if pass.request.wantsTimeline {
       let title = report.verdict == .violated ? report.timeline.popLast()?.title : nil
@@ -202,10 +218,24 @@ final class LineVerification {
     return report
   }
 
+  private func doubtFailure(at line: Line) {
+    if line.isUnfinished { pass.doubtFailure(atUnfinishedLine: line.place.line, of: line.place.file) }
+
+    // One step cannot replace a line that stands for several steps, or that the mapping would have remembered.
+    let interpreter = pass.follower.interpreter
+    let trustsSubstitutes = !interpreter.remembersLines && !interpreter.context.hasSequences
+    let position = source.position(file: line.place.file, line: line.place.line)
+    pass.doubtFailure(
+      after: source.lostLines.filter { $0.position <= position && !($0.isBounded && trustsSubstitutes) })
+  }
+
   /// Adds the notes, graph and timeline to the draft, and then builds the report.
   private func concluding(_ report: () -> VerificationReport) -> VerificationReport {
     pass.draft.notes += unused.notes
     if let text = unused.contradiction { pass.gaps.append((.unusedOrder, text)) }
+    if let text = unused.clocks.gap(includesStart: pass.draft.beginsAsSpecified) {
+      pass.gaps.append((.missingLines, text))
+    }
     if let (fault, part, line) = tracker.firstError { pass.noteError(fault, part, at: locations.location(of: line)) }
     if let (property, line) = tracker.firstBroken {
       let location = locations.location(of: line)
@@ -254,39 +284,4 @@ private struct LineLocations {
     guard let run = runs.last(where: { $0.first <= number }) else { return (runs.first?.file ?? "", 0) }
     return (run.file, run.line + number - run.first)
   }
-}
-
-/// Detects times, clocks and messages that have no effect, because the lines are taken in file order.
-private struct UnusedOrder {
-  private var kinds: Set<String> = []
-  /// The line that received each message before any line had sent it. `sent` has the hashes of the ids sent so far.
-  private var early: [String: Int] = [:]
-  private var sent: Set<Int> = []
-  private(set) var contradiction: String?
-
-  mutating func note(_ event: RawEvent, _ record: LogRecord) {
-    if event.time != nil { kinds.insert("times") }
-    if event.clock != nil { kinds.insert("clocks") }
-    if !event.sent.isEmpty || !event.received.isEmpty { kinds.insert("messages") }
-    // The ids of a long log would fill the memory, and one contradiction is enough.
-    guard contradiction == nil, sent.count + early.count < 1_000_000 else { return }
-    for id in event.sent {
-      sent.insert(id.hashValue)
-      guard let line = early[id] else { continue }
-      contradiction = "message \(id) is received in line \(line), before it is sent in line \(record.line)"
-    }
-    for id in event.received where !sent.contains(id.hashValue) && early[id] == nil { early[id] = record.line }
-  }
-
-  var notes: [String] {
-    guard !kinds.isEmpty else { return [] }
-    let note =
-      "the mapping's \(kinds.sorted().joined(separator: " and ")) are ignored, because the lines are "
-      + "checked in file order; if the log has several processes, set `order` to .partial(skew:)"
-    return [note]
-  }
-}
-
-extension RawEvent {
-  fileprivate var hasOrderingInformation: Bool { time != nil || clock != nil || !sent.isEmpty || !received.isEmpty }
 }

@@ -12,6 +12,8 @@ package final class LogContext {
   private var numbers: [String: Int] = [:]
   /// Whether the states that the tracker stores are images, which differ from their Swift values.
   @usableFromInline @exclusivity(unchecked) var hasPooledStates: Bool = false
+  /// Whether some line has stood for several steps.
+  @exclusivity(unchecked) var hasSequences: Bool = false
   /// The first mistake of the mapping that the current line has revealed.
   @exclusivity(unchecked) var flaw: String?
   @exclusivity(unchecked) private var layouts: [(type: ObjectIdentifier, layout: KnownLayout)] = []

@@ -95,6 +95,8 @@ struct LogDecoder {
       }
       return values.firstIndex(of: .integer(integer))
     case .boolean: return values.firstIndex(of: .boolean(try value.boolean))
+    case .object where value.isVariant && value["value"].isUnit:
+      return try ordinal(value["tag"], among: values, of: layout)
     default:
       throw value.error(
         value.kind == .missing ? "the field is missing" : "\(value.shown) is not a valid \(layout.typeName)")
@@ -126,13 +128,24 @@ struct LogDecoder {
       return some
     }
 
-    let fields = value.kind == .object ? try value.fields : nil
-    if let fields, fields.count != 1 {
-      throw value.error("a case of \(layout.typeName) must be a string, or an object with exactly one field")
-    }
     let name: String
-    if let fields { name = fields[0].name } else { name = try value.string }
-    let payload = fields?[0].value
+    var payload: LogValue?
+    let isVariant = value.isVariant
+    if isVariant {
+      name = try value["tag"].string
+      payload = value["value"]
+    } else if value.kind == .object {
+      let fields = try value.fields
+      guard fields.count == 1 else {
+        throw value.error(
+          "a case of \(layout.typeName) must be a string, an object with exactly one field, or {\"tag\": …, \"value\": …}"
+        )
+      }
+      name = fields[0].name
+      payload = fields[0].value
+    } else {
+      name = try value.string
+    }
 
     guard let tag = cases.firstIndex(where: { $0.name == name }) else {
       throw value.error("\"\(name)\" is not one of \(cases.map(\.name).joined(separator: ", "))")
@@ -140,7 +153,7 @@ struct LogDecoder {
     if let layout = cases[tag].payload {
       guard let payload else { throw value.error("\"\(name)\" has a payload: write {\"\(name)\": …}") }
       try decodePayload(payload, layout)
-    } else if payload != nil {
+    } else if let payload, !isVariant || !payload.isUnit {
       throw value.error("\"\(name)\" has no payload")
     }
     return tag
@@ -149,6 +162,14 @@ struct LogDecoder {
   private func decodeFields(_ value: LogValue, of layout: Layout, to target: Target) throws(LogError) {
     let fields = layout.storedFields
     func key(_ index: Int) -> String { Value.path("", fields[index].name, index) }
+
+    // ITF writes a tuple, such as a payload of several values, as an array.
+    if value.kind == .array, layout.typeName.hasPrefix("("), try value.elements.count == fields.count {
+      for (index, field) in fields.enumerated() {
+        try decode(value[index], as: field.layout, to: target + field.offset)
+      }
+      return
+    }
 
     let given = try value.fields
     for (name, value) in given where !fields.indices.contains(where: { key($0) == name }) {
@@ -194,5 +215,19 @@ struct LogDecoder {
     memory.initializeMemory(as: UInt8.self, repeating: 0, count: size)
     try decode(value, as: domain.layout, to: memory)
     return domain.ordinal(memory)
+  }
+}
+
+extension LogValue {
+  /// Whether the value is a case of a sum type as ITF writes it: `{"tag": "Take", "value": "a"}`.
+  fileprivate var isVariant: Bool { kind == .object && (try? fields.map(\.name).sorted()) == ["tag", "value"] }
+
+  /// Whether the value is what Quint or Apalache writes for a case without a payload.
+  fileprivate var isUnit: Bool {
+    switch kind {
+    case .array: self[0].kind == .missing
+    case .object: (try? fields.isEmpty) == true || self["tag"].isString("UNIT")
+    default: kind == .null || isString("U_OF_UNIT")
+    }
   }
 }

@@ -55,6 +55,7 @@ public struct LogEvent<Spec: ValueSpecification> {
   /// The line stands for several steps, one after the other:
   /// `event.is(steps: event.step("UpdateTerm", i), event.step("Receive"))`.
   public mutating func `is`(steps: LogStep...) {
+    if steps.count > 1 { context.hasSequences = true }
     raw.observation.alternatives.append(steps.map(\.pattern))
   }
 

@@ -80,6 +80,7 @@ package final class LogFollower {
     if self.record !== record {
       self.record = record
       record.context = interpreter.context
+      record.log = record.log ?? LogFileContext(name: record.file)
     }
     lineCount += 1
     if lineCount <= watchedLines { record.use = use }

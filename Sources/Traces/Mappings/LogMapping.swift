@@ -54,7 +54,8 @@ public protocol LogMapping {
   /// Called before the first line, for example to read names and constants from a configuration.
   mutating func begin(_ log: LogPreview) throws
 
-  /// Says what a line means. A line about which nothing is said stands for one step of any action.
+  /// Says what a line means. A line about which nothing is said stands for one step of any action, and makes the
+  /// verdict of `distcheck verify` inconclusive.
   ///
   /// - Throws: `LogError` for a line that cannot be read. The accessors of ``LogValue`` throw it for you.
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws

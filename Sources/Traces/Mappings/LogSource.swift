@@ -16,8 +16,10 @@ package final class LogSource {
     var firstDismissal: LogFailure?
     /// The number of lines without fields: unrelated text and empty lines.
     var passedOver = 0
-    /// The file's reader, which is kept only if some of the unrelated text may be an event.
+    /// The file's reader, which knows whether some of the unrelated text may be an event.
     var reader: LogReader?
+    /// The errors for the damaged lines.
+    var damage: [LogError] = []
 
     init(path: String, spool: Spool?, _ counts: VerificationReport.File) {
       self.path = path
@@ -35,27 +37,32 @@ package final class LogSource {
   var patience: ContinuousClock.Instant?
   var fieldsRead: () -> [String] = { [] }
   private var wasStopped = false
+  private let context: LogFileContext
+  /// The number of events that damaged lines may have held, and for which no step has been substituted yet.
+  @exclusivity(unchecked) var lostEvents: Int = 0
 
   /// - Parameter keepsPipes: Whether the log may have to be read a second time.
   package static func all(of log: Request.Log, pattern: String?, keepsPipes: Bool, isStopped: @escaping () -> Bool)
     -> [LogSource]
   {
     let groups = log.separatesFiles ? log.names.indices.map { [$0] } : RotatedFiles.groups(of: log.names)
+    let shared = LogFileContext.Shared()
     return groups.map { group in
       let files = group.map { index in
         File(
           path: log.paths[index], spool: log.spools[log.paths[index]].map { Spool(path: $0, isKept: keepsPipes) },
           VerificationReport.File(name: log.names[index], log: log.names[group.last!]))
       }
-      return LogSource(files, pattern: log.pattern ?? pattern, isStopped: isStopped)
+      return LogSource(files, shared, pattern: log.pattern ?? pattern, isStopped: isStopped)
     }
   }
 
-  private init(_ files: [File], pattern: String?, isStopped: @escaping () -> Bool) {
+  private init(_ files: [File], _ shared: LogFileContext.Shared, pattern: String?, isStopped: @escaping () -> Bool) {
     self.files = files
     self.pattern = pattern
     self.isStopped = isStopped
     file = files[0]
+    context = LogFileContext(name: files[0].counts.log, shared: shared)
   }
 
   var name: String { files[0].counts.log }
@@ -72,7 +79,9 @@ package final class LogSource {
   private func noteProgress() {
     guard let reader else { return }
     file.passedOver = reader.passedOver
-    if !reader.suspects.isEmpty { file.reader = reader }
+    if let error = (file.damage.suffix(1) + reader.lateLosses).first(where: \.isCutOff) {
+      file.counts.cutOff = .init(file: file.counts.name, line: error.line ?? 0, text: error.reason)
+    }
     file.counts.read = reader.line
     file.counts.format = reader.description
     file.counts.other = reader.otherLines
@@ -87,13 +96,15 @@ package final class LogSource {
         if let reader, try reader.next(into: record) { return true }
       } catch {
         if wasStopped { throw Stopped() }
-        guard error.isCutOff else { throw error }
-        file.counts.cutOff = .init(file: file.counts.name, line: error.line ?? 0, text: error.reason)
+        guard error.lostEvents > 0 else { throw error }
+        noteDamage(error)
+        if !error.isCutOff { continue }
       }
 
       if wasStopped { throw Stopped() }
       noteProgress()
       let earlier = reader.take()
+      earlier?.close()
       guard index + 1 < files.count else { return false }
 
       index += 1
@@ -106,25 +117,49 @@ package final class LogSource {
         wasStopped = isStopped() || patience.map { ContinuousClock.now > $0 } ?? false
         return wasStopped
       }
+      file.reader = reader
+      record.log = context
+      reader?.context = context
       reader?.suspects.fields = fieldsRead
       reader?.isStopped = { [unowned self] in
         wasStopped = isStopped()
         return wasStopped
       }
-      if let earlier, try reader?.resume(after: earlier) == true { files[index - 1].counts.cutOff = nil }
+      guard let earlier else { continue }
+      if try reader?.resume(after: earlier) == true, files[index - 1].counts.cutOff.take() != nil,
+        let completed = files[index - 1].damage.popLast()
+      {
+        lostEvents = max(0, lostEvents - completed.lostEvents)
+      }
     }
   }
 
+  private func noteDamage(_ error: LogError) {
+    file.damage.append(error)
+    if error.lostEvents < .max { lostEvents += error.lostEvents }
+  }
+
+  /// Leaves out a line of text that was read as a whole line, but has turned out to be cut.
+  func noteCut(_ record: LogRecord, because reason: String) {
+    let isLast = record.doubt == .unfinished
+    let lead = isLast ? "the last line has no newline and may be cut off" : "the line seems to be cut off"
+    var error = record.error("\(lead): \(reason)").losing(events: 1)
+    error.isCutOff = isLast
+    noteDamage(error)
+  }
+
   /// Whether a doubtful line should be treated as no event, now that the mapping has tried to read it.
-  private func dismisses(_ record: LogRecord, after failure: LogFailure?) -> Bool {
-    guard let doubt = record.doubt, let reader else { return false }
-    if doubt == .unfinished, let failure, file.counts.matched > 0 {
-      let reason =
-        "the last line has no newline and may be cut off: "
-        + "\(failure.error.path.isEmpty ? "" : "\(failure.error.path): ")\(failure.error.reason)"
-      file.counts.cutOff = .init(file: record.file, line: record.line, text: reason)
+  private func dismisses(_ record: LogRecord, after failure: LogFailure?, isSkipped: Bool = false) -> Bool {
+    guard let reader else { return false }
+    if let error = failure?.error, record.doubt == .unfinished || reader.looksCut(record, isUnreadable: true) {
+      noteCut(record, because: error.path.isEmpty ? error.reason : "\(error.path): \(error.reason)")
       return true
     }
+    if failure == nil, reader.looksCut(record, isSkipped: isSkipped) {
+      noteCut(record, because: "it is the beginning of an earlier event")
+      return true
+    }
+    guard record.doubt != nil || failure != nil else { return false }
 
     let form = reader.description
     guard reader.dismisses(record, after: failure?.error) else { return false }
@@ -140,17 +175,35 @@ package final class LogSource {
   /// - Returns: False at the end of the log.
   func interpretNext(_ record: LogRecord, by follower: LogFollower) throws -> Bool {
     while try next(into: record) {
-      do throws(LogFailure) { try follower.interpret(record) } catch {
-        if dismisses(record, after: error) { continue }
-        throw error
+      if record.doubt == nil, !record.isText {
+        try follower.interpret(record)
+      } else if try !interpretTentatively(record, by: follower) {
+        continue
       }
-      if record.doubt != nil, dismisses(record, after: nil) { continue }
+
       file.counts.matched += 1
-      if follower.current.pointee.isSkipped { file.counts.skipped += 1 }
+      if follower.current.pointee.isSkipped { file.counts.skipped += 1 } else { reader?.hasEvents = true }
       if file.counts.matched & 1023 == 0, isStopped() { throw Stopped() }
       return true
     }
     return false
+  }
+
+  /// Interprets a line that may turn out to be other text or cut, and returns whether it is a whole line of the log.
+  private func interpretTentatively(_ record: LogRecord, by follower: LogFollower) throws(LogFailure) -> Bool {
+    let names = follower.interpreter.context.names
+    let known = names.counts
+    var failure: LogFailure?
+    do { try follower.interpret(record) } catch { failure = error }
+
+    let isSkipped = failure == nil && follower.current.pointee.isSkipped
+    if dismisses(record, after: failure, isSkipped: isSkipped) {
+      names.restore(known)
+      return false
+    }
+    if let failure { throw failure }
+    if !isSkipped { reader?.noteComplete(record) }
+    return true
   }
 
   /// Calls the body with each line that has fields.
@@ -162,16 +215,13 @@ package final class LogSource {
         if dismisses(record, after: .log(error as? LogError ?? record.error("\(error)"))) { continue }
         throw error
       }
-      if !dismisses(record, after: nil) { file.counts.matched += 1 }
+      if !dismisses(record, after: nil) {
+        file.counts.matched += 1
+        reader?.noteComplete(record)
+      }
       if file.counts.matched & 1023 == 0, isStopped() { throw Stopped() }
     }
     return true
-  }
-
-  /// An error for a line that was treated as unrelated text, although it has fields that the mapping reads.
-  func lostEvent() -> LogError? {
-    noteProgress()
-    return files.lazy.compactMap { $0.reader?.suspects.lostEvent() }.first
   }
 
   /// The error to report if no line of this log was checked, or nil if any line was.
@@ -182,9 +232,7 @@ package final class LogSource {
     let read = sum(\.read)
     let matched = sum(\.matched)
     if matched == 0, let failure = files.lazy.compactMap(\.firstDismissal).first { return failure }
-    if matched == 0, let cutOff = counts.lazy.compactMap(\.cutOff).first {
-      return .log(LogError(cutOff.text, file: cutOff.file, line: cutOff.line))
-    }
+    if matched == 0, let lost = lostLines.first { return .log(lost.error) }
 
     let lines = "the log's \(counted(matched > 0 ? matched : read, "line"))"
     let reason =
@@ -204,7 +252,7 @@ package final class LogSource {
 
 extension LogFailure {
   /// The failure as a `LogError`.
-  fileprivate var error: LogError {
+  var error: LogError {
     switch self {
     case .log(let error): error
     case .mapping(let reason, _), .usage(let reason): LogError(reason)

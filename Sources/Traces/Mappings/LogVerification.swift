@@ -16,6 +16,9 @@ package final class LogVerification {
   var draft: VerificationReport
   /// The number of lines about which the mapping has said nothing.
   @exclusivity(unchecked) var blankLines = 0
+  private(set) var firstBlankLine: String?
+  /// A gap that may be the cause of a rejection or a violation, with advice.
+  var possibleCause: String?
 
   /// The parts of the log that the pass could not check.
   var gaps: [(kind: Request.Verification.Gap, text: String)] = []
@@ -95,7 +98,7 @@ package final class LogVerification {
       let report: VerificationReport
       if sources.count > 1 || follower.interpreter.order != .file {
         report = try ProcessVerification(self).run(isWhole: isWhole, first: nil)
-      } else if try !sources[0].interpretNext(record, by: follower) {
+      } else if try !readFirstLine(into: record) {
         report = self.report(.accepted)
       } else if record.origin?.span != nil {
         report = try ProcessVerification(self).run(isWhole: true, first: record)
@@ -103,13 +106,7 @@ package final class LogVerification {
         report = try LineVerification(self, record).run()
       }
 
-      if let error = sources.lazy.compactMap({ $0.lostEvent() }).first,
-        report.files.contains(where: { $0.name == error.file && $0.read >= error.line ?? 0 })
-      {
-        throw LogFailure.log(error)
-      }
-      if report.verdict == .accepted, let failure = sources.lazy.compactMap(\.uncheckedFailure).first { throw failure }
-      return namingGaps(in: report)
+      return try namingGaps(in: report)
     } catch is LogSource.Stopped {
       return stopped()
     } catch let error as ImpossibleOrder {
@@ -117,35 +114,26 @@ package final class LogVerification {
     }
   }
 
-  /// A log with a gap is accepted only if the user allows that gap.
-  private func namingGaps(in given: VerificationReport) -> VerificationReport {
-    var report = given
-    for missing in sources.compactMap({ RotatedFiles.firstMissing(among: $0.files.map(\.counts.name)) }) {
-      gaps.append((.missingLines, "\(missing) is missing from the rotated files, so its lines were not checked"))
+  /// Advances to the first line that shows whether the only log consists of spans.
+  private func readFirstLine(into record: LogRecord) throws -> Bool {
+    while try sources[0].interpretNext(record, by: follower) {
+      let event = follower.current.pointee
+      if !event.isSkipped || event.hasOrderingInformation || record.origin != nil { return true }
     }
-    for file in report.files where report.verdict == .accepted && file.matched == 0 && file.other > 0 {
-      gaps.append((.missingLines, "\(file.name) has text, but no events"))
-    }
-    report.notes += gaps.map(\.text)
-
-    let kinds = gaps.map(\.kind) + (report.files.contains { $0.cutOff != nil } ? [.cutOff] : [])
-    let open = kinds.withoutRepetitions.filter { !request.allowedGaps.contains($0) }
-    guard report.verdict == .accepted, !open.isEmpty else { return report }
-    report.verdict = .inconclusive
-    report.stopReason = "unchecked"
-    report.notes.append(
-      "to accept the log anyway, pass " + open.map { "--allow \($0.rawValue)" }.joined(separator: " "))
-    return report
+    return false
   }
 
   /// Counts the line that was interpreted last as one that is compared with the specification.
-  func noteChecked(in source: LogSource) {
+  func noteChecked(_ record: LogRecord, in source: LogSource) {
     let event = follower.current
     if event.pointee.observation.saysSomething { source.file.counts.checked += 1 }
-    if event.pointee.observation.alternatives.isEmpty, event.pointee.observation.isBlank { blankLines += 1 }
+    if event.pointee.observation.alternatives.isEmpty, event.pointee.observation.isBlank {
+      blankLines += 1
+      firstBlankLine = firstBlankLine ?? "\(record.file):\(record.line)"
+    }
   }
 
-  /// Undoes `noteChecked(in:)` for lines that were read, but that the verification never reached.
+  /// Undoes `noteChecked(_:in:)` for lines that were read, but that the verification never reached.
   func noteUnchecked(_ lines: some Sequence<(file: String, observation: Observation)>) {
     let files = Dictionary(sources.flatMap(\.files).map { ($0.counts.name, $0) }) { first, _ in first }
     for line in lines where line.observation.saysSomething { files[line.file]?.counts.checked -= 1 }
@@ -172,12 +160,6 @@ package final class LogVerification {
 
     report.names = follower.interpreter.context.names.all.map { .init(type: $0.type, names: $0.names) }
     report.notes += notesOnNames
-    if blankLines > 0 {
-      report.notes.append(
-        "the mapping gives no step or value for \(counted(blankLines, "line")); "
-          + "such a line matches one step of any action"
-      )
-    }
 
     if request.countsCoverage {
       // If a single behaviour was followed, its last state has already been counted with it.

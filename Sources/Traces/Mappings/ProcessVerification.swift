@@ -13,6 +13,12 @@ final class ProcessVerification {
   private var hasSpans = false
   /// Lines of text that end their files without a line feed.
   private var unfinished: [(file: String, line: Int)] = []
+  private var clocks: ClockAudit = ClockAudit()
+  /// The names of the logs whose lines are not in order of time.
+  private var unsortedLogs: Set<String> = []
+  /// The process name for each resource of OpenTelemetry, and the number of resources that share each short name.
+  private var processNames: [String: String] = [:]
+  private var namesakes: [String: Int] = [:]
 
   init(_ pass: LogVerification) {
     self.pass = pass
@@ -61,6 +67,7 @@ final class ProcessVerification {
     guard outcome != .accepted else { return pass.report(.accepted) }
     guard var impasse else { return pass.stopped(outcome == .tooMany ? "states" : nil) }
     if outcome != .stuck { impasse.isConclusive = false }
+    doubtFailure(of: events)
     return report(impasse, search, outcome, total: events.count, path: path)
   }
 
@@ -70,17 +77,29 @@ final class ProcessVerification {
     let event = pass.follower.current
     var isPending = first != nil
     var lastProcess: String?
+    var latestTime = -Double.infinity
     return { [unowned self] in
       while try isPending || source.interpretNext(record, by: pass.follower) {
         isPending = false
         if let origin = record.origin { complete(&event.pointee, by: origin) }
         let isSkipped = event.pointee.isSkipped
-        if isSkipped, event.pointee.sent.isEmpty, event.pointee.received.isEmpty { continue }
-        if !isSkipped, isFollowing { pass.noteChecked(in: source) }
-        if record.doubt == .unfinished { unfinished.append((record.file, record.line)) }
-
         // A mapping may skip a line before it has set the line's process.
         let process = event.pointee.process ?? (isSkipped ? lastProcess : nil) ?? source.name
+        if let clock = event.pointee.clock { clocks.noteLine(of: process, clock: clock) }
+        if isSkipped, event.pointee.sent.isEmpty, event.pointee.received.isEmpty { continue }
+
+        if let skew, !isSkipped {
+          let isEarly = event.pointee.time.map { $0 < latestTime - skew } ?? true
+          if isEarly, record.doubt == .unfinished {
+            source.noteCut(record, because: "its timestamp is missing or too early")
+            continue
+          }
+          if isEarly { unsortedLogs.insert(source.name) }
+          latestTime = max(latestTime, event.pointee.time ?? latestTime)
+        }
+        if !isSkipped, isFollowing { pass.noteChecked(record, in: source) }
+        if record.doubt == .unfinished { unfinished.append((record.file, record.line)) }
+
         lastProcess = process
         return LoggedEvent(
           event.pointee.observation, isSkipped: isSkipped, process: process, time: event.pointee.time,
@@ -93,15 +112,48 @@ final class ProcessVerification {
 
   /// Fills in the process, time and causes from OpenTelemetry, without overriding those that the mapping has set.
   private func complete(_ event: inout RawEvent, by origin: RecordOrigin) {
-    event.process = event.process ?? origin.process
-    if skew != nil { event.time = event.time ?? origin.time }
+    event.process = event.process ?? processName(of: origin)
+    if skew != nil || origin.time > 0 { event.time = event.time ?? origin.time }
     guard let span = origin.span else { return }
     hasSpans = true
     event.sent.append("span " + span)
     event.received += origin.causes.map { "span " + $0 }
   }
 
+  private func processName(of origin: RecordOrigin) -> String? {
+    guard !origin.resource.isEmpty else { return nil }
+    if let known = processNames[origin.resource] { return known }
+
+    let name = origin.process ?? "resource"
+    let number = namesakes[name, default: 0] + 1
+    namesakes[name] = number
+    processNames[origin.resource] = number == 1 ? name : "\(name) (\(number))"
+    return processNames[origin.resource]
+  }
+
   // MARK: Reports
+
+  /// Looks for a lost event that could have let the search continue. An event cannot help if no order gets past an
+  /// earlier event of its process.
+  private func doubtFailure(of events: ConcurrentEvents) {
+    let frontier = events.frontier
+    let lacksParents = !events.unsentMessages.isEmpty
+    for (number, source) in pass.sources.enumerated() {
+      let stops = frontier.filter { $0.source == number }.map { _, event in
+        event.map { source.position(file: $0.file, line: $0.line) }
+      }
+      let isSorted = skew != nil && !unsortedLogs.contains(source.name)
+
+      let reachable = source.lostLines.filter { lost in
+        let stopped = stops.count { $0.map { $0 < lost.position } ?? false }
+        if stopped == 0 || events.firstMisplaced != nil { return true }
+        // A span is written when it ends, so a lost batch can hold the parents of earlier spans.
+        if lost.isBatch { return lacksParents || skew == nil && stopped < stops.count }
+        return !isSorted && stopped < stops.count
+      }
+      pass.doubtFailure(after: reachable)
+    }
+  }
 
   private func noteOrder(of events: ConcurrentEvents, isRejected: Bool) {
     var means: [VerificationReport.Ordering.Means] = []
@@ -113,7 +165,7 @@ final class ProcessVerification {
     pass.draft.ordering.means = events.processCount > 1 ? means : [.lines]
 
     var notes: [String] = []
-    if events.hasTimes, skew == nil, events.processCount > 1 {
+    if events.hasTimes, skew == nil, events.activeProcessCount > 1 {
       let text = "the timestamps are ignored, because the mapping sets no skew; set its `order` to .partial(skew:)"
       pass.gaps.append((.unusedOrder, text))
     }
@@ -129,6 +181,10 @@ final class ProcessVerification {
 
     guard events.isComplete else { return }
     if isRejected { notes += events.clockGaps.prefix(5).map { "\($0), so a line may be missing or skipped there" } }
+    for (process, tick) in events.mentionedTicks { clocks.noteMention(of: process, tick: tick) }
+    if !isRejected, let text = clocks.gap(includesStart: pass.draft.beginsAsSpecified) {
+      pass.gaps.append((.missingLines, text))
+    }
     if !events.unknownClockKeys.isEmpty {
       let keys = events.unknownClockKeys.prefix(8).joined(separator: ", ")
       let text = "these vector clock entries are ignored, because they match no process in the log: \(keys)"
@@ -161,9 +217,9 @@ final class ProcessVerification {
       pass.draft.notes.append(
         "reorderings of events that commuted in sample runs were skipped; pass --all-orders to try them too")
     }
-    if unfinished.contains(where: { $0 == (impasse.blamed.file, impasse.blamed.line) }) {
-      pass.draft.notes.append(
-        "line \(impasse.blamed.line) is the last line of its file and has no newline; if it was cut off, remove it")
+    for case (_, .stuck(let event)) in impasse.processes
+    where unfinished.contains(where: { $0 == (event.file, event.line) }) {
+      pass.doubtFailure(atUnfinishedLine: event.line, of: event.file)
     }
 
     switch impasse.cause {

@@ -198,10 +198,10 @@ import Testing
       (["Take a receives=x", "Give a sends=x"], ["Open b"], 65, "a:2: message x is sent here, but an earlier line"),
       (["Take a receives=x", "Give a sends=y"], ["Open b receives=y sends=x"], 65, "the events form a cycle"),
       (
-        ["Take a", #"Give a x="open"#, "Open a"], ["Open b"], 65,
-        "a:2: the line has fields that the mapping reads (event, node)"
+        ["Take a", #"Give a x="open"#, "Open a"], ["Open b"], 20,
+        "a:2: it ends inside a quoted string"
       ),
-      (["Take a"], ["Note b"], 65, "b: nothing was checked: the mapping skips all of the log's 1 line"),
+      (["Take a"], ["Note b"], 20, "b: nothing was checked: the mapping skips all of the log's 1 line"),
       (["Take a", "Give a node=b"], ["Open b"], 65, "a:2: node: the field occurs twice, with different values"),
     ] as [([String], [String], Int32, String)])
   func isSaid(first: [String], second: [String], code: Int32, text: String) async throws {
@@ -210,6 +210,15 @@ import Testing
     let outcome = try await verify("a b")
     #expect(
       outcome.code == code && (outcome.output + outcome.errors).contains(text), "\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test func oneCommandAllowsAllGaps() async throws {
+    try workspace.write("node a", "event=Take node=a\nevent=\"Gi")
+    try write("b", ["Note b"])
+    let outcome = try await verify("'node a' b")
+    let command = try #require(outcome.output.firstMatch(of: /anyway, run: distcheck (.*)/)).output.1
+    #expect(outcome.code == 20 && command.hasSuffix("--allow missing-lines --allow cut-off"))
+    #expect(try await workspace.shell("\"$distcheck\" \(command)").code == 0)
   }
 
   @Test func onlyTheMappingSkips() async throws {
@@ -270,15 +279,15 @@ import Testing
   @Test(
     arguments: [
       ("event=Take node=a\nevent=Take node=b body: {\"a\":1}", 12),
-      ("event=Take node=a\npath=\"C:\\\" event=Take node=b x=\"y\"", 65),
-      ("event,node,t\nTake,a,1\nTake;b;2", 65), ("event,node,t\nTake,a,1\nTake", 65),
+      ("event=Take node=a\npath=\"C:\\\" event=Take node=b x=\"y\"", 20),
+      ("event,node,t\nTake,a,1\nTake;b;2", 20), ("event,node,t\nTake,a,1\nTake", 20),
       (String(repeating: #"12:00 got "{\"event\":\"Take\",\"node\":\"a\"}""#, count: 2), 12),
-      ("web | " + take + take, 65), ("[\(take)", 20), ("[\(take),\n\(take.dropLast()),\n\(take),\n\(take)]", 65),
-      (take + String(repeating: "\n File \"x\"", count: 1100) + "\n{ event: 'Take', node: 'b' }", 65),
+      ("web | " + take + take, 20), ("[\(take)", 20), ("[\(take),\n\(take.dropLast()),\n\(take),\n\(take)]", 20),
+      (take + String(repeating: "\n File \"x\"", count: 1100) + "\n{ event: 'Take', node: 'b' }", 20),
       (#"{"result":{"resourceSpans":[{"scopeSpans":[{"spans":[\#(takeRecord),\#(takeRecord)]}]}]}}"#, 12),
       (jaeger(second: "Take", parent: 1), 12), (jaeger(second: "Give", parent: 1), 0),
       (jaeger(second: "Give", parent: 7), 20),
-      ("{\"event\":\"Take\",\"node\":\"a\"}\n{'event': 'Take', 'node': 'b'}", 65),
+      ("{\"event\":\"Take\",\"node\":\"a\"}\n{'event': 'Take', 'node': 'b'}", 20),
       (
         "restarted\n" + String(repeating: #"{"log":"event=Take node=a\n","stream":"stdout","time":"1"}\#n"#, count: 2),
         12
@@ -324,9 +333,9 @@ import Testing
     for (parent, code) in [(0, 0), (2, 12)] as [(Int, Int32)] {
       try workspace.write(
         "spans", service("b", [(2, 1, "Take"), (3, 2, "Give")]) + service("a", [(1, 0, "Take"), (4, parent, "Give")]))
-      let outcome = try await verify("spans")
+      let outcome = try await verify("spans --allow unused-order")
       #expect(
-        outcome.code == code && outcome.output.contains("ordered by parent spans and links"),
+        outcome.code == code && outcome.output.contains("ordered by parent spans"),
         "\(outcome.output)\(outcome.errors)")
     }
   }

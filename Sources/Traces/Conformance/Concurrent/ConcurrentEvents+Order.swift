@@ -92,6 +92,13 @@ extension ConcurrentEvents {
   }
 
   package var processCount: Int { processes.count }
+  package var activeProcessCount: Int { processes.count(where: \.hasSteps) }
+  /// For each process, the number of its log, and its first event that no order has explained.
+  package var frontier: [(source: Int, event: LoggedEvent?)] { processes.map { ($0.source, $0[$0.explained]) } }
+  /// The highest entry for each process in the clocks of the others.
+  package var mentionedTicks: [(process: String, tick: Int)] {
+    names.compactMap { name in name.mention.map { (name.text, $0.tick) } }
+  }
   package var hasMessages: Bool { !messages.isEmpty }
   /// The keys in clocks that name a process without any line in the log.
   package var unknownClockKeys: [String] {

@@ -13,6 +13,10 @@ package final class ConcurrentEvents {
     /// The number of events read. `followed` counts those that some behaviour has passed.
     @exclusivity(unchecked) var count = 0
     @exclusivity(unchecked) var followed = 0
+    /// The number of events that some behaviour has passed without breaking a property.
+    @exclusivity(unchecked) var explained: Int = 0
+    /// Whether the mapping has not skipped all of the process's lines.
+    @exclusivity(unchecked) var hasSteps: Bool = false
     @exclusivity(unchecked) var latestTime = -Double.infinity
     @exclusivity(unchecked) var lastClock: [String: Int]?
     /// The process's own entry in the last clock that was read, including the clocks of skipped lines.
@@ -164,6 +168,7 @@ package final class ConcurrentEvents {
       process.source = source
     }
 
+    if !event.isSkipped { process.hasSteps = true }
     event.index = process.count
     event.number = count
     event.position = sources[source].count
@@ -269,6 +274,11 @@ package final class ConcurrentEvents {
     guard !isComplete, sources[process.source].count - event.position <= lookahead else { return }
     // Read several lines at a time, so that the reader of one file stays in the processor's cache.
     try read(process.source, upTo: event.position + lookahead + 1 + lookahead / 32)
+  }
+
+  func noteExplained(_ event: LoggedEvent) {
+    let process = processes[event.process]
+    process.explained = max(process.explained, event.index + 1)
   }
 
   /// Drops the events of a process before an index, except for a few that a report shows.

@@ -297,6 +297,7 @@ package final class CutSearch {
       trials.noteChange(by: event.process, from: origin, to: scratch)
       if next.broken >= 0, firstBroken == nil, note.broken < 0 { firstBroken = (Int(next.broken), event) }
       add(next, to: number + 1, brokenBy: note.broken >= 0 ? level.breaks[node] : (event, number + 1))
+      if next.broken < 0 { events.noteExplained(event) }
       fits = fits || next.broken < 0 || goal != nil
     }
     return fits

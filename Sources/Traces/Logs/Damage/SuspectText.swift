@@ -8,8 +8,6 @@ package struct SuspectText {
 
   init(file: String) { self.file = file }
 
-  package var isEmpty: Bool { waiting.isEmpty && found == nil }
-
   mutating func add(_ bytes: some Collection<UInt8>, line: Int) {
     guard found == nil, bytes.contains(where: { $0.isOne(of: "=\"'{") }) else { return }
     waiting.append((line, LinePrefix.withoutColours(bytes)))
@@ -25,12 +23,16 @@ package struct SuspectText {
       // Node.js prints the keys of an object without quotes.
       let signs = ["=", "\":", "\\\":", "':"] + (bytes.contains(UInt8(ascii: "{")) ? [":"] : [])
       let words = bytes.split { !$0.isLetter && !$0.isDigit && !$0.isOne(of: "_-.@") }
-      let keys = words.filter { word in signs.contains { bytes[word.endIndex...].starts(with: $0.utf8) } }
+      let keys = words.filter { word in
+        // The parameters of a URL in an access log describe a request, not an event.
+        bytes[..<word.startIndex].last?.isOne(of: "?&") != true
+          && signs.contains { bytes[word.endIndex...].starts(with: $0.utf8) }
+      }
       let named = fields.filter(keys.map(\.text).contains)
       guard named.count >= min(2, fields.count) else { continue }
       return LogError(
         "the line has fields that the mapping reads (\(named.joined(separator: ", "))), but is not in the same "
-          + "format as the other events; fix or remove the line, or pass --pattern", file: file, line: line)
+          + "format as the other events", file: file, line: line)
     }
     return found
   }

@@ -10,22 +10,46 @@ struct ITFTrace {
   /// Whether distcheck wrote the trace.
   private let isOurs: Bool
   private var next = 0
+  /// The error for a trace that breaks off. The states before that point are read.
+  let cutOff: LogError?
 
-  init(_ input: LogInput) throws(LogError) {
+  /// - Parameter skip: Receives each line that is not JSON, with its number.
+  init(_ input: LogInput, skip: ([UInt8], Int) -> Void) throws(LogError) {
     name = input.name
     var bytes: [UInt8] = []
-    while let line = try input.nextBytes() {
-      bytes += line
-      bytes.append(10)
-      if bytes.count > LogInput.longestLine {
-        throw LogError("the trace is longer than \(LogInput.longestLine >> 20) MB", file: name)
+    var cutOff: LogError?
+    do throws(LogError) {
+      while let line = try input.nextBytes() {
+        if JSONFragment.isForeign(line) { skip(Array(line), input.line) } else { bytes += line }
+        if !input.isUnfinished { bytes.append(10) }
+        if bytes.count > LogInput.longestLine {
+          throw LogError("the trace is longer than \(LogInput.longestLine >> 20) MB", file: input.name)
+        }
       }
+    } catch {
+      guard error.isCutOff else { throw error }
+      cutOff = error
     }
 
-    document = LogRecord()
-    do throws(LogError) { try document.read(bytes, file: name, line: 1) } catch {
-      throw LogError("the file is not an ITF trace: \(error.reason)", file: name)
+    // A file without any JSON is an empty log.
+    if bytes.isBlank { bytes = Array(#"{"states": []}"#.utf8) }
+    let document = LogRecord()
+    if let failure = bytes.withUnsafeBytes({ document.parse($0, file: input.name, line: 1, isTolerant: false) }) {
+      var error = document.error(failure).losing(events: .max)
+      guard bytes.trimmed.first == UInt8(ascii: "{") else {
+        throw cutOff ?? LogError("the file is not an ITF trace: \(error.reason)", file: name)
+      }
+      error.reason = "the trace breaks off here: \(error.reason)"
+      error.isCutOff = true
+      guard let intact = JSONFragment.closing(bytes.prefix(failure.place), afterElementOf: ["states"]) else {
+        throw error
+      }
+      try document.read(intact, file: name, line: 1)
+      cutOff = error
     }
+    self.document = document
+    self.cutOff = cutOff
+
     let states = document.root["states"]
     guard states.kind == .array else {
       throw LogError("the file is not an ITF trace: it has no \"states\" array", file: name)

@@ -10,6 +10,7 @@ struct JSONSplitter {
 
   /// Whether the objects are the elements of an array that has not ended.
   private(set) var isInArray = false
+  private(set) var hasSeenArray: Bool = false
   /// The object that has not ended.
   private(set) var open: Document?
   /// Whether the last line ended within a string, which JSON does not allow.
@@ -42,6 +43,7 @@ struct JSONSplitter {
         if byte.isSpace || byte == UInt8(ascii: ",") { continue }
         if byte == UInt8(ascii: isInArray ? "]" : "[") {
           isInArray.toggle()
+          hasSeenArray = true
           continue
         }
         guard byte.isOne(of: "{[") else { return offset }
@@ -53,10 +55,9 @@ struct JSONSplitter {
     return nil
   }
 
-  /// Discards the state, and returns the object that has not ended.
+  /// Discards and returns the object that has not ended.
   mutating func abandon() -> Document? {
     brackets = BracketCounter(allowsEDN: false)
-    isInArray = false
     return open.take()
   }
 }

@@ -43,6 +43,32 @@ enum Logfmt {
     return fields
   }
 
+  /// Whether some keys are the first keys of a whole line. The last of them may be incomplete.
+  static func keys(_ keys: [String], begin whole: [String]) -> Bool {
+    guard let last = keys.last, keys.count <= whole.count else { return false }
+    return whole.starts(with: keys.dropLast()) && whole[keys.count - 1].hasPrefix(last)
+  }
+
+  /// The offset of an event that was appended to a cut line. Both parts begin with the same two keys.
+  ///
+  /// - Parameter firstKey: The key with which events begin, if it is known.
+  static func appendedEvent(in line: ArraySlice<UInt8>, firstKey: String?) -> Int? {
+    let equals = UInt8(ascii: "=")
+    let quote = UInt8(ascii: "\"")
+    let key = firstKey.map { ArraySlice($0.utf8) } ?? line.prefix { $0 != equals }
+    guard
+      let end = line.indices.dropFirst(key.count + 1).first(where: { line[$0] == equals && line[..<$0].ends(with: key) }
+      )
+    else { return nil }
+
+    let offset = end - key.count
+    // An odd number of quotes means that the key is inside a quoted value.
+    guard line[offset...].count(where: { $0 == quote }) % 2 == 0, let second = fields(of: line[offset...]),
+      second.count > 1, let first = fields(of: line[..<offset]) ?? fields(of: line[..<offset] + [quote])
+    else { return nil }
+    return keys(first.prefix(2).map(\.name), begin: second.map(\.name)) ? offset : nil
+  }
+
   private static func isKey(_ bytes: ArraySlice<UInt8>) -> Bool {
     !bytes.isEmpty && bytes.allSatisfy { $0.isLetter || $0.isDigit || $0.isOne(of: "_-./@:[]") }
   }

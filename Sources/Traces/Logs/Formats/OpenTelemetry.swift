@@ -1,7 +1,7 @@
 import DistCheckJSON
 
-/// Converts the log records and spans of OpenTelemetry's JSON encoding (OTLP), and the spans of Jaeger's, to flat JSON
-/// objects.
+/// Converts the log records and spans of OpenTelemetry's JSON encoding (OTLP), and the spans of Jaeger and Zipkin, to
+/// flat JSON objects.
 ///
 /// An exporter writes batches, grouped by resource, and writes a span when it ends. The order in the file therefore
 /// means nothing, so the whole file is collected and sorted.
@@ -13,14 +13,41 @@ struct OpenTelemetry {
     var origin: RecordOrigin
   }
 
+  /// The records that have arrived in any file. An exporter sends a batch again if it gets no acknowledgement.
+  final class Delivered {
+    fileprivate var records: Set<[String]> = []
+  }
+
+  static let camelCaseAdvice: String =
+    "OpenTelemetry's JSON uses camel-case field names such as resourceLogs, without underscores"
+
+  private let delivered: Delivered
+  private(set) var duplicates: Int = 0
+  /// The line from which the order of the batches says nothing about their times.
+  private(set) var firstUnorderedLine: Int = .max
+  private var latestTime: Int = 0
   private var entries: [Entry] = []
   private var isSorted = false
   private(set) var hasSpans = false
 
+  init(delivered: Delivered) { self.delivered = delivered }
+
   static func isBatch(_ root: LogValue) -> Bool {
     ["resourceLogs", "resourceSpans", "resourceMetrics", "batches"].contains {
       $0 == "batches" ? root[$0][0]["resource"].isPresent : unwrapped(root)[$0].kind == .array
-    } || !jaegerTraces(in: root).isEmpty
+    } || !jaegerTraces(in: root).isEmpty || [root, root[0], root[0][0]].contains(where: isZipkinSpan)
+  }
+
+  private static func isZipkinSpan(_ value: LogValue) -> Bool {
+    value["traceId"].kind == .string && value["id"].kind == .string
+      && (value["localEndpoint"].kind == .object
+        || value["tags"].kind == .object && value["timestamp"].kind == .integer)
+  }
+
+  /// Zipkin's reporters send a list of spans, and its API returns a list of such lists.
+  private static func zipkinSpans(in value: LogValue) -> [LogValue] {
+    if value.kind == .array { return ((try? value.elements) ?? []).flatMap(zipkinSpans) }
+    return value["traceId"].isPresent && value["id"].isPresent ? [value] : []
   }
 
   /// Version 3 of Jaeger's API wraps a batch in `result`, and Tempo's in `trace`.
@@ -34,8 +61,43 @@ struct OpenTelemetry {
   }
 
   mutating func add(_ batch: LogRecord) throws(LogError) {
+    let start = entries.count
+    try addEntries(of: batch)
+
+    let times = entries[start...].map(\.nanoseconds)
+    if times.contains(where: { $0 < latestTime }) { firstUnorderedLine = 0 }
+    // A single span is an element of a longer list.
+    if Self.isZipkinSpan(batch.root) { firstUnorderedLine = min(firstUnorderedLine, batch.line) }
+    latestTime = max(latestTime, times.max() ?? 0)
+  }
+
+  /// Removes the entries from an index on if all of them have arrived before. Log records have no ids, and two events
+  /// can have equal records, so only a whole list of them counts as a copy.
+  private mutating func removeCopies(from start: Int) {
+    let added = Array(entries[start...])
+    guard added.allSatisfy({ $0.origin.span != nil || $0.nanoseconds > 0 }) else { return }
+    let known = delivered.records.count
+    delivered.records.formUnion(added.map { [$0.origin.resource, $0.text] })
+    guard delivered.records.count == known else { return }
+    duplicates += entries.count - start
+    entries.removeSubrange(start...)
+  }
+
+  private mutating func append(_ entry: Entry) {
+    entries.append(entry)
+    if entry.origin.span != nil { removeCopies(from: entries.count - 1) }
+  }
+
+  private mutating func addEntries(of batch: LogRecord) throws(LogError) {
     var position = (offset: 0, line: batch.line)
-    if let error = try batch.root["errors"].elementsOrNone.first { throw error.error("the export reports an error") }
+    for span in Self.zipkinSpans(in: batch.root) {
+      position = batch.position(of: span, from: position)
+      try add(zipkinSpan: span, line: position.line)
+    }
+
+    if batch.root["data"].isPresent, let error = try batch.root["errors"].elementsOrNone.first {
+      throw error.error("the export reports an error")
+    }
     for trace in Self.jaegerTraces(in: batch.root) {
       for span in try trace["spans"].elementsOrNone {
         position = batch.position(of: span, from: position)
@@ -50,24 +112,27 @@ struct OpenTelemetry {
         let resource = try Self.attributes(group["resource"]["attributes"])
         // Versions before 0.15 call a scope an instrumentation library.
         for scope in try Self.elements(of: group, in: ["scope" + signal, "instrumentationLibrary" + signal]) {
+          let start = entries.count
           for item in try Self.elements(of: scope, in: lists) {
             position = batch.position(of: item, from: position)
             try add(item, of: resource, isSpan: signal == "Spans", line: position.line)
           }
+          if signal == "Logs" { removeCopies(from: start) }
         }
       }
     }
   }
 
-  /// The elements of the lists with these names. Any other list is an error, since its records would be silently
-  /// ignored.
+  /// The elements of the lists with these names. OTLP requires that unknown fields are ignored, but a known list
+  /// in Protobuf's spelling is an error, since its records would be lost.
   private static func elements(of owner: LogValue, in names: [String]) throws(LogError) -> [LogValue] {
     var elements: [LogValue] = []
-    for (name, value) in try owner.fields where value.kind == .array || names.contains(name) {
-      guard names.contains(name) else {
-        throw value.error("OpenTelemetry has no list with this name here; expected \(names[0])")
+    for (name, value) in try owner.fields {
+      if names.contains(name) {
+        elements += try value.elementsOrNone
+      } else if names.contains(where: { $0.lowercased() == name.lowercased().filter { $0 != "_" } }) {
+        throw value.error(camelCaseAdvice)
       }
-      elements += try value.elementsOrNone
     }
     return elements
   }
@@ -94,17 +159,16 @@ struct OpenTelemetry {
     var origin = Self.origin(of: resource, nanoseconds: nanoseconds)
     if isSpan {
       hasSpans = true
-      func span(_ owner: LogValue, _ field: String) -> String? {
-        guard let id = try? owner[field].string, id.contains(where: { $0 != "0" }) else { return nil }
-        return "\((try? owner["traceId"].string) ?? (try? item["traceId"].string) ?? "")/\(id)".lowercased()
+      func span(_ field: String) -> String? {
+        guard let id = try? item[field].string, id.contains(where: { $0 != "0" }) else { return nil }
+        return "\((try? item["traceId"].string) ?? "")/\(id)".lowercased()
       }
-      origin.span = span(item, "spanId")
-      origin.causes = ([span(item, "parentSpanId")] + (try item["links"].elementsOrNone).map { span($0, "spanId") })
-        .compactMap { $0 }
+      origin.span = span("spanId")
+      // A link is no cause, because a span can add a link to another span that started after it.
+      origin.causes = span("parentSpanId").map { [$0] } ?? []
     }
 
-    entries.append(
-      Entry(text: Self.object(members, attributes: count), line: line, nanoseconds: nanoseconds, origin: origin))
+    append(Entry(text: Self.object(members, attributes: count), line: line, nanoseconds: nanoseconds, origin: origin))
   }
 
   /// Adds a Jaeger span, with its own fields and those that it would have in OTLP.
@@ -112,8 +176,7 @@ struct OpenTelemetry {
     let process = span["process"].isPresent ? span["process"] : trace["processes"][try span["processID"].string]
     let resource =
       try [("service.name", JSON.string(process["serviceName"].string).description)] + Self.attributes(process["tags"])
-    let (nanoseconds, overflows) = try span["startTime"].integer.multipliedReportingOverflow(by: 1_000)
-    guard !overflows else { throw span["startTime"].error("the value is too large to be a time in microseconds") }
+    let nanoseconds = try Self.nanoseconds(span["startTime"])
 
     var members = try Self.attributes(span["tags"])
     let count = members.count
@@ -127,14 +190,55 @@ struct OpenTelemetry {
     }
     var origin = Self.origin(of: resource, nanoseconds: nanoseconds)
     origin.span = try id(span)
-    for reference in try span["references"].elementsOrNone { origin.causes.append(try id(reference)) }
+    // Jaeger stores OpenTelemetry's links as FOLLOWS_FROM references.
+    for reference in try span["references"].elementsOrNone where !reference["refType"].isString("FOLLOWS_FROM") {
+      origin.causes.append(try id(reference))
+    }
     if (try? span["parentSpanID"].string)?.contains(where: { $0 != "0" }) == true {
       origin.causes.append(try id(span, "parentSpanID"))
     }
 
     hasSpans = true
-    entries.append(
-      Entry(text: Self.object(members, attributes: count), line: line, nanoseconds: nanoseconds, origin: origin))
+    append(Entry(text: Self.object(members, attributes: count), line: line, nanoseconds: nanoseconds, origin: origin))
+  }
+
+  /// Adds a span in version 2 of Zipkin's format, with its own fields and those that it would have in OTLP.
+  private mutating func add(zipkinSpan span: LogValue, line: Int) throws(LogError) {
+    let endpoint = span["localEndpoint"]
+    var resource: Members = []
+    // The port is left out, because one process uses several.
+    for (name, field) in [("service.name", "serviceName"), ("ipv4", "ipv4"), ("ipv6", "ipv6")]
+    where endpoint[field].isPresent {
+      resource.append((name, endpoint[field].source))
+    }
+
+    let nanoseconds = span["timestamp"].isPresent ? try Self.nanoseconds(span["timestamp"]) : 0
+    var members: Members = try span.fields.map { ($0.name, $0.value.source) }
+    if span["tags"].isPresent { members += try span["tags"].fields.map { ($0.name, $0.value.source) } }
+    members += [("startTimeUnixNano", "\(nanoseconds)")] + resource
+
+    let trace = try span["traceId"].string
+    let id = "\(trace)/\(try span["id"].string)".lowercased()
+    var origin = Self.origin(of: resource, nanoseconds: nanoseconds)
+    if (try? span["shared"].boolean) == true {
+      // The server's half of a call has the id of the client's half. A call that is retried has several such halves.
+      origin.span = "\(id) at \(nanoseconds)"
+      origin.causes = [id]
+    } else {
+      origin.span = id
+      if let parent = try? span["parentId"].string, parent.contains(where: { $0 != "0" }) {
+        origin.causes = ["\(trace)/\(parent)".lowercased()]
+      }
+    }
+
+    hasSpans = true
+    append(Entry(text: Self.object(members, attributes: 0), line: line, nanoseconds: nanoseconds, origin: origin))
+  }
+
+  private static func nanoseconds(_ microseconds: LogValue) throws(LogError) -> Int {
+    let (nanoseconds, overflows) = try microseconds.integer.multipliedReportingOverflow(by: 1_000)
+    guard !overflows else { throw microseconds.error("the value is too large to be a time in microseconds") }
+    return nanoseconds
   }
 
   private static func origin(of resource: Members, nanoseconds: Int) -> RecordOrigin {
@@ -142,11 +246,11 @@ struct OpenTelemetry {
       resource.first { $0.name == key }?.text.filter { $0 != "\"" }
     }
     return RecordOrigin(
-      process: identity.isEmpty ? nil : identity.joined(separator: "/"), time: Double(nanoseconds) / 1e9)
+      process: identity.isEmpty ? nil : identity.joined(separator: "/"),
+      resource: resource.isEmpty ? "" : object(resource.sorted { $0.name < $1.name }), time: Double(nanoseconds) / 1e9)
   }
 
-  /// Reads the next entry in order of time, except that a span never comes before its parent or a span that it links
-  /// to.
+  /// Reads the next entry in order of time, except that a span never comes before its parent.
   mutating func next(into record: LogRecord, file: String) throws(LogError) -> Bool {
     if !isSorted {
       if let untimed = entries.first(where: { $0.nanoseconds == 0 }), entries.contains(where: { $0.nanoseconds > 0 }) {
@@ -156,7 +260,8 @@ struct OpenTelemetry {
       }
       var spans: Set<String> = []
       if let duplicate = entries.first(where: { $0.origin.span.map { !spans.insert($0).inserted } == true }) {
-        throw LogError("an earlier span has the same id; remove one of them", file: file, line: duplicate.line)
+        throw LogError(
+          "an earlier span has the same id but other content; remove one of them", file: file, line: duplicate.line)
       }
       sort()
     }
@@ -198,7 +303,12 @@ struct OpenTelemetry {
   /// Unwraps a typed value, so that `{"intValue": "3"}` becomes `3`. Jaeger's values are plain already.
   private static func plain(_ value: LogValue) throws(LogError) -> String {
     if value.isPresent, value.kind != .object { return value.source }
-    guard value.isPresent, let (kind, content) = try value.fields.first else { return "null" }
+    let kinds = ["stringValue", "intValue", "boolValue", "doubleValue", "bytesValue", "arrayValue", "kvlistValue"]
+    guard let kind = kinds.first(where: { value[$0].isPresent }) else {
+      if value["string_value"].isPresent || value["int_value"].isPresent { throw value.error(camelCaseAdvice) }
+      return "null"
+    }
+    let content = value[kind]
     switch kind {
     case "intValue": return "\(try content.integer)"
     case "kvlistValue": return object(try attributes(content["values"]))
@@ -231,10 +341,13 @@ extension LogValue {
 
 /// The process, time and causes of an event as the log's format gives them, independently of the mapping.
 package struct RecordOrigin {
+  /// A short name for the process, which other processes may share.
   package var process: String?
+  /// All attributes of the resource, which together identify the process.
+  package var resource: String
   /// The time, in seconds since 1970.
   package var time: Double
-  /// The id of the event's span. `causes` has the ids of its parent and of the spans that it links to.
+  /// The id of the event's span. `causes` has the ids of its parents.
   package var span: String?
   package var causes: [String] = []
 }

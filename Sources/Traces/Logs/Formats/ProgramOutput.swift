@@ -105,7 +105,7 @@ final class ProgramOutput {
 
   // MARK: Envelopes
 
-  private static func wrapping(of bytes: UnsafeRawBufferPointer) -> Wrapping {
+  static func wrapping(of bytes: UnsafeRawBufferPointer) -> Wrapping {
     if criParts(bytes) != nil { return .cri }
     guard let root = object(bytes, file: "", line: 0)?.root, let names = try? root.fields.map(\.name) else {
       return .none

@@ -8,6 +8,11 @@ protocol ByteSource: AnyObject {
   func read(into buffer: UnsafeMutableRawBufferPointer) throws(LogError) -> Int?
 }
 
+/// The replacement for a file that has been closed.
+final class ClosedSource: ByteSource {
+  func read(into buffer: UnsafeMutableRawBufferPointer) -> Int? { 0 }
+}
+
 /// A byte source whose first bytes can be inspected without consuming them.
 final class PeekedSource: ByteSource {
   private let source: any ByteSource

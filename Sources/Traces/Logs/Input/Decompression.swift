@@ -70,6 +70,8 @@ final class Decompression: ByteSource {
 
   private func finish() throws(LogError) {
     guard let status = try? process.take()?.reap(), status != .exited(0) else { return }
-    throw LogError("the file is damaged: \(program) cannot decompress all of it")
+    var error = LogError("the file is damaged: \(program) cannot decompress all of it").losing(events: .max)
+    error.isCutOff = true
+    throw error
   }
 }

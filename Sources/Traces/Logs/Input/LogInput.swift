@@ -53,6 +53,8 @@ public final class LogInput {
 
   deinit { buffer.deallocate() }
 
+  func close() { source = ClosedSource() }
+
   /// The next line without its line ending; nil at the end, or if reading was stopped.
   public func next() throws(LogError) -> ArraySlice<UInt8>? { try nextBytes().map { ArraySlice($0) } }
 
@@ -71,7 +73,10 @@ public final class LogInput {
         return take(upTo: end, next: end)
       }
       do { guard try fill() else { return nil } } catch {
-        throw LogError(error.reason, file: name, line: line > 0 || end > 0 ? line + 1 : nil)
+        var located = error
+        located.file = name
+        located.line = line > 0 || end > 0 ? line + 1 : nil
+        throw located
       }
     }
   }

@@ -31,6 +31,7 @@ struct FileVerification {
       }
     await explainGuards(in: &report, programs, subject, log)
     report = runner.companions.resolved(report)
+    report.notes = report.notes.map(Self.withWholeCommand)
 
     if sum != nil {
       sum?.add(report)
@@ -211,6 +212,15 @@ struct FileVerification {
       report.rejection?.candidates[index].condition = reason.condition
       report.rejection?.candidates[index].values = reason.values
     }
+  }
+
+  /// Turns the note with the options that allow all gaps into a command to paste.
+  private static func withWholeCommand(_ note: String) -> String {
+    let advice = Request.Verification.Gap.advice
+    guard note.hasPrefix(advice) else { return note }
+    var words = CommandLine.arguments.dropFirst().map(\.shellWord)
+    words.insert(String(note.dropFirst(advice.count)), at: words.firstIndex(of: "--") ?? words.endIndex)
+    return "to accept the log anyway, run: distcheck " + words.joined(separator: " ")
   }
 
   static func status(of report: VerificationReport) -> Status {

@@ -14,8 +14,8 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
       A log mapping is a Swift file that says what the lines of the log mean (distcheck help logs).
 
       The exit code is 0 if the log is a behaviour of the specification, or the beginning of one, and 12 if it is \
-      not. It is 20 if a limit or a signal stopped the check, or if part of the log was not checked. It is 65 if a \
-      line cannot be read, or if no line of some file was checked.
+      not. It is 20 if a limit or a signal stopped the check, or if part of the log was not checked. It is 65 if \
+      the mapping cannot read a line, or if no line was checked.
       """)
 
   enum Strategy: String, ExpressibleByArgument, CaseIterable { case auto, breadth, depth }

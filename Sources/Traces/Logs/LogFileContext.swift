@@ -1,0 +1,39 @@
+/// The facts about a log that outlast a line, and that the rotated files of the log share.
+package final class LogFileContext {
+  /// The facts that all logs of one verification share.
+  package final class Shared {
+    var firstTime: (seconds: Double, extent: Timestamp.Extent)?
+    let delivered: OpenTelemetry.Delivered = OpenTelemetry.Delivered()
+
+    package init() {}
+  }
+
+  /// The name of the log's current file.
+  let name: String
+  let shared: Shared
+  private var hasTimes: Bool = false
+  /// The last time that was read from a timestamp without a year or a date.
+  private var lastTime: Double?
+
+  package init(name: String, shared: Shared = Shared()) {
+    self.name = name
+    self.shared = shared
+  }
+
+  /// Converts a timestamp to seconds. A missing year or date continues from the log's previous timestamp, or is chosen
+  /// so that the log begins close to the first log.
+  ///
+  /// - Returns: Nil if the log cannot be aligned with the first log, because their timestamps omit different parts.
+  func seconds(of stamp: Timestamp) -> Double? {
+    let first = shared.firstTime ?? (stamp.seconds, stamp.extent)
+    shared.firstTime = first
+    guard hasTimes || first.extent == stamp.extent else { return nil }
+    hasTimes = true
+    guard let period = stamp.extent.period else { return stamp.seconds }
+
+    // A clock that steps back by an hour, as at the end of summer time, has not begun a new day.
+    let earliest = lastTime.map { $0 - period / 12 } ?? first.seconds - period / 2
+    lastTime = stamp.seconds + ((earliest - stamp.seconds) / period).rounded(.up) * period
+    return lastTime
+  }
+}

@@ -1,0 +1,62 @@
+// Collects the batches of OpenTelemetry, Jaeger and Zipkin.
+extension LogReader {
+  /// Reads the rest of the file.
+  ///
+  /// - Parameter first: The first batch, or nil if only cut batches were found.
+  func collectTelemetry(from first: LogRecord?) throws(LogError) {
+    var batches = OpenTelemetry(delivered: context.shared.delivered)
+    isCollectingTelemetry = true
+
+    var added = 0
+    // The records of a cut batch are unusable if the cut has taken their resource. The batch is a gap either way.
+    func addCutBatches() {
+      for batch in cutBatches[added...] { try? batches.add(batch) }
+      added = cutBatches.count
+    }
+
+    while let record = first {
+      addCutBatches()
+      if OpenTelemetry.isBatch(record.root) {
+        try batches.add(record)
+      } else if ["resource_logs", "resource_spans"].contains(where: { record.root[$0].isPresent }) {
+        throw record.error(OpenTelemetry.camelCaseAdvice)
+      } else {
+        noteOther(record)
+      }
+      guard try nextIntact(into: record) else { break }
+    }
+
+    addCutBatches()
+    if let cutOff = pendingCutOff.take() { lostBatches.append(cutOff) }
+    telemetry = batches
+  }
+
+  private func nextIntact(into record: LogRecord) throws(LogError) -> Bool {
+    while true {
+      do { return try nextWithFields(into: record) != nil } catch {
+        guard error.lostEvents > 0 else { throw error }
+        lostBatches.append(error)
+        if error.isCutOff { return false }
+      }
+    }
+  }
+
+  /// Keeps the complete records of a cut document, if that document is a batch.
+  func keepRecords(ofCutBatch document: JSONSplitter.Document) {
+    let batch = LogRecord()
+    guard let bytes = JSONFragment.closing(document.bytes[...], afterElementOf: ["spans", "logRecords", "logs"]),
+      parse(bytes, into: batch, line: document.line) == nil, OpenTelemetry.isBatch(batch.root)
+    else { return }
+    cutBatches.append(batch)
+  }
+
+  /// If the file is telemetry, the first line whose records may be later than those that were lost in a given line.
+  ///
+  /// The records within a batch are in no order. The batches are taken to be in order of time unless some overlap.
+  package func firstLine(affectedByLossAt line: Int) -> Int? {
+    telemetry.map { min(line, $0.firstUnorderedLine, cutBatches.first?.line ?? .max) }
+  }
+
+  /// The number of spans and log records that were left out because they had arrived before.
+  package var duplicates: Int { telemetry?.duplicates ?? 0 }
+}

@@ -1,0 +1,90 @@
+import DistCheckLogs
+import DistCheckMessages
+import DistCheckReporting
+
+// Decides how the parts of a log that were not checked affect its verdict.
+extension LogVerification {
+  /// A log with a gap is accepted only if the user allows that gap, and is rejected only if the gap is not the cause.
+  func namingGaps(in given: VerificationReport) throws(LogFailure) -> VerificationReport {
+    var report = given
+    let isCutOff = report.files.contains { $0.cutOff != nil }
+    if report.verdict == .accepted {
+      let idle = sources.compactMap(\.uncheckedFailure)
+      if idle.count == sources.count {
+        guard isCutOff else { throw idle[0] }
+        return inconclusive(report)
+      }
+      for failure in idle { gaps.append((.missingLines, failure.error.description)) }
+    }
+
+    for source in sources { addGaps(of: source, isAccepted: report.verdict == .accepted) }
+    if let firstBlankLine {
+      let text =
+        "the mapping gives no step or value for \(counted(blankLines, "line")), first at \(firstBlankLine); "
+        + "such a line matches one step of any action; to ignore it, call event.skip()"
+      gaps.append((.unmappedLines, text))
+    }
+    report.notes += gaps.map(\.text)
+
+    let duplicates = sources.flatMap(\.files).reduce(0) { $0 + ($1.reader?.duplicates ?? 0) }
+    if duplicates > 0 { report.notes.append("left out \(counted(duplicates, "record")) that the exporter sent again") }
+
+    if let possibleCause, report.verdict != .inconclusive {
+      report.notes.append(possibleCause)
+      return inconclusive(report)
+    }
+
+    let kinds = gaps.map(\.kind) + (isCutOff ? [.cutOff] : [])
+    let open = kinds.withoutRepetitions.filter { !request.allowedGaps.contains($0) }
+    guard report.verdict == .accepted, !open.isEmpty else { return report }
+    report.notes.append(Request.Verification.Gap.advice + open.map { "--allow \($0.rawValue)" }.joined(separator: " "))
+    return inconclusive(report)
+  }
+
+  private func addGaps(of source: LogSource, isAccepted: Bool) {
+    if let missing = RotatedFiles.firstMissing(among: source.files.map(\.counts.name)) {
+      gaps.append((.missingLines, "\(missing) is missing from the rotated files, so its lines were not checked"))
+    }
+    if isAccepted, source.uncheckedFailure == nil {
+      for file in source.counts where file.matched == 0 && file.other > 0 {
+        gaps.append((.missingLines, "\(file.name) has text, but no events"))
+      }
+    }
+
+    let lost = source.lostLines
+    for line in lost where line.kind == .suspect { gaps.append((.missingLines, line.error.description)) }
+    // The report shows a cut last line with the counts of its file.
+    let damaged = lost.filter { $0.kind == .damaged && !$0.error.isCutOff }
+    for line in damaged.prefix(3) { gaps.append((.cutOff, "a damaged line was left out: \(line.error)")) }
+    if damaged.count > 3 { gaps.append((.cutOff, "\(source.name) has \(grouped(damaged.count)) damaged lines in all")) }
+  }
+
+  private func inconclusive(_ given: VerificationReport) -> VerificationReport {
+    var report = given
+    report.verdict = .inconclusive
+    report.stopReason = "unchecked"
+    if let broken = report.broken.take() {
+      report.notes.append(
+        "the lines that were read violate \"\(broken.property)\" at \(broken.place.file):\(broken.place.line)")
+    }
+    if let fault = report.fault.take() {
+      report.notes.append("at \(fault.place.file):\(fault.place.line), \(fault.part) fails: \(fault.message)")
+    }
+    return report
+  }
+
+  /// Records that a failure is not certain if any of these lines held an event.
+  func doubtFailure(after lines: [LostLine]) {
+    let allowsSuspects = request.allowedGaps.contains(.missingLines)
+    guard let line = lines.first(where: { $0.kind == .damaged || !allowsSuspects }) else { return }
+    let advice =
+      line.kind == .damaged ? "repair or remove that line" : "pass --allow missing-lines if it is not an event"
+    possibleCause =
+      "an event may have been lost at \(line.error.file ?? ""):\(line.error.line ?? 1); to get a verdict, \(advice)"
+  }
+
+  /// Records that a failure is not certain, because its line may be incomplete, like `term=1` instead of `term=12`.
+  func doubtFailure(atUnfinishedLine line: Int, of file: String) {
+    possibleCause = "\(file):\(line) has no newline, so it may be cut off; if the line is complete, add a newline"
+  }
+}

@@ -1,0 +1,55 @@
+import DistCheckLogs
+
+/// A place in a log where events may have been lost.
+struct LostLine {
+  enum Kind {
+    /// A line that was cut or is otherwise damaged.
+    case damaged
+    /// A line in another format that has the mapping's fields.
+    case suspect
+  }
+
+  var kind: Kind
+  var error: LogError
+  /// The lost events come after all lines before this position.
+  var position: LogPosition
+  /// Whether the number of lost events is known, so that arbitrary steps can take their place.
+  var isBounded: Bool = false
+  /// Whether the line held a batch of telemetry, whose records can belong to any process.
+  var isBatch: Bool = false
+}
+
+/// A line of a log that may consist of several rotated files.
+struct LogPosition: Comparable {
+  var part: Int
+  var line: Int
+
+  static func < (one: Self, other: Self) -> Bool { (one.part, one.line) < (other.part, other.line) }
+}
+
+extension LogSource {
+  func position(file: String, line: Int) -> LogPosition {
+    LogPosition(part: files.firstIndex { $0.counts.name == file } ?? 0, line: line)
+  }
+
+  /// The losses in the lines that were read so far, in their order.
+  var lostLines: [LostLine] {
+    var all: [LostLine] = []
+    for (part, file) in files.enumerated() {
+      guard let reader = file.reader else { continue }
+      func lost(_ error: LogError, _ kind: LostLine.Kind, isBounded: Bool = false) -> LostLine {
+        let batchLine = reader.firstLine(affectedByLossAt: error.line ?? 0)
+        // The states of an ITF trace have their own numbers, which may be higher than that of the file's last line.
+        let line = batchLine ?? (error.isCutOff ? .max : error.line ?? 0)
+        return LostLine(
+          kind: kind, error: error, position: LogPosition(part: part, line: line),
+          isBounded: isBounded && batchLine == nil, isBatch: batchLine != nil)
+      }
+
+      all += file.damage.map { lost($0, .damaged, isBounded: $0.lostEvents < .max) }
+      all += reader.lateLosses.map { lost($0, .damaged) }
+      if let suspect = reader.suspects.lostEvent() { all.append(lost(suspect, .suspect)) }
+    }
+    return all.sorted { $0.position < $1.position }
+  }
+}

@@ -1,0 +1,56 @@
+import DistCheckLogs
+
+/// Detects times, clocks and messages that have no effect, because the lines are taken in file order.
+struct UnusedOrder {
+  private var kinds: Set<String> = []
+  /// The line that received each message before any line had sent it. `sent` has the hashes of the ids sent so far.
+  private var early: [String: Int] = [:]
+  private var sent: Set<Int> = []
+  private(set) var contradiction: String?
+  private(set) var clocks: ClockAudit = ClockAudit()
+  private var lastTime: (time: Double, line: Int)?
+
+  mutating func note(_ event: RawEvent, _ record: LogRecord) {
+    if event.time != nil { kinds.insert("times") }
+    if event.clock != nil { kinds.insert("clocks") }
+    if !event.sent.isEmpty || !event.received.isEmpty { kinds.insert("messages") }
+    if let clock = event.clock { note(clock, of: event, line: record.line) }
+    if let time = event.time, !event.isSkipped { note(time, line: record.line) }
+
+    // The ids of a long log would fill the memory, and one contradiction is enough.
+    guard contradiction == nil, sent.count + early.count < 1_000_000 else { return }
+    for id in event.sent {
+      sent.insert(id.hashValue)
+      guard let line = early[id] else { continue }
+      contradiction = "message \(id) is received in line \(line), before it is sent in line \(record.line)"
+    }
+    for id in event.received where !sent.contains(id.hashValue) && early[id] == nil { early[id] = record.line }
+  }
+
+  private mutating func note(_ time: Double, line: Int) {
+    if contradiction == nil, let lastTime, time < lastTime.time {
+      contradiction = "line \(line) has an earlier timestamp than line \(lastTime.line), but was checked after it"
+    }
+    lastTime = (time, line)
+  }
+
+  private mutating func note(_ clock: [String: Int], of event: RawEvent, line: Int) {
+    if contradiction == nil, !event.isSkipped, clocks.hasMentioned(clock) {
+      contradiction = "the vector clocks of earlier lines already count the event in line \(line)"
+    }
+    if let process = event.process { clocks.noteLine(of: process, clock: clock) }
+    for (name, tick) in clock { clocks.noteMention(of: name, tick: tick) }
+  }
+
+  var notes: [String] {
+    guard !kinds.isEmpty else { return [] }
+    let note =
+      "the mapping's \(kinds.sorted().joined(separator: " and ")) are ignored, because the lines are "
+      + "checked in file order; if the log has several processes, set `order` to .partial(skew:)"
+    return [note]
+  }
+}
+
+extension RawEvent {
+  var hasOrderingInformation: Bool { time != nil || clock != nil || !sent.isEmpty || !received.isEmpty }
+}

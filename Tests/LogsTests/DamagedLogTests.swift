@@ -1,0 +1,170 @@
+import DistCheck
+import DistCheckMessages
+import DistCheckReporting
+import TestSupport
+import Testing
+
+/// A good and a bad log in every format, cut at each byte and mixed with other text.
+@Suite(.timed) struct DamagedLogTests {
+  struct Format: Sendable, CustomTestStringConvertible {
+    var testDescription: String
+    var name: String = "log"
+    var pattern: String?
+    var head: String = ""
+    var tail: String = ""
+    /// An event, with the placeholders STEP, CLIENT and TICK.
+    var event: String
+    /// A line of other text, with the placeholder TEXT, or QUOTED for a JSON string.
+    var text: String = "TEXT"
+    /// The number of bytes that a cut line needs to be told from other text.
+    var shortestCut: Int = 1
+    /// Whether the file is one document, to which no program appends after a crash.
+    var isDocument: Bool { !tail.isEmpty }
+    var isTelemetry: Bool { event.contains("TICK000") }
+
+    func events(_ steps: [String]) -> [String] {
+      steps.enumerated().map { index, step in
+        event.replacing("STEP", with: step.prefix(4)).replacing("CLIENT", with: step.dropFirst(5))
+          .replacing("TICK", with: "\(index + 1)") + (isDocument && index < steps.count - 1 ? ",\n" : "\n")
+      }
+    }
+  }
+
+  private static let formats: [Format] = {
+    let json = #"{"step":"STEP","x":{"y":1},"client":"CLIENT"}"#
+    let escaped = json.replacing("\"", with: "\\\"")
+    let attributes =
+      #""attributes":[{"key":"step","value":{"stringValue":"STEP"}},{"key":"client","value":{"stringValue":"CLIENT"}}]"#
+    let span = #"{"spanId":"TICK","startTimeUnixNano":"TICK000",\#(attributes)}"#
+    let zipkin = #"{"traceId":"t","id":"TICK","timestamp":TICK000,"tags":{"step":"STEP","client":"CLIENT"}}"#
+    let jaeger =
+      #"{"traceID":"t","spanID":"TICK","operationName":"o","startTime":TICK000,"process":{"serviceName":"s"},"#
+      + #""tags":[{"key":"step","value":"STEP"},{"key":"client","value":"CLIENT"}]}"#
+    return [
+      Format(testDescription: "JSON", event: json),
+      Format(testDescription: "pretty JSON", event: "{\n  \"step\": \"STEP\",\n  \"client\": \"CLIENT\"\n}"),
+      Format(testDescription: "JSON array", head: "[\n", tail: "]\n", event: json),
+      Format(testDescription: "prefixed JSON", event: "web | " + json, text: "web | TEXT", shortestCut: 7),
+      Format(testDescription: "escaped JSON", event: "got \"\(escaped)\""),
+      Format(testDescription: "logfmt", event: #"step=STEP msg="a b" client=CLIENT"#),
+      Format(testDescription: "CSV", head: "step,msg,client\n", event: #"STEP,"a b",CLIENT"#),
+      Format(
+        testDescription: "pattern", pattern: #"^at \d+ (?<step>\w+) (?<client>\w+)$"#, event: "at TICK STEP CLIENT"),
+      Format(
+        testDescription: "Docker", event: #"{"log":"\#(escaped)\n","stream":"stdout","time":"TICK"}"#,
+        text: #"{"log":QUOTED,"stream":"stderr","time":"0"}"#),
+      Format(
+        testDescription: "journald", event: #"{"__CURSOR":"TICK","MESSAGE":"\#(escaped)"}"#,
+        text: #"{"__CURSOR":"0","MESSAGE":QUOTED}"#),
+      Format(testDescription: "CRI", event: "TICK stdout F " + json, text: "0 stderr F TEXT", shortestCut: 12),
+      Format(testDescription: "ITF", name: "log.itf.json", head: "{\"states\":[\n", tail: "]}\n", event: json),
+      Format(
+        testDescription: "OTLP logs",
+        event: #"{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"timeUnixNano":"TICK000",\#(attributes)}]}]}]}"#),
+      Format(testDescription: "OTLP spans", event: #"{"resourceSpans":[{"scopeSpans":[{"spans":[\#(span)]}]}]}"#),
+      Format(
+        testDescription: "OTLP document", head: "{\"resourceSpans\":[{\"scopeSpans\":[{\"spans\":[\n", tail: "]}]}]}\n",
+        event: " " + span),
+      Format(testDescription: "Jaeger", head: "{\"data\":[{\"spans\":[\n", tail: "]}]}\n", event: " " + jaeger),
+      Format(testDescription: "Zipkin batches", event: "[\(zipkin)]"),
+      Format(testDescription: "Zipkin document", head: "[\n", tail: "]\n", event: zipkin),
+    ]
+  }()
+
+  /// The name `c12`, when it is cut, becomes the name of the other client.
+  private static let good: [String] = ["Take c12", "Give c12", "Take c1"]
+  private static let bad: [String] = ["Take c12", "Take c1", "Give c1"]
+
+  private static let foreignTexts: [[String]] = [
+    [
+      "Traceback (most recent call last):", #"  File "app.py", line 9, in handle"#,
+      "    notify(x, step=step, client=client)", #"  File "app.py", line 3, in notify"#,
+      #"    event = {"step": "Give", "client": "c1"}"#, "ValueError: step=Give client=c1",
+    ],
+    ["java.io.IOException: Broken pipe", "\tat Server.run(Server.java:12)", "\t... 3 more"],
+    ["panic: oops", "", "goroutine 1 [running]:", "main.run({0xc000012345, 0x3}, 0x1)", "\t/app/main.go:12 +0x1d"],
+    [#"127.0.0.1 - - [01/Jan/2027 10:00:00] "POST /lock?step=Take&client=c1 HTTP/1.1" 200 -"#],
+    ["Starting server, version 2.1, build 7", "[INFO] ready", "GOMAXPROCS=4 GOGC=100", #"Config: {"port": 80}"#],
+  ]
+
+  private let verify: LockVerifier
+
+  init() throws { verify = try LockVerifier() }
+
+  /// The verdict, or the error as text.
+  private func verdict(_ text: some StringProtocol, _ format: Format, allowsGaps: Bool = false) -> String {
+    do {
+      return try verify(
+        String(text), names: [format.name], pattern: format.pattern,
+        allowing: allowsGaps ? Request.Verification.Gap.allCases : []
+      ).verdict.rawValue
+    } catch { return "\(error)" }
+  }
+
+  @Test(arguments: formats) func aFileThatEndsAtAnyByte(format: Format) throws {
+    for steps in [Self.good, Self.bad] {
+      // The records of one telemetry document are in no order, so all of the document is evidence.
+      let isUnordered = format.isDocument && format.isTelemetry
+      var events = format.events(steps)
+      if isUnordered { events.swapAt(0, 1) }
+      let text = format.head + events.joined() + format.tail
+      let firstEnd = format.head.count + events[0].count
+      let evidenceEnd = isUnordered ? text.count - 1 : firstEnd + events[1].count
+
+      for length in 0...text.count {
+        let found = verdict(text.prefix(length), format)
+        let label: Comment = "\(text.prefix(length).debugDescription)"
+        if steps == Self.good { try #require(found != "rejected", label) }
+        if steps == Self.bad, length >= evidenceEnd { try #require(found == "rejected", label) }
+        if length >= firstEnd {
+          try #require(["accepted", "inconclusive", "rejected"].contains(found), "\(found) \(label)")
+        }
+      }
+    }
+  }
+
+  /// After the crash, the program continues on a new line, or appends to the cut line.
+  @Test(arguments: formats.filter { !$0.isDocument }, ["\n", ""])
+  func aLineInTheMiddleThatEndsAtAnyByte(format: Format, joint: String) throws {
+    let good = format.events(["Take a", "Give a", "Take a", "Give a", "Take a", "Give a"])
+    let early = format.events(["Take a", "Take b", "Take a", "Give a", "Take a"])
+    let late = format.events(["Take a", "Give a", "Take a", "Give a", "Take a", "Give a", "Give a"])
+
+    for length in format.shortestCut..<good[3].count - 1 {
+      func cut(_ events: [String]) -> String {
+        format.head + events[..<3].joined() + events[3].prefix(length) + joint + events[4...].joined()
+      }
+      let label: Comment = "\(cut(good).debugDescription.suffix(300))"
+      let found = verdict(cut(good), format, allowsGaps: true)
+      try #require(found == "accepted" || format.isTelemetry && found == "inconclusive", "\(found) \(label)")
+      try #require(verdict(cut(early), format) == "rejected", label)
+      if !format.isTelemetry { try #require(verdict(cut(late), format) == "rejected", label) }
+    }
+  }
+
+  @Test(arguments: formats) func otherTextBeforeAnyLine(format: Format) {
+    for (steps, expected) in [(Self.good, "accepted"), (Self.bad, "rejected")] {
+      let lines = (format.head + format.events(steps).joined() + format.tail).split(separator: "\n").map(String.init)
+      for foreign in Self.foreignTexts {
+        let wrapped = foreign.map {
+          format.text.replacing("TEXT", with: $0).replacing("QUOTED", with: ($0 + "\n").debugDescription)
+        }
+        for index in 0...lines.count {
+          var mixed = lines
+          mixed.insert(contentsOf: wrapped, at: index)
+          #expect(verdict(mixed.joined(separator: "\n") + "\n", format) == expected, "\(foreign[0]) at \(index)")
+        }
+      }
+    }
+  }
+
+  @Test(arguments: formats) func anIdleNodeIsAGap(format: Format) throws {
+    let names = [format.name, "idle-" + format.name]
+    for idle in ["", "standing by\n", format.head + format.tail] {
+      for (steps, expected) in [(Self.good, VerificationReport.Verdict.inconclusive), (Self.bad, .rejected)] {
+        let text = format.head + format.events(steps).joined() + format.tail
+        #expect(try verify(text, idle, names: names, pattern: format.pattern).verdict == expected)
+      }
+    }
+  }
+}

@@ -1,0 +1,102 @@
+import DistCheck
+import DistCheckMessages
+import DistCheckReporting
+import TestSupport
+import Testing
+
+/// A log is accepted only if all of it was checked, and rejected only if no gap can be the cause.
+@Suite(.timed) struct LogGapTests {
+  private let verify: LockVerifier
+
+  init() throws { verify = try LockVerifier() }
+
+  private func line(_ step: String, _ client: String, _ more: String = "") -> String {
+    #"{"step":"\#(step)","client":"\#(client)"\#(more.isEmpty ? "" : ",")\#(more)}"# + "\n"
+  }
+
+  private let cut: String = "{\"step\":\"Gi\n"
+
+  @Test func oneNoteAllowsAllGaps() throws {
+    let logs = [line("Take", "a", #""t":1"#) + line("Give", "a", #""t":2"#) + cut, line("Take", "b", #""t":3"#)]
+    let report = try verify(logs[0], logs[1], "")
+    #expect(report.notes.last?.hasSuffix("--allow unused-order --allow missing-lines --allow cut-off") == true)
+    #expect(try verify(logs[0], logs[1], "", allowing: [.unusedOrder, .missingLines, .cutOff]).verdict == .accepted)
+    #expect(throws: (any Error).self) { try verify("", "", allowing: [.missingLines]) }
+    #expect(try verify(cut, allowing: [.cutOff]).verdict == .inconclusive)
+  }
+
+  @Test func aLineAboutWhichTheMappingSaysNothing() throws {
+    let silent = LockLog { line, event in if line["step"].isPresent { try LockLog().read(line, &event) } }
+    let log = line("Take", "a") + "{\"msg\":\"heartbeat\"}\n" + line("Take", "b")
+    let report = try verify(log, by: silent)
+    #expect(report.verdict == .inconclusive && report.hasNote("first at a:2"))
+    #expect(try verify(log, by: silent, allowing: [.unmappedLines]).verdict == .accepted)
+  }
+
+  @Test(arguments: [LogOrder.file, .partial()]) func eventsThatOnlyAClockShows(order: LogOrder) throws {
+    func report(_ take: Int, _ give: Int, seen: Int, between: String = "") throws -> VerificationReport {
+      let own = line("Take", "a", #""clock":{"a":\#(take)}"#) + between + line("Give", "a", #""clock":{"a":\#(give)}"#)
+      return try verify(own + line("Take", "b", #""clock":{"a":\#(seen),"b":1}"#), by: LockLog(order: order))
+    }
+    #expect(try report(1, 2, seen: 2).verdict == .accepted)
+    #expect(try report(1, 3, seen: 3, between: #"{"client":"a","clock":{"a":2}}"# + "\n").verdict == .accepted)
+    for (missing, found) in try [report(2, 3, seen: 3), report(1, 3, seen: 3), report(1, 2, seen: 3)].enumerated() {
+      #expect(found.verdict == .inconclusive && found.hasNote("event \(missing + 1) of a"))
+    }
+  }
+
+  @Test(arguments: [#""t":N"#, #""clock":{"a":N}"#]) func anOrderThatContradictsTheFile(field: String) throws {
+    let log = line("Take", "a", field.replacing("N", with: "2")) + line("Give", "a", field.replacing("N", with: "1"))
+    #expect(try verify(log).hasNote("--allow unused-order"))
+  }
+
+  @Test(arguments: [Request.Verification.Strategy.breadth, .depth])
+  func aCutLineStandsForAtMostOneStep(strategy: Request.Verification.Strategy) throws {
+    let good = try verify(line("Take", "a") + cut + line("Take", "b"), strategy: strategy)
+    #expect(good.verdict == .inconclusive && good.hasNote("--allow cut-off") && good.files[0].checked == 2)
+    #expect(try verify(line("Take", "a") + cut + line("Give", "b"), strategy: strategy).rejection?.place.line == 3)
+  }
+
+  @Test func aCutLineMayStandForSeveralSteps() throws {
+    let mapping = LockLog { line, event in
+      try LockLog().read(line, &event)
+      event.is(steps: event.step("Take"), event.step("Take"))
+    }
+    #expect(try verify(line("Take", "a") + cut + line("Give", "b"), by: mapping).verdict == .inconclusive)
+  }
+
+  @Test func aCutLineOfOneProcessCanExplainAnother() throws {
+    let mapping = LockLog(order: .partial(skew: 0.1))
+    let take = line("Take", "a", #""t":1"#)
+    let other = line("Take", "b", #""t":3"#)
+    let report = try verify(take + cut, other, by: mapping)
+    #expect(report.verdict == .inconclusive && report.hasNote("may have been lost at a:2"))
+    #expect(try verify(take + line("Give", "a", #""t":4"#) + cut, other, by: mapping).verdict == .rejected)
+    #expect(try verify(take, other + cut, by: mapping).verdict == .rejected)
+  }
+
+  @Test func aCutTimestampIsNoClockError() throws {
+    let report = try verify("step=Take client=a t=11\nstep=Give client=a t=1", by: LockLog(order: .partial(skew: 0)))
+    #expect(report.verdict == .inconclusive && report.files[0].cutOff?.line == 2)
+  }
+
+  @Test func textWithTheFieldsOfAnEvent() throws {
+    let suspect = "{'step': 'Give', 'client': 'a'}\n"
+    let log = line("Take", "a") + suspect + line("Take", "b")
+    #expect(try verify(log).verdict == .inconclusive)
+    #expect(try verify(log, allowing: [.missingLines]).verdict == .rejected)
+    #expect(try verify(line("Take", "a") + line("Take", "b") + suspect).verdict == .rejected)
+    #expect(try verify(line("Take", "a") + suspect).hasNote("--allow missing-lines"))
+  }
+
+  @Test func laterEventsShowThatALineWasCut() throws {
+    let log = "Ta\nGive a\nTake a\n"
+    #expect(try verify(log, pattern: #"(?<step>\w+) (?<client>\w+)"#).hasNote("may have been lost at a:1"))
+  }
+
+  @Test func rotationInTheMiddleOfALineLosesNothing() throws {
+    let report = try verify(
+      line("Take", "a") + "{\"step\":\"Ta", "ke\",\"client\":\"b\"}\n", names: ["a.log.1", "a.log"])
+    #expect(report.verdict == .rejected && report.files[0].cutOff == nil)
+  }
+}

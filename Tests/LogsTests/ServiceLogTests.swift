@@ -1,0 +1,104 @@
+import DistCheck
+import DistCheckMessages
+import DistCheckReporting
+import TestSupport
+import Testing
+
+/// The telemetry, traces and timestamps that ordinary services write.
+@Suite(.timed) struct ServiceLogTests {
+  private let verify: LockVerifier
+  private let timed: LockLog = LockLog(order: .partial(skew: 0.1))
+
+  init() throws { verify = try LockVerifier() }
+
+  /// A batch of one pod, whose name is the client. A record's second serves as its id.
+  private func batch(_ pod: String, _ steps: KeyValuePairs<Int, String>, of signal: String = "Spans", more: String = "")
+    -> String
+  {
+    func attribute(_ key: String, _ value: String) -> String {
+      #"{"key":"\#(key)","value":{"unknown":1,"stringValue":"\#(value)"}}"#
+    }
+    let records = steps.map {
+      #"{\#(more)"spanId":"\#($0)","startTimeUnixNano":"\#($0)000000000","attributes":[\#(attribute("step", $1))]}"#
+    }
+    let resource = #""resource":{"attributes":[\#(attribute("service.name", "lock")),\#(attribute("client", pod))]}"#
+    let list = #""\#(signal == "Spans" ? "spans" : "logRecords")":[\#(records.joined(separator: ","))]"#
+    return #"{"resource\#(signal)":[{\#(resource),"unknown":[1],"scope\#(signal)":[{"unknown":[],\#(list)}]}]}"# + "\n"
+  }
+
+  @Test func theTimesOfSpansMustBeUsed() throws {
+    let log = "{\"msg\":\"starting\"}\n" + batch("a", [1: "Take", 4: "Give"]) + batch("b", [2: "Take", 3: "Give"])
+    let report = try verify(log)
+    #expect(report.ordering.processes == 2 && report.verdict == .inconclusive && report.hasNote("--allow unused-order"))
+    #expect(try verify(log, by: timed).verdict == .rejected)
+  }
+
+  @Test(arguments: ["Spans", "Logs"]) func aBatchCanArriveTwice(signal: String) throws {
+    let once = batch("a", [1: "Take", 2: "Give"], of: signal)
+    let report = try verify(once + once)
+    #expect(report.verdict == .accepted && report.lines == 2 && report.hasNote("left out 2 records"))
+    #expect(try verify(once, once, names: ["a.log.1", "a.log"]).lines == 2)
+  }
+
+  @Test func whatIsNotACopy() throws {
+    #expect(try verify(batch("a", [1: "Take", 1: "Take"], of: "Logs")).verdict == .rejected)
+    #expect(throws: (any Error).self) { try verify(batch("a", [1: "Take", 1: "Give"])) }
+  }
+
+  @Test func aLinkDoesNotOrderStarts() throws {
+    let log =
+      batch("a", [1: "Take", 2: "Give"], more: #""links":[{"spanId":"3"},{"spanId":"9"}],"#) + batch("b", [3: "Take"])
+    #expect(try verify(log, by: timed).verdict == .accepted)
+  }
+
+  @Test func aCutBatchCanHoldEarlierRecords() throws {
+    let log = batch("a", [1: "Take", 3: "Take"]) + batch("a", [2: "Give"]).dropLast(3)
+    #expect(try verify(log).files[0].cutOff != nil && verify(log).rejection == nil)
+    let overlapping = batch("a", [3: "Take"]) + batch("a", [1: "Take"]) + batch("a", [2: "Give"]).prefix(30)
+    #expect(try verify(overlapping).verdict == .inconclusive)
+  }
+
+  @Test(arguments: [#""id":"2","parentId":"1""#, #""id":"1","shared":true"#]) func zipkinParents(child: String) throws {
+    func span(_ ids: String, _ time: Int, _ step: String, _ client: String) -> String {
+      #"{"traceId":"t",\#(ids),"timestamp":\#(time),"localEndpoint":{"serviceName":"\#(client)"},"#
+        + #""tags":{"step":"\#(step)","client":"\#(client)"}}"#
+    }
+    for (ids, expected) in [(child, VerificationReport.Verdict.rejected), (#""id":"2""#, .accepted)] {
+      let spans = [span(#""id":"3""#, 3, "Give", "b"), span(ids, 2, "Take", "b"), span(#""id":"1""#, 1, "Take", "a")]
+      #expect(try verify("[[\(spans.joined(separator: ","))]]\n", allowing: [.unusedOrder]).verdict == expected)
+    }
+  }
+
+  private enum Phase { case idle, busy }
+  private enum Move: Equatable { case wait, enter(Phase), swap(Int, Bool) }
+
+  @Test func variantsOfITF() throws {
+    let unit = ##"{"#tup":[]}"##
+    let states = [("wait", unit), ("enter", #"{"tag":"busy","value":\#(unit)}"#), ("swap", ##"{"#tup":[3,true]}"##)]
+      .map { #"{"move":{"tag":"\#($0)","value":\#($1)}}"# }
+    var moves: [Move] = []
+    let mapping = LockLog { line, _ in moves.append(try line["move"].as(Move.self)) }
+    _ = try verify("{\"states\":[\(states.joined(separator: ","))]}", names: ["a.itf.json"], by: mapping)
+    #expect(moves == [.wait, .enter(.busy), .swap(3, true)])
+  }
+
+  @Test func theFileOfALine() throws {
+    let mapping = LockLog { line, event in event.is(try line["step"].string, try line.file.as(Lock.Client.self)) }
+    let report = try verify(
+      "step=Take\n", "step=Give\n", "step=Take\n", names: ["a.log.1", "a.log", "b.log"], by: mapping)
+    #expect(report.verdict == .accepted && report.names.map(\.names) == [["a.log", "b.log"]])
+  }
+
+  @Test(arguments: [
+    ("Dec 31 23:59:59", "Jan  1 00:00:01"), ("I1231 23:59:59.000000", "W0101 00:00:01.000000"),
+    ("0229 23:59:59.5", "0301 00:00:01.5"), ("31 Dec 23:59:59.000", "01 Jan 00:00:01.000"),
+    ("23:59:59.250", "00:00:01.250"),
+  ])
+  func timesWithoutAYearRollOver(before: String, after: String) throws {
+    var times: [Double] = []
+    let mapping = LockLog { line, _ in times.append(try line["t"].time) }
+    _ = try verify("t=\"\(after)\"\n", "t=\"\(before)\"\nt=\"\(after)\"\n", by: mapping)
+    #expect(times.map { $0 - times[0] } == [0, -2, 0])
+    #expect(throws: (any Error).self) { try verify("t=\"\(after)\"\n", "t=2026-01-01T00:00:00Z\n", by: mapping) }
+  }
+}
