@@ -36,7 +36,7 @@ jobs:
           git config --global --add safe.directory '*'
           apt-get update
           apt-get install -y --no-install-recommends python3-pip procps libz3-4 chromium default-jdk-headless graphviz plantuml \
-            zsh fish zstd xz-utils mpich libmpich-dev openmpi-bin libopenmpi-dev iproute2 etcd-server golang-go postgresql python3-psycopg2
+            zsh fish zstd xz-utils mpich libmpich-dev openmpi-bin libopenmpi-dev iproute2 etcd-server redis-sentinel redis-server golang-go postgresql python3-psycopg2
           pip install --break-system-packages cvc5 junitparser sarif-pydantic itf-py markdown-it-py pyyaml websocket-client \
             stormpy ziglang
       - run: Tests/nightly ${{ matrix.stage }}
