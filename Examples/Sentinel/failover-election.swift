@@ -73,6 +73,9 @@ struct FailoverElection<let sentinels: Int, let epochs: Int>: Specification {
     }
   }
 
+  /// The model ends when its epochs are used up.
+  func mayStop(_ s: State) -> Bool { s.epoch.allSatisfy { $0 == .max } }
+
   var properties: Properties<State> {
     Always("at most one leader in an epoch") { s in s.election.allSatisfy { $0.leaders.count <= 1 } }
     Sometimes("every epoch has a leader") { s in s.election.allSatisfy { !$0.leaders.isEmpty } }

@@ -69,6 +69,12 @@ import Testing
     }
   }
 
+  @Test func aZipkinSpanWithoutATimeIsNotDropped() {
+    let untimed = #"{"traceId":"t","id":"1","tags":{"step":"Take","client":"a"}}"#
+    let other = #"{"traceId":"t","id":"2","timestamp":2,"tags":{"step":"Give","client":"a"}}"#
+    #expect(throws: (any Error).self) { try verify("[\(untimed),\(other)]\n") }
+  }
+
   private enum Phase { case idle, busy }
   private enum Move: Equatable { case wait, enter(Phase), swap(Int, Bool) }
 

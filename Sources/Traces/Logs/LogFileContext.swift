@@ -11,7 +11,6 @@ package final class LogFileContext {
   /// The name of the log's current file.
   let name: String
   let shared: Shared
-  private var hasTimes: Bool = false
   /// The last time that was read from a timestamp without a year or a date.
   private var lastTime: Double?
 
@@ -23,12 +22,11 @@ package final class LogFileContext {
   /// Converts a timestamp to seconds. A missing year or date continues from the log's previous timestamp, or is chosen
   /// so that the log begins close to the first log.
   ///
-  /// - Returns: Nil if the log cannot be aligned with the first log, because their timestamps omit different parts.
+  /// - Returns: Nil if the timestamp omits other parts than the first timestamp, so that they cannot be compared.
   func seconds(of stamp: Timestamp) -> Double? {
     let first = shared.firstTime ?? (stamp.seconds, stamp.extent)
     shared.firstTime = first
-    guard hasTimes || first.extent == stamp.extent else { return nil }
-    hasTimes = true
+    guard first.extent == stamp.extent else { return nil }
     guard let period = stamp.extent.period else { return stamp.seconds }
 
     // A clock that steps back by an hour, as at the end of summer time, has not begun a new day.

@@ -121,7 +121,7 @@ extension LogReader {
 
   /// A damaged element of an array may have swallowed any number of the elements after it.
   func mostEvents(in document: JSONSplitter.Document) -> Int {
-    let mayHoldOthers = splitter.hasSeenArray && document.bytes.dropFirst().contains(UInt8(ascii: "{"))
+    let mayHoldOthers = splitter.arrayLine != nil && document.bytes.dropFirst().contains(UInt8(ascii: "{"))
     return mayHoldOthers ? .max : JSONFragment.mostEvents(in: document.bytes)
   }
 }

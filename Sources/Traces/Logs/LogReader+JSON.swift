@@ -25,6 +25,7 @@ extension LogReader {
           continue
         }
         if splitter.isInArray {
+          unclosedArrayLine = splitter.arrayLine
           splitter = JSONSplitter()
           pendingCutOff = pendingCutOff ?? cutOff("the array is not closed", line: lines.number + 1)
         }

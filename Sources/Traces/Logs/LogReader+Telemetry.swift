@@ -54,7 +54,7 @@ extension LogReader {
   ///
   /// The records within a batch are in no order. The batches are taken to be in order of time unless some overlap.
   package func firstLine(affectedByLossAt line: Int) -> Int? {
-    telemetry.map { min(line, $0.firstUnorderedLine, cutBatches.first?.line ?? .max) }
+    telemetry.map { min(line, $0.firstUnorderedLine, cutBatches.first?.line ?? .max, unclosedArrayLine ?? .max) }
   }
 
   /// The number of spans and log records that were left out because they had arrived before.

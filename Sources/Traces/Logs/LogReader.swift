@@ -36,6 +36,8 @@ public final class LogReader {
   /// The complete records of batches that were cut off.
   var cutBatches: [LogRecord] = []
   var lostBatches: [LogError] = []
+  /// The first line of an array that was never closed. The cut may be anywhere from there on.
+  var unclosedArrayLine: Int?
   /// Whether the mapping has found an event in the file. A batch of telemetry after an event is an ordinary line.
   @exclusivity(unchecked) package var hasEvents: Bool = false
 

@@ -55,7 +55,7 @@ extension LogValue {
       guard let log = record.log else { return stamp.extent == .full ? stamp.seconds : nil }
       guard let seconds = log.seconds(of: stamp) else {
         throw error(
-          "\(shown) cannot be compared with the first timestamp of another log, because only one of them has a year or "
+          "\(shown) cannot be compared with the first timestamp that was read, because only one of them has a year or "
             + "a date; use the same time format in all logs")
       }
       return seconds

@@ -10,7 +10,8 @@ struct JSONSplitter {
 
   /// Whether the objects are the elements of an array that has not ended.
   private(set) var isInArray = false
-  private(set) var hasSeenArray: Bool = false
+  /// The line in which the last array began.
+  private(set) var arrayLine: Int?
   /// The object that has not ended.
   private(set) var open: Document?
   /// Whether the last line ended within a string, which JSON does not allow.
@@ -43,7 +44,7 @@ struct JSONSplitter {
         if byte.isSpace || byte == UInt8(ascii: ",") { continue }
         if byte == UInt8(ascii: isInArray ? "]" : "[") {
           isInArray.toggle()
-          hasSeenArray = true
+          if isInArray { arrayLine = number }
           continue
         }
         guard byte.isOne(of: "{[") else { return offset }

@@ -38,10 +38,16 @@ struct OpenTelemetry {
     } || !jaegerTraces(in: root).isEmpty || [root, root[0], root[0][0]].contains(where: isZipkinSpan)
   }
 
+  private static let zipkinFields: Set<String> = [
+    "traceId", "id", "parentId", "name", "kind", "timestamp", "duration", "debug", "shared", "localEndpoint",
+    "remoteEndpoint", "annotations", "tags",
+  ]
+
+  /// An ordinary log line can have a trace id and tags too, but it also has fields of its own.
   private static func isZipkinSpan(_ value: LogValue) -> Bool {
-    value["traceId"].kind == .string && value["id"].kind == .string
-      && (value["localEndpoint"].kind == .object
-        || value["tags"].kind == .object && value["timestamp"].kind == .integer)
+    guard value["traceId"].kind == .string, value["id"].kind == .string else { return false }
+    if value["localEndpoint"].kind == .object { return true }
+    return value["tags"].kind == .object && (try? value.fields.allSatisfy { zipkinFields.contains($0.name) }) == true
   }
 
   /// Zipkin's reporters send a list of spans, and its API returns a list of such lists.
