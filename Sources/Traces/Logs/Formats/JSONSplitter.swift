@@ -10,6 +10,8 @@ struct JSONSplitter {
 
   /// Whether the objects are the elements of an array that has not ended.
   private(set) var isInArray = false
+  /// The line in which the last array began.
+  private(set) var arrayLine: Int?
   /// The object that has not ended.
   private(set) var open: Document?
   /// Whether the last line ended within a string, which JSON does not allow.
@@ -42,6 +44,7 @@ struct JSONSplitter {
         if byte.isSpace || byte == UInt8(ascii: ",") { continue }
         if byte == UInt8(ascii: isInArray ? "]" : "[") {
           isInArray.toggle()
+          if isInArray { arrayLine = number }
           continue
         }
         guard byte.isOne(of: "{[") else { return offset }
@@ -53,10 +56,9 @@ struct JSONSplitter {
     return nil
   }
 
-  /// Discards the state, and returns the object that has not ended.
+  /// Discards and returns the object that has not ended.
   mutating func abandon() -> Document? {
     brackets = BracketCounter(allowsEDN: false)
-    isInArray = false
     return open.take()
   }
 }
