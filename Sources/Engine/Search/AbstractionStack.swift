@@ -13,11 +13,12 @@ struct AbstractionStack {
     self.systems = systems
   }
 
-  /// The erasure comes first. A `SearchPlan` allows at most one of the others.
+  /// The erasure comes first. A `SearchPlan` allows at most one of the others, except that the reduction of calls
+  /// can follow the dropping of requests.
   static func abstractions(of system: TransitionSystem) -> [any Abstraction] {
     let candidates: [(any Abstraction)?] = [
       ErasedValues(of: system), system.abstractView, DroppedRequests(of: system),
-      system.deadValues.isEmpty ? nil : system.deadValues,
+      system.deadValues.isEmpty ? nil : system.deadValues, system.callReduction,
     ]
     return candidates.compactMap { $0 }
   }
@@ -33,6 +34,8 @@ struct AbstractionStack {
   ///
   /// - Returns: Nil if an abstraction has left out too much. It has been refined, and the search has to start again.
   func concreteResult(of abstract: CheckResult) -> CheckResult? {
+    if whole.callReduction?.isOutdated == true { return nil }
+
     var result = abstract
     if var fault = result.fault {
       if refine(after: &fault) { return nil }

@@ -93,7 +93,9 @@ public struct Checker {
       result.properties[index].trace?.addReasons(against: [name], of: system)
     }
     result.faults = system.faultLimits.map { limits in
-      FaultFindings(budget: limits.budget, isLimited: !limits.refusedKinds.isEmpty || result.isReduced)
+      FaultFindings(
+        budget: limits.budget,
+        isLimited: !limits.refusedKinds.isEmpty || result.isReduced || result.facts.hasReducedCalls)
     }
     return result
   }
@@ -102,6 +104,9 @@ public struct Checker {
   func following(_ plan: SearchPlan) -> Checker {
     var checker = self
     checker.system = plan.restricting(system)
+    if plan.isOn(.mergedCalls) || plan.isOn(.covering) {
+      checker.system.callReduction = system.makeCallReduction?(plan)
+    }
     if !plan.isOn(.witnesses) { checker.wantedWitnesses = [] }
     return checker
   }
@@ -157,7 +162,7 @@ public struct Checker {
       system: system, plan: plan, options: options, bounds: bounds, workerCount: workers,
       writtenActions: writtenActions ?? system.actions, sieveBehaviour: behaviourOfSieve ?? { system.behaviour },
       isFollowedByChecks: leavesCheckpoint || system.properties.contains { $0.kind == .possible },
-      onProgress: onProgress)
+      onProgress: onProgress, coverIndex: CoverIndex(of: system, mostBytes: bounds.memory / 8))
   }
 
   // MARK: Breadth-first

@@ -55,6 +55,11 @@ struct Remarks {
       let title = "some branches were not compared with their formulas, because Z3 gave no answer"
       enumerate(report.unvalidatedParts, after: title)
     }
+    if report.verdict == .holds && report.facts.hasReducedCalls {
+      note("the capacities of methods and services were not checked in the skipped states")
+    }
+    enumerate(report.facts.mergedSteps, after: "merged into the step before")
+    enumerate(report.facts.coveredFields, after: "covering by late requests and unused faults")
     enumerate(report.facts.deadFields, after: "dead fields (reset while their values cannot matter)")
     enumerate(report.facts.deadMessages, after: "dead messages (received at once, as they cannot matter)")
     remarks += report.reductionNotes.map { style.dim("--reduce: \($0)") }

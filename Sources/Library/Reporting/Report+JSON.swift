@@ -28,6 +28,7 @@ extension Report: JSONRecord {
     .key("actions", \.actions), .key("error", \.fault), .key("faults", \.faults), .key("conditions", \.conditions),
     .later("allocations", \.allocations), .key("expectation", \.expectation), .sparse("tables", \.facts.tables),
     .sparse("droppedRequests", \.facts.droppedRequests),
+    .sparse("mergedSteps", \.facts.mergedSteps), .sparse("coveredFields", \.facts.coveredFields),
     .sparse("remarks", \.specificationRemarks), .sparse("sums", \.sums), .sparse("lemmas", \.facts.lemmas),
     .sparse("unselected", \.facts.unselected), .sparse("declared", \.declaredProperties),
     .sparse("plan", \.facts.plan),

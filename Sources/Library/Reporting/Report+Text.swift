@@ -158,6 +158,7 @@ extension Report {
       rows.append([name, grouped(action.coverage.enabled), grouped(action.coverage.taken), newStates])
     }
     return table(rows) + (facts.droppedRequests.isEmpty ? [] : ["steps that receive dropped requests are not counted"])
+      + (facts.mergedSteps.isEmpty ? [] : ["merged steps are not counted; an action that was always merged shows 1"])
       + (facts.deadMessages.isEmpty ? [] : ["steps that receive or lose dead messages are not counted"])
   }
 }

@@ -266,6 +266,8 @@ extension Report {
     reductions = (result.isSymmetric ? ["symmetry"] : []) + (result.isReduced ? ["partial-order"] : [])
     if !facts.deadFields.isEmpty { reductions.append("dead-fields") }
     if !facts.deadMessages.isEmpty { reductions.append("dead-messages") }
+    if !facts.mergedSteps.isEmpty { reductions.append("merged-calls") }
+    if !facts.coveredFields.isEmpty { reductions.append("covering") }
     loss = result.loss
 
     properties = result.properties.map {
@@ -332,7 +334,9 @@ extension Report {
   /// Whether the search was depth-first, in which case its traces need not be the shortest.
   public var isDepthFirst: Bool { strategy == .depthFirst }
 
-  var hasShortestPaths: Bool { !isDepthFirst && !reductions.contains("partial-order") && facts.deadMessages.isEmpty }
+  var hasShortestPaths: Bool {
+    !isDepthFirst && !reductions.contains("partial-order") && facts.deadMessages.isEmpty && !facts.hasReducedCalls
+  }
 
   /// The violated property that the report shows. This is the expected property if it was violated, and otherwise the
   /// one with the shortest counterexample.

@@ -72,14 +72,15 @@ import Testing
       #expect(result.verdict == .holds, "\(result)")
       #expect(result.properties.allSatisfy { $0.verdict == .holds || $0.kind == .sometimes && run.uses(.fewestFaults) })
       // A system whose processes are all done may stop.
-      let stalls = run.features.contains(.lateRequests) ? 0 : 1
+      let stalls = run.hasCalls ? 0 : 1
       #expect(result.remarks.count { $0.text.contains("hidden deadlock") } == stalls)
       #expect(result.remarks.map(\.text) == plain.remarks.map(\.text))
       #expect(!result.facts.mayStopEverywhere)
     }
 
     let changingCounts: Set<SearchFeature> = [
-      .symmetry, .erasure, .fewestFaults, .partialOrder, .view, .deadFields, .deadMessages, .lateRequests,
+      .symmetry, .erasure, .fewestFaults, .partialOrder, .view, .deadFields, .deadMessages, .lateRequests, .mergedCalls,
+      .covering,
     ]
     if verdict == .holds && changingCounts.isDisjoint(with: pair.features) {
       #expect(result.distinctStates == plain.distinctStates)
@@ -97,7 +98,7 @@ import Testing
 
     let replay = try Checker(system).replay(trace.token.forSystem(system))
     #expect(replay.violated == plain.violated.map(\.name))
-    let mayBeLonger: Set<SearchFeature> = [.depthFirst, .lossyStorage, .partialOrder, .deadMessages]
+    let mayBeLonger: Set<SearchFeature> = [.depthFirst, .lossyStorage, .partialOrder, .deadMessages, .mergedCalls]
     if mayBeLonger.isDisjoint(with: run.features) { #expect(trace.steps.count == plain.counterexample?.steps.count) }
   }
 
@@ -147,6 +148,9 @@ import Testing
     case .witnesses: return holding.properties.contains { $0.kind == .sometimes && $0.trace != nil }
     case .minimization: return failing.counterexample?.simplicity != nil
     case .lateRequests: return !holding.facts.droppedRequests.isEmpty
+    case .mergedCalls, .covering:
+      let names = feature == .covering ? holding.facts.coveredFields : holding.facts.mergedSteps
+      return !names.isEmpty
     case .sieve: return holding.sievedStates > 0
     case .tables: return holding.facts.tables.map { $0.states > 0 && $0.rows > 0 } ?? false
     }

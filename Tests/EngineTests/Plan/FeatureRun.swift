@@ -26,9 +26,14 @@ struct FeatureRun: Hashable {
     features.contains(feature) && (!isPlain || Self.questions.contains(feature))
   }
 
+  /// Whether the specification has a client that calls a server.
+  var hasCalls: Bool { !features.isDisjoint(with: [.lateRequests, .mergedCalls, .covering]) }
+
   /// The run that asks the same question of the same specification, without any other feature.
   var plain: FeatureRun {
-    let shapingTheState: Set<SearchFeature> = [.erasure, .pooledValues, .lateRequests, .spilling]
+    let shapingTheState: Set<SearchFeature> = [
+      .erasure, .pooledValues, .lateRequests, .mergedCalls, .covering, .spilling,
+    ]
     return FeatureRun(features: features.intersection(Self.questions.union(shapingTheState)), bug: bug, isPlain: true)
   }
 
@@ -36,11 +41,11 @@ struct FeatureRun: Hashable {
 
   func system() throws -> TransitionSystem {
     func addingActions<Fields: ClimbersExtra>(to fields: Fields.Type) throws -> TransitionSystem {
-      if features.contains(.lateRequests) { return try system(CallExtra<Fields>.self) }
+      if hasCalls { return try system(CallExtra<Fields>.self) }
       return try features.contains(.chance) ? system(ChanceExtra<Fields>.self) : system(fields)
     }
 
-    switch (features.contains(.pooledValues), !features.isDisjoint(with: [.erasure, .lateRequests])) {
+    switch (features.contains(.pooledValues), features.contains(.erasure) || hasCalls) {
     case (true, true): return try addingActions(to: PooledExtra<GhostExtra>.self)
     case (true, false): return try addingActions(to: PooledExtra<NoExtra>.self)
     case (false, true): return try addingActions(to: GhostExtra.self)
@@ -151,6 +156,8 @@ struct FeatureRun: Hashable {
     options.checksItself = uses(.selfCheck)
     options.minimizes = uses(.minimization)
     options.dropsLateRequests = uses(.lateRequests)
+    options.mergesCalls = uses(.mergedCalls)
+    options.coversStates = uses(.covering)
     options.sieve = uses(.sieve) ? .auto : .never
     options.sieveFile = "\(folder)/sieve"
 

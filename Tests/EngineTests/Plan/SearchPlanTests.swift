@@ -92,6 +92,7 @@ import Testing
       case .exactExpectation: "`.expects` with counts or `.fails`"
       case .reductionRequested: "`--reduce`"
       case .versionComparison: "`distcheck diff`"
+      case .possibility: "an `AlwaysPossible` property"
       case nil: ""
       }
     let causes =

@@ -60,7 +60,7 @@ public final class FaultLimits: @unchecked Sendable {
   public let budget: FaultBudget
   public let kinds: [FaultKind]
   /// The limit of each counter.
-  let counters: [Int]
+  package let counters: [Int]
   /// The offset of each kind's counter. A kind has no counter if the budget allows none or any number of its faults.
   private let counterOffsets: [Int?]
   private let totalOffset: Int?

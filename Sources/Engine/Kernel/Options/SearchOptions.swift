@@ -94,6 +94,10 @@ public struct SearchOptions: Equatable, Sendable {
 
   /// Whether the search may drop late requests that change nothing. That changes its counts, so only the command asks for it.
   package var dropsLateRequests: Bool = false
+  /// Whether a program with calls takes its private steps together with the step before them.
+  package var mergesCalls: Bool = false
+  /// Whether the search of a program with calls skips the states that an earlier state covers; see `Covering`.
+  package var coversStates: Bool = false
   package var sieve: ShortcutUse = .auto
   /// The file that holds the system's guard filter (`Sieve`), or will hold it once another process has built it.
   package var sieveFile: String?

@@ -16,10 +16,13 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
   // Checks other than safety, and extra output.
   case temporalProperties, quantities, witnesses, minimization
 
+  // The reductions that `--reduce` applies to a program with calls.
+  case mergedCalls, covering
+
   // Optimisations that the search applies automatically.
   case lateRequests, sieve, tables
 
-  /// The three reductions that `--reduce` asks for.
+  /// The three reductions of `--reduce` that need an analysis of the compiled code.
   package static let reductions: [SearchFeature] = [.partialOrder, .deadFields, .deadMessages]
 
   /// The name in reports and in the manual.
@@ -50,6 +53,8 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .quantities: "quantities"
     case .witnesses: "witnesses"
     case .minimization: "simplest counterexample"
+    case .mergedCalls: "merged calls"
+    case .covering: "covering"
     case .lateRequests: "dropping of late requests"
     case .sieve: "guard filter"
     case .tables: "transition cache"
@@ -73,7 +78,7 @@ package enum SearchFeature: Int, CaseIterable, Sendable {
     case .fullStorage: "--storage full"
     case .compactStorage: "--storage compact"
     case .selfCheck: "--self-check"
-    case .partialOrder, .deadFields, .deadMessages: "--reduce"
+    case .partialOrder, .deadFields, .deadMessages, .mergedCalls, .covering: "--reduce"
     case .witnesses: "--witness"
     case .minimization: "--minimize"
     case .sieve: "--sieve always"
@@ -91,4 +96,6 @@ package enum SearchCircumstance: Sendable {
   case reductionRequested
   /// All steps are hashed, to compare two versions of a specification.
   case versionComparison
+  /// The model checks an `AlwaysPossible` property.
+  case possibility
 }

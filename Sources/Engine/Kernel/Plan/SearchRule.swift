@@ -46,14 +46,15 @@ package struct SearchRule: Sendable {
     self.reason = reason
   }
 
-  package static let all: [SearchRule] = anyMessages + strategies + storage + reductions + checks + shortcuts
+  package static let all: [SearchRule] = anyMessages + strategies + storage + reductions + checks + calls + shortcuts
 
   private static let anyMessages: [SearchRule] = [
     SearchRule(
       [.anyMessages], with: [.chance, .pooledValues], .refuses,
       "code with random draws or Swift collections cannot be analysed for its use of the network"),
     SearchRule(
-      [.fewestFaults, .distribution, .depthFirst, .selfCheck, .minimization, .sieve, .tables] + SearchFeature.reductions,
+      [.fewestFaults, .distribution, .depthFirst, .selfCheck, .minimization, .sieve, .tables]
+        + SearchFeature.reductions,
       with: [.anyMessages], .refuses, "a search with any number of messages chooses and caches its own steps"),
     SearchRule(
       [.lossyStorage, .spilling, .checkpoints, .fullStorage, .compactStorage], with: [.anyMessages], .refuses,
@@ -133,6 +134,27 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.minimization], with: [.lossyStorage] + SearchFeature.reductions, .refuses,
       "the simplest counterexample may be among the paths that the search leaves out"),
+  ]
+
+  private static let calls: [SearchRule] = [
+    SearchRule(
+      [.mergedCalls, .covering], with: [.anyMessages, .view] + SearchFeature.reductions, .turnsOff,
+      "the other reductions expect every step of a call"),
+    SearchRule(
+      [.mergedCalls, .covering], with: [.chance, .pooledValues], .turnsOff,
+      "steps with random draws or Swift collections cannot be probed"),
+    SearchRule(
+      [.mergedCalls, .covering], with: [.distribution, .depthFirst, .spilling, .checkpoints], .turnsOff,
+      "calls are reduced only in a breadth-first search in the memory of one process"),
+    SearchRule(
+      [.mergedCalls, .covering], with: [.fewestFaults, .selfCheck, .temporalProperties, .quantities, .minimization],
+      .turnsOff, "the check needs every execution"),
+    SearchRule([.mergedCalls, .covering], in: .possibility, "the property has to be checked from every state"),
+    SearchRule(
+      [.mergedCalls, .covering], in: .exactExpectation, "a reduced search may not fill a method to its capacity"),
+    SearchRule([.covering], with: [.lossyStorage], .turnsOff, "covering compares whole states"),
+    SearchRule(
+      [.sieve, .tables], with: [.mergedCalls, .covering], .turnsOff, "reducing calls changes the successors"),
   ]
 
   private static let shortcuts: [SearchRule] = [

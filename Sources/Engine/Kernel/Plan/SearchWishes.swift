@@ -55,6 +55,11 @@ package struct SearchWishes: Equatable, Sendable {
     prefer(.quantities, if: options.checksLiveness && !system.quantities.isEmpty)
     prefer(.lateRequests, if: options.dropsLateRequests && system.lateRequests != nil)
 
+    let hasCalls = system.callReduction?.isActive ?? (system.makeCallReduction != nil)
+    prefer(.mergedCalls, if: options.mergesCalls && hasCalls)
+    prefer(.covering, if: options.coversStates && hasCalls)
+    if system.properties.contains(where: { $0.kind == .possible }) { circumstances.insert(.possibility) }
+
     // Compression gains nothing for a state that just fits one word, but tables need the compact store.
     let fillsOneWord = system.packing.width == 1 && system.packing.bits > SearchOptions.Storage.compactKeyBits
     prefer(.fullStorage, if: options.storage == .automatic && fillsOneWord && options.tables.use != .always)

@@ -15,6 +15,12 @@ package struct SearchFacts: Equatable, Sendable {
   package var deadMessages: [String] = []
   /// The services and methods of which it has dropped late requests.
   package var droppedRequests: [String] = []
+  /// The actions that it has taken together with the step before them.
+  package var mergedSteps: [String] = []
+  /// The services and methods by whose late requests it has covered states, and "fault budget" if that was used too.
+  package var coveredFields: [String] = []
+  /// Sentences that say why it has given up merging or covering.
+  package var callNotes: [String] = []
   package var ghosts: [GhostField] = []
   package var lemmas: [String] = []
   /// The properties that the specification declares, and the model does not check.
@@ -29,4 +35,7 @@ package struct SearchFacts: Equatable, Sendable {
   package var size: SizeAnalysis?
 
   package init() {}
+
+  /// Whether the search has merged steps or covered states.
+  package var hasReducedCalls: Bool { !mergedSteps.isEmpty || !coveredFields.isEmpty }
 }

@@ -43,7 +43,7 @@ package final class PlainWalk {
   }
 
   /// Takes steps, and optionally evaluates everything that a search would evaluate on the way.
-  func take(steps: Int, evaluating evaluatesProperties: Bool, checksLiveness: Bool) {
+  package func take(steps: Int, evaluating evaluatesProperties: Bool, checksLiveness: Bool) {
     for _ in 0..<steps {
       let before = state
       if evaluatesProperties { evaluateProperties(checksLiveness) { $0.value(before) } }

@@ -62,6 +62,12 @@ public struct TransitionSystem {
   package var erasure: (any Erasure)?
   /// Drops late requests from a search's states. Nil if no request can become late.
   package var lateRequests: (any RequestDropping)?
+  /// Creates the `callReduction` for one check. Nil if the specification has no calls.
+  package var makeCallReduction: ((SearchPlan) -> any CallReducing)?
+  /// Set while a check merges calls or covers states.
+  package var callReduction: (any CallReducing)?
+  /// Set if the search may skip the states that an earlier state covers.
+  package var covering: Covering?
   /// Nil if the system's states have no pooled values.
   package var poolUsage: PoolUsage?
   /// The view that a search should apply.

@@ -92,6 +92,19 @@ final class Expander<Store: StateStore> {
     workerState.pointee.taken = 0
     workerState.pointee.hasMemos = true
     worker.sieve?.sieveSources()
+    skipCoveredSources(count: count, depth: depth)
+  }
+
+  /// Marks the source states that need no successors, because a state of an earlier level covers them.
+  private func skipCoveredSources(count: Int, depth: Int) {
+    guard let check = worker.coverCheck else { return }
+
+    for source in 0..<count where check.isCovered(block.sources + source &* packing.stateWords, depth: depth) {
+      block.isSettled[source] = true
+      // The state must not look like a deadlock. `CallReducing` tests the covering state for that.
+      block.successorCounts[source] = 1
+      worker.stopping.ignore(source)
+    }
   }
 
   /// Whether the worker has an unfinished block.

@@ -13,6 +13,8 @@ final class SearchWorker {
   let cycleHints: UnsafeMutablePointer<CycleHints> = .filled(with: CycleHints())
   /// Nil unless the search is reduced.
   let selection: StepSelection?
+  /// Nil unless the search skips covered states.
+  let coverCheck: CoverCheck?
   /// Nil until the search has a guard filter.
   @exclusivity(unchecked) var sieve: SourceSieve?
   /// Nil unless the search is distributed.
@@ -25,6 +27,7 @@ final class SearchWorker {
     recovery = ErrorRecovery(workspace: workspace)
     stopping = StoppingCheck(workspace, writtenActions: setup.writtenActions)
     selection = workspace.system.relation.map { StepSelection($0, workspace) }
+    coverCheck = setup.coverIndex.map { CoverCheck($0, workspace.system) }
     samples = SampleChecks(
       workspace, selection?.chooser, checksItself: checksItself, sumsSteps: setup.options.sumsSteps)
     stepScreen = checksItself ? nil : StepScreen(workspace)
@@ -41,6 +44,7 @@ final class SearchWorker {
     tabled.sources.deallocate()
     cycleHints.deinitialize(count: 1).deallocate()
     selection?.deallocate()
+    coverCheck?.deallocate()
     sieve?.deallocate()
   }
 }

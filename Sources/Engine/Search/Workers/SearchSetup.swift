@@ -15,4 +15,6 @@ struct SearchSetup {
   /// Whether more verdicts follow the search, so that even a complete search has to leave a checkpoint.
   let isFollowedByChecks: Bool
   let onProgress: ((Progress) -> Void)?
+  /// Nil unless the search skips covered states.
+  let coverIndex: CoverIndex?
 }

@@ -26,6 +26,9 @@ struct StoppingCheck: WorkerFeature {
   /// Resets the check for a new block. If a shallower stall is already known, no source state is a candidate.
   func beginBlock(sourceCount: Int) { leadsElsewhere.initialize(repeating: !seeksStalls, count: sourceCount) }
 
+  /// Leaves out a source state whose successors the search does not generate.
+  func ignore(_ source: Int) { leadsElsewhere[source] = true }
+
   /// Notes the sources that the gathered successors lead away from. This takes about one comparison for each source.
   ///
   /// - Parameter omitted: Marks the successors that were not packed, because they lie outside the state constraint.

@@ -44,6 +44,9 @@ struct CheckTask: ModelTask {
 
     var checker = checker(of: system)
     let plan = checker.plan
+    // Without a report, the command goes on to the reductions that need an analysis.
+    if reducesCalls && !plan.isOn(.mergedCalls) { return }
+
     let markovFile = plan.isOn(.quantities) ? request.markovFile : nil
     try begin(&checker, sharesTime: markovFile != nil)
     if let world, world.rank > 0 { return checker.follow(world) }
@@ -61,7 +64,7 @@ struct CheckTask: ModelTask {
 
     var markov = result.fault == nil ? early?.markov : nil
     if let markovFile, markov == nil { markov = try quantities.writeMarkovModel(to: markovFile, &result) }
-    let notes = SearchFeature.reductions.compactMap(plan.note(on:)) + shortfalls
+    let notes = SearchFeature.reductions.compactMap(plan.note(on:)) + shortfalls + result.facts.callNotes
     channel.send(.report(try report(on: result, of: plan.restricting(system), markov, reductionNotes: notes)))
   }
 
@@ -72,12 +75,13 @@ struct CheckTask: ModelTask {
     do { return try plain.symmetric() } catch { throw target.failure(error) }
   }
 
+  private var reducesCalls: Bool { request.options.mergesCalls }
   private var wantsReduction: Bool { request.reductionCode != nil || request.reductionFile != nil }
 
   /// Rejects options that conflict with the model, before any time is spent on an analysis.
   private func refuseConflicts(in system: TransitionSystem) throws(Event.Failure) {
     var wishes = checker(of: system).wishes
-    for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction) }
+    for reduction in SearchFeature.reductions { wishes.demand(reduction, if: wantsReduction || reducesCalls) }
     guard let refusal = SearchPlan(wishes).refusal else { return }
 
     if refusal.cause == .pooledValues { try system.requireBoundedTypes(for: refusal.feature.option ?? "") }
@@ -110,7 +114,9 @@ struct CheckTask: ModelTask {
     checker.seeksFewestFaults = request.fewestFaults != nil
 
     let expectsCounts = model.expectation != model.expectation.withoutCounts && !target.subject.isChanged
-    if expectsCounts || model.expectation.outcome == .fails { checker.circumstances.insert(.exactExpectation) }
+    if expectsCounts && !reducesCalls || model.expectation.outcome == .fails {
+      checker.circumstances.insert(.exactExpectation)
+    }
     if wantsReduction { checker.circumstances.insert(.reductionRequested) }
     return checker
   }
@@ -170,7 +176,7 @@ struct CheckTask: ModelTask {
     let isChanged = target.subject.isChanged
     let keepsCounts =
       !isChanged && request.fewestFaults == nil && (!request.usesSymmetry || model.isSymmetric)
-      && request.reductionCode == nil
+      && request.reductionCode == nil && !reducesCalls
     var expectation = keepsCounts ? model.expectation : model.expectation.withoutCounts
     // Other constants drop the claims about a quantity, so it cannot be violated any more.
     if isChanged, let refuted = system.quantities.first(where: { expectation.outcome == .violates($0.question.name) }),

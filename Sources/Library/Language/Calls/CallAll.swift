@@ -160,6 +160,27 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
     call.remark = "with .count(0) the call does not wait for replies, so it receives none and never times out"
   }
 
+  call.ignoresOrder = reply == nil && quorum.condition == nil
+  call.awaitsAll = quorum.size == .all
+  call.add(
+    PrivacyProbe { address in
+      let frame = ProbeFrame<State, Process>(address)
+      let asked = targets(frame.state.pointee, frame.me.pointee)
+      let body = request(frame.state.pointee, frame.me.pointee)
+      answers.write(Answers(), in: &frame.me.pointee)
+      frame.keep((body, asked, quorum.isReached(by: 0, of: asked.bits, frame.me.pointee)))
+      return true
+    })
+  call.add(
+    PrivacyProbe { address in
+      guard answers.exists else { return true }
+      let frame = ProbeFrame<State, Process>(address)
+      let message = frame.value.assumingMemoryBound(to: Envelope<Route<ID<Kind, size>>, Reply>.self).pointee
+      var all = answers.read(in: frame.me.pointee)
+      all.replies[message.caller.target] = message.body
+      answers.write(all, in: &frame.me.pointee)
+      return true
+    })
   return Statement(.step(call))
 }
 

@@ -146,10 +146,33 @@ extension Endpoint {
     }
     timeOut.isFaulty = { pendingTargets(of: $1, step, in: $0, depth: ServerTable.mostDepth) != 0 }
 
-    return ProgramStep(
+    let call = ProgramStep(
       name, file, line, step, policy.timesOut ? [send, hear, timeOut] : [send, hear],
       call: ProgramStep.Call(service: offset, policy, isToAll: false, result: local.offset),
       onCrash: crashOfCaller(Process.self, step),
       flaw: local.flaw, canGoOn: StateTest { pendingTargets(of: $1, step, in: $0, depth: $2) != 0 })
+
+    call.add(
+      PrivacyProbe { address in
+        let frame = ProbeFrame<State, Process>(address)
+        frame.keep((request(frame.state.pointee, frame.me.pointee), target(frame.state.pointee, frame.me.pointee)))
+        return true
+      })
+    call.add(
+      PrivacyProbe { address in
+        let frame = ProbeFrame<State, Process>(address)
+        let body = frame.value.assumingMemoryBound(to: Envelope<Address, Reply>.self).pointee.body
+        if isMethod { local.write(body, in: &frame.me.pointee) }
+        reply(&frame.state.pointee, &frame.me.pointee, body)
+        return true
+      })
+    call.add(
+      PrivacyProbe { address in
+        let frame = ProbeFrame<State, Process>(address)
+        if isMethod { local.clear(in: &frame.me.pointee) }
+        timeout(&frame.state.pointee, &frame.me.pointee)
+        return true
+      })
+    return call
   }
 }

@@ -128,6 +128,12 @@ public func Reply<State, Identity, Locals, let capacity: Int, Request, Result>(
   let step = ProgramStep("reply", file, line, table, [action])
   step.crashBeforeSending = crash
   step.repliedMethod = method.offset
+  step.add(
+    PrivacyProbe { address in
+      let frame = ProbeFrame<State, Process>(address)
+      frame.keep(effect(&frame.state.pointee, &frame.me.pointee))
+      return true
+    })
   return Statement(.step(step))
 }
 

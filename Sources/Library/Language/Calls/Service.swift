@@ -32,11 +32,22 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
   func requireAllRequests() {
     let mark = requests.transport.raw &>> InertRequests.markShift
     if mark != 0 { ErasedRead.ofService(mark) }
+    requireAllSteps()
+  }
+
+  /// Fails if the search merges or covers the messages of this service, so that it starts again without doing so.
+  @inlinable @inline(__always)
+  func requireAllSteps() {
+    let mark = replies.transport.raw &>> InertRequests.markShift
+    if mark != 0 { ErasedRead.ofMessages(mark) }
   }
 
   /// Whether a reply to the caller is in flight, or is waiting to be read.
   @inlinable @inline(__always)
-  public func hasReply(for caller: Caller) -> Bool { replies.contains { $0.caller == caller } }
+  public func hasReply(for caller: Caller) -> Bool {
+    requireAllSteps()
+    return replies.contains { $0.caller == caller }
+  }
 
   /// Whether a request from the caller is in flight, even if the caller no longer waits for its reply.
   @inlinable @inline(__always)

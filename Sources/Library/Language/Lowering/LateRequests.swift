@@ -200,13 +200,18 @@ final class LateRequests: RequestDropping {
     }
   }
 
-  private func withMarks(_ layout: Layout) -> Layout {
-    layout.changingFeatures { [fields] part, field in
+  private func withMarks(_ layout: Layout) -> Layout { layout.withMarks(inNetwork: 0, of: fields) }
+}
+
+extension Layout {
+  /// The layout with room for a mark in a transport of these services. Network 0 has the requests, and 1 the replies.
+  func withMarks(inNetwork index: Int, of fields: [String]) -> Layout {
+    changingFeatures { part, field in
       guard part.feature == .service, fields.contains(field), case .record(var networks) = part.kind,
-        case .hidden(var transport, let messages) = networks[0].layout.kind
+        case .hidden(var transport, let messages) = networks[index].layout.kind
       else { return }
       transport.layout.kind = .ordinal((0...255).map { .integer($0) })
-      networks[0].layout.kind = .hidden(transport, behind: messages)
+      networks[index].layout.kind = .hidden(transport, behind: messages)
       part.kind = .record(networks)
     }
   }

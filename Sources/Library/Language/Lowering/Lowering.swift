@@ -205,6 +205,9 @@ extension TransitionSystem {
     }
     omissions = Omissions(of: programs).all
     lateRequests = LateRequests(programs)
+    if programs.services.contains(where: { !$0.calls.isEmpty }) {
+      makeCallReduction = { [normalizer = normalization.normalizer] in CallReduction(programs, normalizer, $0) }
+    }
 
     released = programs.released.map { .init(layout: Normalization.numbering($0.layout), actionCount: $0.actionCount) }
     let pools = ThreadPool.all(in: programs)

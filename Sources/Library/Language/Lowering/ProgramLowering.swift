@@ -12,6 +12,10 @@ struct ProgramLowering {
   private(set) var flows: [Int: (role: Int, flow: LoweredRole.Flow)] = [:]
   /// For each action of a role, the thread that takes it.
   private(set) var threads: [Int: Int] = [:]
+  /// For each step of a program, the indices of its actions, in the order of `ProgramStep.actions`.
+  private(set) var actionsOfSteps: [ObjectIdentifier: [Int]] = [:]
+  /// The indices of the actions that lose messages, one for each service.
+  private(set) var losses: Range<Int> = 0..<0
   private(set) var layout: Layout
   private(set) var initialStates: [[UInt64]]
   private(set) var mayStop: (UnsafeRawPointer) -> Bool
@@ -75,7 +79,7 @@ struct ProgramLowering {
     }
 
     if !roles.isEmpty { for action in actions { try action.validateParameters() } }
-    let losses = actions.count..<actions.count + services.count
+    losses = actions.count..<actions.count + services.count
     actions += services.map(\.loss)
 
     if !last.isEmpty || services.contains(where: \.isCorrected)
@@ -90,12 +94,12 @@ struct ProgramLowering {
     last += crashes.filter { $0.action.table.isAddedCrash }
     for (role, action) in last { add(action, of: role) }
     collectAssertions()
-    if let bridge { adapt(by: bridge, losses: losses) }
+    if let bridge { adapt(by: bridge) }
     actions = actions.map { [whole = self.layout] in prefixes.applied(to: $0, in: whole) { try? Layout.of($0) } }
   }
 
   /// Makes all functions take images. The losses of services already describe their messages from an image.
-  private mutating func adapt(by bridge: StateBridge, losses: Range<Int>) {
+  private mutating func adapt(by bridge: StateBridge) {
     let comparison = SuccessorComparison(layout, initial: initialStates[0])
     for (index, action) in actions.enumerated() {
       actions[index] = bridge.adapted(action, comparingBy: comparison)
@@ -109,6 +113,9 @@ struct ProgramLowering {
   private mutating func add(_ action: LoweredRole.RoleAction, of role: LoweredRole) {
     flows[actions.count] = (role.table.pointee.number, action.flow)
     threads[actions.count] = action.step.map { Int($0.table.pointee.thread) }
+    if let step = action.step, !action.table.isCrash {
+      actionsOfSteps[ObjectIdentifier(step), default: []].append(actions.count)
+    }
     if let service = action.step?.answered, !action.table.isCrash {
       servers[service.offset, default: []].append(actions.count)
     }

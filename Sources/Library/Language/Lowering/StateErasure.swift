@@ -11,6 +11,8 @@ enum ErasedRead {
   case request(kind: Int)
   /// Some code inspects the requests of a service, although some of them are dropped.
   case service(mark: Int)
+  /// Some code inspects the messages of a service whose calls are reduced; see `CallReduction`.
+  case messages(mark: Int)
   /// An unnamed condition reads a local that it was not known to read; see `RaceDetector`.
   case condition(number: Int, offset: Int)
 
@@ -23,6 +25,9 @@ enum ErasedRead {
 
   @inlinable @inline(__always)
   static func ofService(_ mark: UInt8) -> Never { specificationFailure("erased: service % %", Int(mark)) }
+
+  @inlinable @inline(__always)
+  static func ofMessages(_ mark: UInt8) -> Never { specificationFailure("erased: messages % %", Int(mark)) }
 
   @inlinable @inline(__always)
   static func ofGhost(_ number: UInt8) -> Never { specificationFailure("erased: ghost % %", Int(number)) }
@@ -48,6 +53,7 @@ enum ErasedRead {
       case "ghost": .ghost(number: first)
       case "request": .request(kind: first)
       case "service": .service(mark: first)
+      case "messages": .messages(mark: first)
       case "condition": .condition(number: first, offset: second)
       case "locals": .locals(locals, place: first)
       default: .watched(locals, lineTable: first)

@@ -102,6 +102,7 @@ public func ForEach<State, Identity, Locals, Elements>(
 
   let next = ProgramStep(name + ": next", file, line, step, [action], flaw: local.flaw)
   next.iteration = (name, local.offset)
+  if case .fixed = order { next.hasFixedOrder = true }
   let test = ProgramTest(file, line) { (me: Process) in !local.read(in: me).rest.isEmpty }
   return Statement(
     .sequence([begin.node, .loop(test, .sequence([.step(next), body().node]), SourceLocation(file: file, line: line))]))

@@ -32,7 +32,16 @@ public func Line<State, Identity, Locals>(
   let canGoOn = StateTest { state, k, _ in
     isEnabled(state.assumingMemoryBound(to: State.self).pointee, Process(k, in: state, step))
   }
-  return Statement(.step(ProgramStep(name, file, line, step, [action], canGoOn: canGoOn)))
+  let probe = PrivacyProbe { address in
+    let frame = ProbeFrame<State, Process>(address)
+    guard isEnabled(frame.state.pointee, frame.me.pointee) else { return false }
+    effect(&frame.state.pointee, &frame.me.pointee)
+    return true
+  }
+
+  let statement = ProgramStep(name, file, line, step, [action], canGoOn: canGoOn)
+  statement.add(probe)
+  return Statement(.step(statement))
 }
 
 /// A line that chooses any value of a finite type for which the guard is true.
@@ -86,7 +95,12 @@ public func Assert<State, Identity, Locals>(
 ) -> Statement<State, Identity, Locals> {
   typealias Process = Me<Identity, Locals>
   let statement: Statement<State, Identity, Locals> = Line(name, file: file, line: line) { _, _ in }
-  statement.node.addAssertion { step, others in
+  let probe = PrivacyProbe { address in
+    let frame = ProbeFrame<State, Process>(address)
+    return holds(frame.state.pointee, frame.me.pointee)
+  }
+
+  statement.node.addAssertion(probe) { step, others in
     { state in
       for process in 0..<Identity.count where Process.isAt(step, process, in: state) {
         if !holds(state.assumingMemoryBound(to: State.self).pointee, Process(process, in: state, step)) { return false }

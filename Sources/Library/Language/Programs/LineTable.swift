@@ -21,6 +21,9 @@ struct LineSet: Equatable {
     return (lower | upper) & 1 != 0
   }
 
+  /// The lines of one thread, as bits.
+  func lines(of thread: Int) -> UInt64 { [first, second, third, fourth][thread] }
+
   mutating func insert(_ line: Int, of thread: Int) {
     self[keyPath: [\LineSet.first, \.second, \.third, \.fourth][thread]] |= 1 << UInt64(line)
   }
@@ -48,6 +51,7 @@ struct LineTable {
   /// `hasCrashed`.
   @usableFromInline let hidesIsDone: Bool
   @usableFromInline let hidesHasCrashed: Bool
+  @usableFromInline let observations: ProcessObservations
   private let names: [String: LineSet]
   private let era: Int
 
@@ -87,7 +91,15 @@ struct LineTable {
       }
       slot = (slot &+ 1) & mask
     }
+    observations.note(ProcessObservations.firstName &+ Int(truncatingIfNeeded: slot))
     return entries[Int(truncatingIfNeeded: slot)].lines
+  }
+
+  /// The sets of lines that the specification has asked about since `observations` began to record.
+  var observedLines: [LineSet] {
+    let named = (0...Int(mask)).filter { observations.has(ProcessObservations.firstName + $0) }
+    return named.map { entries[$0].lines } + (observations.has(ProcessObservations.done) ? [unfinished] : [])
+      + (observations.has(ProcessObservations.crashed) ? [crashed] : [])
   }
 
   private init(_ names: [String: LineSet], unfinished: LineSet, crashed: LineSet, locals: [String]) {
@@ -100,6 +112,7 @@ struct LineTable {
 
     let count = 2 << (Int.bitWidth - names.count.leadingZeroBitCount)
     mask = UInt64(count - 1)
+    observations = ProcessObservations(names: count)
     entries = UnsafeMutablePointer.copying([Entry](repeating: Entry(), count: count))
     for (name, lines) in names.sorted(by: { $0.key < $1.key }) {
       let hash = Self.hash(Array(name.utf8) + [0], count: name.utf8.count)

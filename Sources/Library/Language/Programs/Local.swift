@@ -86,7 +86,7 @@ struct Local<Value> {
   func store<T, Identity, Locals>(_ value: T, in me: inout Me<Identity, Locals>) {
     guard MemoryLayout<T>.size > 0 && MemoryLayout<T>.size <= MemoryLayout<Locals>.size else { return }
     // Only this request's value is overwritten, so the local must be live to keep the values of the other requests.
-    if slotStride > 0 { me.check(bit) }
+    if slotStride > 0 { me.check(bit) } else { me.noteRead(at: self.offset) }
 
     let offset = place(in: me)
     me.unset &= ~bit

@@ -12,7 +12,7 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
   @usableFromInline var unset: UInt64
   /// Encodes the role, thread and line, to report a read of a local that was reset. It is `nowhere` if the search
   /// resets no locals.
-  @usableFromInline let place: Int
+  @usableFromInline var place: Int
   /// The locals that the step has written. The highest bit represents locals that have no bit of their own, or are
   /// unknown.
   @usableFromInline var writtenLocals: UInt64 = 0
@@ -20,7 +20,8 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
   @usableFromInline var chosenExit: UInt8 = 0
   /// The table of the current step, or nil in a step of the whole process, such as a crash.
   @usableFromInline var step: UnsafeMutablePointer<StepTable>?
-  /// In an unnamed condition, the locals that the condition is known to read.
+  /// In an unnamed condition, the locals that the condition is known to read. In a `PrivacyProbe`, the locals that
+  /// the step may read or write.
   @usableFromInline var conditionReads: UnsafePointer<ConditionReads>?
 
   @inlinable
@@ -46,6 +47,7 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
       return read == .max ? localsOfRequest[keyPath: path] : storage[keyPath: path]
     }
     @_transparent set {
+      if conditionReads != nil { noteRead(at: MemoryLayout<Locals>.offset(of: path) ?? ConditionReads.wrapped) }
       let written = bits(of: path)
       if written != .max { unset &= ~written }
       beginWrite(written)
@@ -53,6 +55,7 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
       endWrite(written)
     }
     @_transparent _modify {
+      if conditionReads != nil { noteRead(at: MemoryLayout<Locals>.offset(of: path) ?? ConditionReads.wrapped) }
       let written = bits(of: path)
       beginWrite(written)
       yield &storage[keyPath: path]
@@ -68,6 +71,7 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
       return localsOfRequest
     }
     @inline(__always) set {
+      noteRead(at: ConditionReads.computed)
       let old = storage
       storage = newValue
       if let step, !step.pointee.requestLocals.isEmpty {

@@ -68,13 +68,17 @@ public struct Processes<Kind, let size: Int, Locals: ValueVariables> {
   /// The processes that have finished their program.
   @inlinable @inline(__always)
   public var done: Identity.Set {
-    Subset { !LineTable.of(Self.self, header).pointee.unfinished.contains(any: entries[$0].lines) }
+    let table = LineTable.of(Self.self, header)
+    table.pointee.observations.note(ProcessObservations.done)
+    return Subset { !table.pointee.unfinished.contains(any: entries[$0].lines) }
   }
 
   /// The processes that have crashed, and do not restart.
   @inlinable @inline(__always)
   public var crashed: Identity.Set {
-    Subset { LineTable.of(Self.self, header).pointee.crashed.contains(any: entries[$0].lines) }
+    let table = LineTable.of(Self.self, header)
+    table.pointee.observations.note(ProcessObservations.crashed)
+    return Subset { table.pointee.crashed.contains(any: entries[$0].lines) }
   }
 }
 
@@ -112,6 +116,9 @@ public struct ProcessState<Locals: ValueVariables> {
     @_transparent get {
       let unknown = bits(of: path) & ~header.watched
       if header.isErased && unknown != 0 { ErasedRead.fromOutside(LineTable.of(type, header), unknown) }
+      if MemoryLayout<Locals>.size > 64 && header.isErased && bits(of: path) == 0 {
+        LineTable.of(type, header).pointee.observations.note(ProcessObservations.distantLocals)
+      }
       return entry.locals[keyPath: path]
     }
   }
@@ -130,6 +137,7 @@ public struct ProcessState<Locals: ValueVariables> {
     if table.pointee.hidesIsDone {
       specificationFailure("isDone is both a local and a built-in property; rename the local")
     }
+    table.pointee.observations.note(ProcessObservations.done)
     return !table.pointee.unfinished.contains(any: entry.lines)
   }
 
@@ -140,6 +148,7 @@ public struct ProcessState<Locals: ValueVariables> {
     if table.pointee.hidesHasCrashed {
       specificationFailure("hasCrashed is both a local and a built-in property; rename the local")
     }
+    table.pointee.observations.note(ProcessObservations.crashed)
     return table.pointee.crashed.contains(any: entry.lines)
   }
 }

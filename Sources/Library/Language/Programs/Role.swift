@@ -55,6 +55,7 @@ public func Role<State, Kind, let size: Int, Locals>(
   let declaration = RoleDeclaration(
     Processes<Kind, size, Locals>.self, at: Part(path).offset, role, program().node, crashes: crashes, durable: durable,
     fairness: fairness, isDaemon: daemon, start: start, crash: crash,
+    loader: Process.loader,
     mayStop: { own, others in
       { state in
         for process in 0..<size where role.pointee.awaited.contains(any: Process.lines(of: process, in: state, role)) {
@@ -89,6 +90,10 @@ final class RoleDeclaration {
   let start: ActionTable
   let crash: ActionTable
   let mayStop: Stopping
+  /// Creates the `Me` on which a probe runs. That value has `meSize` bytes, and its `chosenExit` is at `exitOffset`.
+  let loader: PrivacyProbe
+  let meSize: Int
+  let exitOffset: Int
   let count: Int
   let isSingle: Bool
   let locals: [(offset: Int, size: Int)]
@@ -104,7 +109,7 @@ final class RoleDeclaration {
   init<Kind, let size: Int, Locals>(
     _ type: Processes<Kind, size, Locals>.Type, at offset: Int, _ table: UnsafeMutablePointer<RoleTable>,
     _ program: ProgramNode, crashes: Crashes, durable: [PartialKeyPath<Locals>], fairness: Fairness, isDaemon: Bool,
-    start: ActionTable, crash: ActionTable, mayStop: @escaping Stopping
+    start: ActionTable, crash: ActionTable, loader: PrivacyProbe, mayStop: @escaping Stopping
   ) {
     self.type = type
     self.offset = offset
@@ -116,6 +121,9 @@ final class RoleDeclaration {
     self.start = start
     self.crash = crash
     self.mayStop = mayStop
+    self.loader = loader
+    meSize = MemoryLayout<Me<ID<Kind, size>, Locals>>.stride
+    exitOffset = MemoryLayout<Me<ID<Kind, size>, Locals>>.offset(of: \.chosenExit)!
     self.durable = durable.map { path in
       MemoryLayout<Locals>.offset(of: path).map { ($0, TypeSize(of: Swift.type(of: path).valueType).size) }
     }

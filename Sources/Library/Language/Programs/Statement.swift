@@ -103,8 +103,10 @@ indirect enum ProgramNode {
   }
 
   @usableFromInline
-  func addAssertion(_ assertion: @escaping ProgramStep.Assertion) {
-    if case .step(let step) = self { step.assertion = assertion }
+  func addAssertion(_ probe: PrivacyProbe, _ assertion: @escaping ProgramStep.Assertion) {
+    guard case .step(let step) = self else { return }
+    step.assertion = assertion
+    step.probes = [probe]
   }
 
   /// The node's statements, with sequences flattened. A Swift loop is flattened too, unless its iterations are
@@ -216,10 +218,20 @@ final class ProgramStep {
   @usableFromInline var remark: String?
   /// The reason why the step is invalid, or nil if it is valid.
   @usableFromInline var flaw: String?
+  /// The probes of the first actions. An action without a probe is never merged.
+  var probes: [PrivacyProbe] = []
+  /// For a `CallAll`, whether the order of its replies makes no difference, and whether it waits for all of them.
+  @usableFromInline var ignoresOrder: Bool = false
+  @usableFromInline var awaitsAll: Bool = false
+  /// For the step in which a `ForEach` chooses an element, whether there is only one choice.
+  @usableFromInline var hasFixedOrder: Bool = false
   /// Whether a role has filled in its table.
   var isPlaced = false
 
   @usableFromInline var expand: ActionTable.Expand { actions[0].expand }
+
+  @usableFromInline
+  func add(_ probe: PrivacyProbe) { probes.append(probe) }
 
   @usableFromInline
   init(

@@ -74,7 +74,8 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   @Flag(
     help: """
       Use partial-order reduction: explore independent steps in only one order, and reset fields that can no longer \
-      matter. This gives the same verdict with fewer states.
+      matter. In a program with calls, merge the steps that nothing else can observe. This gives the same verdict \
+      with fewer states.
       """
   )
   var reduce = false
@@ -82,7 +83,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
   @Flag(
     help: """
       With --reduce, wait for the specification to be analysed, instead of starting an unreduced search in the \
-      meantime.
+      meantime. A program with calls then gets partial-order reduction instead of merged steps.
       """)
   var analyzeFirst = false
 

@@ -47,6 +47,8 @@ struct ModelSearch: Sendable {
 
   /// - Parameter waits: Whether to always reduce the search, however long the analysis takes.
   func reduced(_ given: Request.Check, _ use: ShortcutUse, waits: Bool) async throws -> Report? {
+    if !waits, let report = try await withReducedCalls(given) { return report }
+
     let analysis = ReductionAnalysis(of: compiled)
     var use = waits ? .never : use
     var request = given
@@ -72,6 +74,16 @@ struct ModelSearch: Sendable {
 
     request.reductionCode = try await compiled.code()
     return try await run(request, use)
+  }
+
+  /// Searches with merged calls and covering, which need no analysis.
+  ///
+  /// - Returns: Nil if the model has no calls, or if its search plan rules out merging them.
+  private func withReducedCalls(_ given: Request.Check) async throws -> Report? {
+    var request = given
+    request.options.mergesCalls = true
+    request.options.coversStates = true
+    return try await run(request, .never)
   }
 
   /// Describes how evenly the states are spread, for example `, 8 ranks with 12.4 to 12.6 % each`.

@@ -1,0 +1,27 @@
+/// Merges the private steps of a program with calls into the steps before them, and sets up `Covering`.
+///
+/// Both reductions depend on what the specification observes, which the search finds out while it runs.
+package protocol CallReducing: Abstraction {
+  /// False once both reductions have been given up. The abstraction then changes nothing.
+  var isActive: Bool { get }
+
+  /// Whether an assumption of the last search has turned out to be false, so that the search has to start again.
+  var isOutdated: Bool { get }
+}
+
+/// The parts of a state that only add possibilities: late requests need not arrive, and faults need not happen.
+///
+/// One state *covers* another if it has all the other's late requests, has used no more faults, and is equal otherwise.
+/// It can then take every step that the other can, and the successors cover each other in the same way (Finkel and
+/// Schnoebelen, "Well-structured transition systems everywhere!", 2001).
+package struct Covering {
+  /// The requests of the unordered services whose messages no code inspects.
+  package let lists: [RequestList]
+  /// The offsets of the fault budget's counters.
+  package let faultCounts: Range<Int>
+
+  package init(lists: [RequestList], faultCounts: Range<Int>) {
+    self.lists = lists
+    self.faultCounts = faultCounts
+  }
+}

@@ -1,0 +1,258 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Merges the private steps of a program with calls, and lets the search skip covered states.
+///
+/// The reduction starts with the assumption that nothing observes the processes or their messages. Each time that the
+/// search disproves an assumption, the reduction does less, and the search starts again.
+final class CallReduction: CallReducing {
+  struct Settings {
+    var merges: Bool
+    var covers: Bool
+    /// The marks of the services whose messages the specification inspects.
+    var inspectedMarks: Set<Int> = []
+    /// Whether a crash before a reply is the same as the handler's step followed by a crash. A `Step` property or the
+    /// state constraint can see the difference. A quorum call that ends early relies on this, because a late request
+    /// has no crash before its reply.
+    var splitsCrashes: Bool = true
+    var hasSetters: Bool = SourceTraits.hasSetters
+  }
+
+  /// The reduction as one search uses it.
+  private struct Attempt {
+    let rules: MergeRules
+    let merger: StepMerger
+    let monitor: MergeMonitor
+    let objections: Objections
+    let origins: [StepMerger.Origin]
+  }
+
+  var settings: Settings
+  private let programs: ProgramLowering
+  private let normalizer: UnsafePointer<Normalizer>?
+  private let forbiddenState: PagedMemory?
+  private var attempt: Attempt?
+  private var notes: [String] = []
+
+  init(_ programs: ProgramLowering, _ normalizer: UnsafePointer<Normalizer>?, _ plan: SearchPlan) {
+    self.programs = programs
+    self.normalizer = normalizer
+    settings = Settings(merges: plan.isOn(.mergedCalls), covers: plan.isOn(.covering))
+    forbiddenState = PagedMemory(byteCount: programs.layout.stride, sparse: true, largePages: false)
+    forbiddenState?.forbid(first: programs.layout.stride)
+
+    for role in programs.roles { role.lineTable?.pointee.observations.beginRecording() }
+    // A probe proves nothing unless a read of this memory fails.
+    let isReadable = forbiddenState.map { memory in unlessFailing { memory.base.load(as: UInt8.self) } != nil }
+    if isReadable != false { giveUp(because: "memory cannot be protected on this system") }
+  }
+
+  deinit { forbiddenState?.release() }
+
+  var isActive: Bool { settings.merges || settings.covers }
+
+  var isOutdated: Bool { attempt.map { $0.monitor.hasNewObservations || !$0.objections.raised.isEmpty } ?? false }
+
+  // MARK: Reducing
+
+  func applied(to system: TransitionSystem) -> TransitionSystem {
+    if system.failsToRefineAtOnce { giveUp(because: "an initial state violates the refinement") }
+    if system.properties.contains(where: { $0.kind == .step }) { settings.splitsCrashes = false }
+
+    while true {
+      for objection in attempt?.objections.raised ?? [] { accept(objection) }
+      attempt = nil
+      guard isActive, let forbiddenState else { return system }
+
+      let rules = MergeRules(programs, marked(system), settings)
+      let objections = Objections()
+      let monitor = MergeMonitor(rules, objections)
+      let merger = StepMerger(rules, normalizer, objections, forbiddenState: forbiddenState.base)
+      let origins = system.actions.indices.map {
+        StepMerger.Origin(role: programs.flows[$0]?.role, service: rules.channel(ofAction: $0))
+      }
+      let attempt = Attempt(rules: rules, merger: merger, monitor: monitor, objections: objections, origins: origins)
+      self.attempt = attempt
+
+      if survivesWalks(attempt) { return reduced(by: attempt) }
+    }
+  }
+
+  /// The system with marks in its services, so that an inspection of their messages fails.
+  private func marked(_ system: TransitionSystem) -> TransitionSystem {
+    let channels = MergeRules(programs, system, settings).channels
+    let fields = channels.map(\.service.site.field)
+    let states = system.initialStates.map { state in
+      state.changed { state in
+        let bytes = state.assumingMemoryBound(to: UInt8.self)
+        for channel in channels { bytes[channel.replies.transport] |= channel.mark << InertRequests.markShift }
+      }
+    }
+
+    var marked = system
+    marked.setLayout(system.layout.withMarks(inNetwork: 1, of: fields), initialStates: states)
+    marked.ownLayout = system.ownLayout?.withMarks(inNetwork: 1, of: fields)
+    return marked
+  }
+
+  private func reduced(by attempt: Attempt) -> TransitionSystem {
+    let rules = attempt.rules
+    var reduced = rules.system
+    reduced.initialStates = leavingEndlessEvaluations(after: .seconds(5)) {
+      rules.system.initialStates.map { start(from: $0, attempt).state }
+    }
+    // A value that only traces show must not count as an observation.
+    reduced.views = []
+
+    for (index, origin) in attempt.origins.enumerated() {
+      let expand = rules.system.actions[index].expand
+      reduced.actions[index].expand = { [merger = attempt.merger] state, buffer, first, limit in
+        var successor = buffer.pointee.next
+        let next = expand(state, buffer, first, limit)
+        while successor < buffer.pointee.next {
+          merger.extend(successor, from: state, by: origin)
+          successor += buffer.pointee.stride
+        }
+        return next
+      }
+    }
+
+    let test = PropertyTable.Predicate.always { [monitor = attempt.monitor] state in
+      monitor.check(state)
+      return true
+    }
+    reduced.properties.append(
+      PropertyTable(
+        name: "reduced calls hide nothing", location: programs.roles[0].declaration.location, predicate: test))
+
+    if !coveredFields(rules).isEmpty {
+      reduced.covering = Covering(lists: coveredChannels(rules).map(\.requests), faultCounts: rules.faultCounts)
+    }
+    return reduced
+  }
+
+  private func coveredChannels(_ rules: MergeRules) -> [MergeRules.Channel] {
+    rules.channels.filter { rules.isCovered($0) && $0.hasLateRequests }
+  }
+
+  private func coveredFields(_ rules: MergeRules) -> [String] {
+    coveredChannels(rules).map(\.service.site.field)
+      + (settings.covers && !rules.faultCounts.isEmpty ? ["fault budget"] : [])
+  }
+
+  /// An initial state after its private steps. If one of them fails, the search takes them one by one.
+  private func start(from initial: [UInt64], _ attempt: Attempt) -> (state: [UInt64], choices: [Path.Choice]) {
+    let extended: (state: [UInt64], choices: [Path.Choice])? = unlessFailing {
+      var choices: [Path.Choice] = []
+      let state = initial.changed { state in evaluating { attempt.merger.extend(initial: state, noting: &choices) } }
+      return (attempt.rules.system.canonical(state), choices)
+    }
+    return extended ?? (initial, [])
+  }
+
+  // MARK: Learning
+
+  /// Takes a few random walks, which find most observations long before a search does. They also show which steps are
+  /// not worth trying. Neither affects the verdict.
+  ///
+  /// - Returns: False if the attempt has to be replaced.
+  private func survivesWalks(_ attempt: Attempt) -> Bool {
+    let system = reduced(by: attempt)
+    let records = attempt.merger.records
+    let limit = EvaluationLimit(.seconds(5))
+    defer { limit.end() }
+
+    for seed in 0..<8 where !limit.isReached {
+      let walk = PlainWalk(system, seed: seed)
+      do {
+        try catchingTraps(wantsFrames: false) { walk.take(steps: 60, evaluating: true, checksLiveness: false) }
+      } catch {
+        if learn(from: error) { return false }
+      }
+      if isOutdated { return false }
+
+      // A signal takes far longer than a step.
+      for action in records.indices where records[action].hasTrapped { records[action].isExcluded = true }
+    }
+
+    for (action, record) in records.enumerated() {
+      records[action] = StepMerger.Record(isExcluded: record.isExcluded || record.wasTried && !record.wasPrivate)
+    }
+    return true
+  }
+
+  private func learn(from error: EvaluationError) -> Bool {
+    guard case .messages(let mark)? = ErasedRead(error), settings.inspectedMarks.insert(mark).inserted else {
+      return false
+    }
+
+    for channel in attempt?.rules.channels ?? [] where channel.mark == mark {
+      notes.append(
+        "the calls of \(channel.service.site.field) were not reduced, because some code inspects its messages")
+    }
+    return true
+  }
+
+  private func accept(_ objection: Objections.Kind) {
+    switch objection {
+    case .deadlock where settings.covers:
+      settings.covers = false
+      notes.append("no covering, because in some state only a late request or a fault prevents a deadlock")
+    case .deadlock: giveUp(because: "a skipped state may be a deadlock")
+    case .stuttering: giveUp(because: "a Step property is false for a step that changes nothing")
+    case .replacement: giveUp(because: "an effect replaces a whole Processes, Method or Service value")
+    case .constraint: settings.splitsCrashes = false
+    case .observation: break
+    }
+  }
+
+  private func giveUp(because reason: String) {
+    if isActive { notes = ["calls were not reduced, because \(reason)"] }
+    settings.merges = false
+    settings.covers = false
+  }
+
+  func refine(after fault: CheckResult.Fault) -> ErasureLesson { learn(from: fault.fault) ? .learned : .unrelated }
+
+  /// An error in a merged step would be blamed on the step before it, so the plain search has to find it again.
+  func withdraw(after fault: CheckResult.Fault?) -> Bool {
+    guard isActive else { return false }
+    giveUp(because: fault == nil ? "a trace could not be completed" : "the reduced search met an evaluation error")
+    return true
+  }
+
+  // MARK: Results
+
+  func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool) -> Path? {
+    guard let attempt else { return path }
+    let system = attempt.rules.system
+    let scan = SuccessorScan(system)
+    defer { scan.deallocate() }
+
+    var (state, choices) = start(from: system.initialStates[path.initial], attempt)
+    for choice in path.choices {
+      guard let next = scan.successor(of: state, choice) else { return nil }
+      choices.append(choice)
+      state = next.changed { next in
+        evaluating { attempt.merger.extend(next, from: state, by: attempt.origins[choice.action], noting: &choices) }
+      }
+    }
+    return Path(initial: path.initial, choices: choices)
+  }
+
+  func describe(in result: inout CheckResult) {
+    result.facts.callNotes = notes
+    guard let attempt else { return }
+
+    // The invariant of the monitor comes last, but before the check for deadlocks.
+    if let index = result.properties.lastIndex(where: { $0.kind == .always }) { result.properties.remove(at: index) }
+    result.facts.coveredFields = coveredFields(attempt.rules)
+
+    for (index, record) in attempt.merger.records.enumerated() where record.wasMerged {
+      result.facts.mergedSteps.append(result.actions[index].name)
+      // The search has not counted these steps, but the report must not say that the action was never enabled.
+      result.actions[index].coverage.enabled = max(1, result.actions[index].coverage.enabled)
+      result.actions[index].coverage.taken = max(1, result.actions[index].coverage.taken)
+    }
+  }
+}

@@ -1,0 +1,198 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Decides which steps of a model are candidates for merging, and what they must leave unchanged.
+///
+/// Documentation/Engine/MergedCalls.md gives the argument for each rule.
+struct MergeRules {
+  /// A service or a method whose messages may be merged and covered.
+  struct Channel {
+    /// The index in `ProgramLowering.services`.
+    let number: Int
+    let service: LoweredService
+    let requests: RequestList
+    let replies: ReplyList
+
+    /// The mark that makes an inspection of the messages fail. Channels that share a mark are given up together.
+    var mark: UInt8 { UInt8(number % 7 + 1) }
+    var keepsOrder: Bool { service.transports.contains(where: \.isFIFO) }
+    var duplicates: Bool { service.transports.contains(where: \.duplicates) }
+    var hasLateRequests: Bool { service.hasLateRequests || duplicates }
+  }
+
+  let programs: ProgramLowering
+  let system: TransitionSystem
+  let settings: CallReduction.Settings
+  let channels: [Channel]
+
+  init(_ programs: ProgramLowering, _ system: TransitionSystem, _ settings: CallReduction.Settings) {
+    self.programs = programs
+    self.system = system
+    self.settings = settings
+
+    let sites = programs.layout.sites { $0 == .service }
+    let all: [Channel] = programs.services.enumerated().compactMap { number, service in
+      guard let requests = sites.first(where: { $0.offset == service.site.offset }).flatMap(RequestList.init),
+        let replies = ReplyList(service), !service.transports.contains(where: \.isGrowing)
+      else { return nil }
+      return Channel(number: number, service: service, requests: requests, replies: replies)
+    }
+    channels = all.filter { !settings.inspectedMarks.contains(Int($0.mark)) }
+  }
+
+  // MARK: Faults
+
+  var faultCounts: Range<Int> { system.layout.size - (system.faultLimits?.counterCount ?? 0)..<system.layout.size }
+
+  func isUnlimited(_ fault: FaultKind?) -> Bool { system.faultLimits?.allowsAnyNumber(of: fault) ?? true }
+
+  func canCrash(_ role: LoweredRole) -> Bool {
+    role.declaration.crashes != .never && system.faultLimits?.budget.allows(.crash) ?? true
+  }
+
+  private func serversCanCrash(_ channel: Channel) -> Bool { channel.service.answering.contains(where: canCrash) }
+
+  /// Whether a quorum call can end early although its servers can crash before a reply; see `Settings.splitsCrashes`.
+  var splitsCrashes: Bool {
+    settings.splitsCrashes
+      && channels.contains { serversCanCrash($0) && $0.service.calls.contains { $0.ignoresOrder && !$0.awaitsAll } }
+  }
+
+  // MARK: Services
+
+  func isCovered(_ channel: Channel) -> Bool { settings.covers && !channel.keepsOrder }
+
+  /// The index of the channel whose messages an action serves or loses, or on which it replies.
+  func channel(ofAction action: Int) -> Int? {
+    let step = programs.roles.flatMap(\.steps).map(\.step).first { actions(of: $0).contains(action) }
+    return channels.firstIndex { channel in
+      let offset = channel.service.site.offset
+      return programs.servers[offset, default: []].contains(action) || step?.repliedMethod == offset
+        || action == programs.losses.lowerBound + channel.number
+    }
+  }
+
+  var services: [MergedService] {
+    let threads = programs.roles.flatMap(\.threads)
+    return channels.map { channel in
+      let offset = channel.service.site.offset
+      let callers = threads.indices.filter { threads[$0].graph.steps.contains { $0.step.call?.service == offset } }
+      let loss = Closure(of: system.actions[programs.losses.lowerBound + channel.number].expand)
+      let requests = channel.requests.first..<channel.requests.transport
+
+      return MergedService(
+        requests: channel.requests, replies: channel.replies, callers: .init(lasting: callers),
+        loss: channel.service.transports.contains(where: \.loses) ? loss : nil, isCovered: isCovered(channel),
+        outsideMessages: bits(outside: [requests, channel.replies.first..<channel.replies.transport]),
+        outsideOptions: bits(outside: [requests, faultCounts]))
+    }
+  }
+
+  private func bits(outside ranges: [Range<Int>]) -> UnsafeBufferPointer<UInt64> {
+    var mask = Packing.significantBits(system.layout)
+    mask.withUnsafeMutableBytes { for byte in ranges.joined() { $0[byte] = 0 } }
+    return .init(lasting: mask)
+  }
+
+  /// A server's crash closes its connections, and only a request that is sent after that can overtake the late ones.
+  private func sendsEarly(on channel: Channel) -> Bool {
+    !(channel.keepsOrder && channel.hasLateRequests && serversCanCrash(channel))
+  }
+
+  // MARK: Threads
+
+  var threads: [MergedThread] {
+    programs.roles.flatMap { role in
+      let visibility = ProcessVisibility(of: role, self)
+      return role.threads.indices.map { thread($0, of: role, visibility) }
+    }
+  }
+
+  private func thread(_ index: Int, of role: LoweredRole, _ visibility: ProcessVisibility) -> MergedThread {
+    var steps = [MergedStep?](repeating: nil, count: RoleTable.mostLines)
+    var receipts = [MergedReceipt?](repeating: nil, count: RoleTable.mostLines)
+    if settings.merges && !endsLongChain(role.threads[index]) {
+      for placed in role.threads[index].graph.steps {
+        if !placed.isAlternative { steps[Int(placed.step.table.pointee.line)] = firstStep(of: placed.step, in: role) }
+        for line in waits(of: placed.step) { receipts[line] = receipt(of: placed.step, at: line) }
+      }
+    }
+
+    let declaration = role.declaration
+    return MergedThread(
+      role: role.table.pointee.number, processCount: declaration.count, entries: declaration.offset,
+      counter: declaration.offset + declaration.localBytes + index, stride: declaration.entryStride,
+      loader: declaration.loader.code, exitOffset: declaration.exitOffset, ownLocals: visibility.ownLocals,
+      visibleBits: .init(lasting: visibility.visibleBits),
+      lineClasses: .init(lasting: visibility.lineClasses(of: index)),
+      steps: .init(lasting: steps), receipts: .init(lasting: receipts))
+  }
+
+  /// Whether a timeout can depend on this thread through a chain of calls that is too long to follow. The thread then
+  /// counts as stalled even at a private step, which makes the timeout free.
+  private func endsLongChain(_ thread: LoweredRole.Thread) -> Bool {
+    func serves(_ thread: LoweredRole.Thread, _ services: Set<Int>) -> Bool {
+      thread.graph.steps.compactMap(\.step.answered?.offset).contains(where: services.contains)
+    }
+
+    var services = Set(programs.services.map(\.site.offset))
+    for _ in 0..<ServerTable.mostDepth {
+      let servers = programs.roles.flatMap(\.threads).filter { serves($0, services) }
+      services = Set(servers.flatMap(\.graph.steps).compactMap(\.step.call?.service))
+    }
+    return !isUnlimited(.delay) && serves(thread, services)
+  }
+
+  /// The step with which a statement begins, if it is a candidate.
+  private func firstStep(of step: ProgramStep, in role: LoweredRole) -> MergedStep? {
+    guard step.actions[0].fault == nil, !step.probes.isEmpty || step.hasFixedOrder && role.threads.count == 1 else {
+      return nil
+    }
+
+    var merged = merged(step, action: 0, probe: step.probes.first)
+    guard let offset = step.call?.service ?? step.repliedMethod else { return merged }
+    guard let index = channels.firstIndex(where: { $0.service.site.offset == offset }) else { return nil }
+    if step.call != nil { return sendsEarly(on: channels[index]) ? merged : nil }
+
+    // A crash can prevent a `Reply`, and the order of several replies on one connection can matter.
+    let hasSeveral = channels[index].duplicates || channels[index].service.calls.contains(where: takesSeveralReplies)
+    merged.repliedService = index
+    return canCrash(role) || hasSeveral ? nil : merged
+  }
+
+  private func takesSeveralReplies(_ step: ProgramStep) -> Bool {
+    guard let policy = step.call?.policy else { return false }
+    return policy.takesCopies || policy.replies == .toAnyAttempt && policy.retries
+  }
+
+  private func receipt(of step: ProgramStep, at line: Int) -> MergedReceipt? {
+    guard let call = step.call, let channel = channels.first(where: { $0.service.site.offset == call.service }),
+      !channel.duplicates, !takesSeveralReplies(step), !call.isToAll || step.ignoresOrder
+    else { return nil }
+
+    // A retry evaluates the request again, and the last timeout runs the `timeout:` closure.
+    let retries = call.policy.retry(after: UInt8(line), step.table) >= 0
+    let probe = call.isToAll ? nil : step.probes[retries ? 0 : 2]
+    let takesAnyQuorum = call.result == nil && (settings.splitsCrashes || !serversCanCrash(channel))
+    return MergedReceipt(
+      step: merged(step, action: 1, probe: step.probes[1]),
+      timeout: call.policy.timesOut ? merged(step, action: 2, probe: probe) : nil,
+      canTimeOutEarly: !call.isToAll && (!retries || sendsEarly(on: channel)),
+      needsNoChoice: !call.isToAll || step.awaitsAll || takesAnyQuorum)
+  }
+
+  private func merged(_ step: ProgramStep, action number: Int, probe: PrivacyProbe?) -> MergedStep {
+    let index = actions(of: step)[number]
+    var expand = Closure(of: system.actions[index].expand)
+    // This avoids `??`, which would wrap the function in a thunk that nothing keeps alive.
+    if let unnumbered = system.actions[index].unnumbered { expand = Closure(of: unnumbered) }
+    return MergedStep(action: index, expand: expand, probe: probe?.code, table: step.table, waits: waits(of: step))
+  }
+
+  private func actions(of step: ProgramStep) -> [Int] { programs.actionsOfSteps[ObjectIdentifier(step), default: []] }
+
+  private func waits(of step: ProgramStep) -> Range<Int> {
+    guard let call = step.call else { return 0..<0 }
+    return step.table.pointee.other.target..<step.table.pointee.other.target + call.policy.waits
+  }
+}

@@ -1,0 +1,101 @@
+import DistCheckKernel
+
+// The tables that `StepMerger` reads. `MergeRules` fills them in, and their memory is never released.
+
+/// An action of a thread that may be merged into the step before it.
+struct MergedStep {
+  let action: Int
+  /// The action, without the renumbering of counters.
+  let expand: Closure
+  /// Nil for the step in which a `ForEach` takes its next element, which runs no closure.
+  let probe: Closure?
+  let table: UnsafeMutablePointer<StepTable>
+  /// The program counters at which the step's call waits. Empty if the step belongs to no call.
+  let waits: Range<Int>
+  /// For a `Reply`, the index of its method in `StepMerger.services`.
+  var repliedService: Int?
+}
+
+/// The receipt of a reply, at one of the lines where a call waits.
+struct MergedReceipt {
+  let step: MergedStep
+  /// The timeout at this line, if the call has one.
+  let timeout: MergedStep?
+  /// Whether the timeout may be moved before the server's step, provided that it is private.
+  let canTimeOutEarly: Bool
+  /// Whether the caller never does better by ignoring this reply and taking that of another target.
+  let needsNoChoice: Bool
+}
+
+/// One thread of a role.
+struct MergedThread {
+  let role: Int
+  let processCount: Int
+  /// The offsets of the first process and of its program counter, and the distance to the next process.
+  let entries: Int
+  let counter: Int
+  let stride: Int
+  let loader: Closure
+  let exitOffset: Int
+  /// The locals that no other thread can use. Nil if the role has no other thread.
+  let ownLocals: UnsafePointer<ConditionReads>?
+  /// The bits of the locals that a merged step must not change.
+  let visibleBits: UnsafeBufferPointer<(offset: Int, mask: UInt8)>
+
+  // These are indexed by the program counter.
+  /// Two lines are in the same class if nothing outside the thread can tell them apart.
+  let lineClasses: UnsafeBufferPointer<Int>
+  let steps: UnsafeBufferPointer<MergedStep?>
+  let receipts: UnsafeBufferPointer<MergedReceipt?>
+
+  func line(of process: Int, in state: UnsafeRawPointer) -> Int {
+    Int(state.load(fromByteOffset: counter + process * stride, as: UInt8.self))
+  }
+
+  /// Whether a process looks the same from outside in two states.
+  func looksSame(_ process: Int, _ before: UnsafeRawPointer, _ after: UnsafeRawPointer) -> Bool {
+    let old = (before + entries + process * stride).assumingMemoryBound(to: UInt8.self)
+    let new = (after + entries + process * stride).assumingMemoryBound(to: UInt8.self)
+    return lineClasses[line(of: process, in: before)] == lineClasses[line(of: process, in: after)]
+      && visibleBits.allSatisfy { (old[$0.offset] ^ new[$0.offset]) & $0.mask == 0 }
+  }
+}
+
+/// A service or a method whose messages no code inspects.
+struct MergedService {
+  let requests: RequestList
+  let replies: ReplyList
+  /// For each port, the index of its thread in `StepMerger.threads`.
+  let callers: UnsafeBufferPointer<Int>
+  /// The action that loses a message, or nil if the transport loses none.
+  let loss: Closure?
+  /// Whether a state with more late requests of this service covers one with fewer.
+  let isCovered: Bool
+  /// The significant bits of a state outside the messages, and those outside the requests and the fault counts.
+  let outsideMessages: UnsafeBufferPointer<UInt64>
+  let outsideOptions: UnsafeBufferPointer<UInt64>
+
+  /// Whether a step has changed nothing but the messages of this service.
+  func isReadOnly(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {
+    agree(before, after, in: outsideMessages)
+  }
+
+  /// Whether a server's step or a loss has only used up a late request or a fault, so that its source covers its target.
+  func isWasted(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {
+    isCovered && awaitedCount(in: before) == awaitedCount(in: after) && agree(before, after, in: outsideOptions)
+  }
+
+  private func awaitedCount(in state: UnsafeRawPointer) -> Int {
+    (0..<requests.count(in: state)).count {
+      requests.request($0, in: state)[requests.marks] & RequestList.lateMark == 0
+    }
+  }
+
+  private func agree(_ first: UnsafeRawPointer, _ second: UnsafeRawPointer, in mask: UnsafeBufferPointer<UInt64>)
+    -> Bool
+  {
+    let left = first.assumingMemoryBound(to: UInt64.self)
+    let right = second.assumingMemoryBound(to: UInt64.self)
+    return mask.indices.allSatisfy { (left[$0] ^ right[$0]) & mask[$0] == 0 }
+  }
+}

@@ -1,0 +1,96 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// The locals and lines of a role that properties, other threads, crashes and timeouts can observe.
+struct ProcessVisibility {
+  private let role: LoweredRole
+  private let rules: MergeRules
+  /// The sets of lines that the specification has asked about.
+  private let observedLines: [LineSet]
+
+  init(of role: LoweredRole, _ rules: MergeRules) {
+    self.role = role
+    self.rules = rules
+    observedLines = role.lineTable?.pointee.observedLines ?? []
+  }
+
+  private var hasOnCrash: Bool { role.threads.contains { !$0.graph.cleanups.isEmpty } }
+
+  // MARK: Locals
+
+  /// The locals that only one thread can use, which are the ``PerRequest`` locals. Nil if the role has a single thread.
+  var ownLocals: UnsafePointer<ConditionReads>? {
+    guard role.threads.count > 1 else { return nil }
+
+    // A `@PerRequest` local looks like any other property with a setter.
+    let hasOtherSetters = rules.settings.hasSetters || role.declaration.fields.contains { $0.layout.feature == .ghost }
+    let isOwn = RoleTable.zeros(UInt8.self, count: role.declaration.localBytes + 1 - ConditionReads.computed)
+    isOwn[ConditionReads.wrapped - ConditionReads.computed] = hasOtherSetters ? 0 : 1
+    return UnsafeBufferPointer(lasting: [ConditionReads(isKnown: isOwn)]).baseAddress
+  }
+
+  /// The significant bits of the locals that are read from outside, or that matter in a crash.
+  var visibleBits: [(offset: Int, mask: UInt8)] {
+    let significant = Packing.significantBits(rules.system.layout).withUnsafeBytes { Array($0) }
+    let visible = role.declaration.locals.filter { isReadFromOutside($0.offset) || mattersInCrash($0.offset) }
+    let offsets = visible.flatMap { $0.offset..<$0.offset + $0.size }
+    return offsets.map { (offset: $0, mask: significant[role.declaration.offset + $0]) }.filter { $0.mask != 0 }
+  }
+
+  private func isReadFromOutside(_ local: Int) -> Bool {
+    let header = rules.system.initialStates[0].withUnsafeBytes {
+      role.table.pointee.header(in: $0.baseAddress!).pointee
+    }
+    // Without erasure, no read is recorded. A computed property sets all bits.
+    guard header.isErased, header.watched != .max else { return true }
+    if local < 64 { return header.watched >> UInt64(local) & 1 == 1 }
+    return role.lineTable?.pointee.observations.has(ProcessObservations.distantLocals) ?? true
+  }
+
+  private func mattersInCrash(_ local: Int) -> Bool {
+    rules.canCrash(role) && (hasOnCrash || role.table.pointee.isDurable[local] != 0)
+  }
+
+  // MARK: Lines
+
+  /// For each program counter of a thread, the first one that nothing can tell from it.
+  func lineClasses(of thread: Int) -> [Int] {
+    var sets = observedLines.map { $0.lines(of: thread) }
+    if endPreventsCrash { sets.append(role.table.pointee.running.lines(of: thread)) }
+
+    // Another thread's write is a race only while this thread is at certain lines.
+    sets += role.steps.flatMap(\.step.table.pointee.testedLocals).filter { $0.thread == thread }.map(\.lines)
+
+    // A timeout is a fault only while a server can still come to its `Answer`.
+    for server in rules.programs.services.flatMap(\.table.servers) where !rules.isUnlimited(.delay) {
+      guard server.role == role.table.pointee.number, server.thread == thread else { continue }
+      sets.append(server.earlierLines | 1 << UInt64(server.line))
+    }
+
+    // A request goes to the first idle thread of a handler, and a question such as `isAt("put#2")` can see which.
+    if !observedLines.isEmpty && role.threads[thread].end != nil && role.threads.contains(where: { $0.number > 0 }) {
+      sets.append(1 << UInt64(role.threads[thread].counter(0)))
+    }
+
+    return (0..<RoleTable.mostLines).map { line in
+      (0..<line).first { other in sets.allSatisfy { ($0 >> UInt64(line) ^ $0 >> UInt64(other)) & 1 == 0 } } ?? line
+    }
+  }
+
+  /// Whether a process that finishes early misses a crash that would make a difference.
+  private var endPreventsCrash: Bool {
+    // A process with a handler can always crash.
+    guard rules.canCrash(role), !role.threads.contains(where: \.isHandler) else { return false }
+
+    let onlyStops = role.declaration.crashes == .anywhere && !hasOnCrash && role.threads.count == 1
+    let isObserved = !observedLines.isEmpty || !visibleBits.isEmpty
+    return !onlyStops || isObserved || role.steps.map(\.step).contains(where: isAffectedByCrash)
+  }
+
+  /// Whether a crash after a statement has ended can still change the statement's service.
+  private func isAffectedByCrash(_ step: ProgramStep) -> Bool {
+    guard let call = step.call else { return step.answered != nil }
+    let channel = rules.channels.first { $0.service.site.offset == call.service }
+    return call.policy.takesCopies || step.table.pointee.servers.endOfLeases != nil || channel?.keepsOrder != false
+  }
+}

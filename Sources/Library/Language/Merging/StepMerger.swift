@@ -1,0 +1,270 @@
+import DistCheckKernel
+import DistCheckRuntime
+
+/// Extends each step of a search by the private steps that follow it.
+///
+/// A step is *private* if its closures use nothing but the thread's own locals, and it changes nothing that is visible
+/// from outside. Such a step can be moved before the steps of all other threads (Lipton, "Reduction: a method of proving
+/// properties of parallel programs", 1975). Privacy is tested each time, and a step that fails the test stays an ordinary
+/// step. So every state of the search is reachable in the specification.
+final class StepMerger {
+  /// The action of the step that is extended.
+  struct Origin {
+    /// The role that takes the action, if any.
+    let role: Int?
+    /// The index of the service whose messages the action serves, loses or sends as replies.
+    let service: Int?
+  }
+
+  /// What has happened to the attempts to merge an action. Threads only ever set these flags.
+  struct Record {
+    var wasTried: Bool = false
+    var wasPrivate: Bool = false
+    var wasMerged: Bool = false
+    var hasTrapped: Bool = false
+    var isExcluded: Bool = false
+  }
+
+  /// The state that is being extended, with scratch memory.
+  private struct Work {
+    let state: UnsafeMutableRawPointer
+    let next: UnsafeMutableRawPointer
+    let me: UnsafeMutableRawPointer
+    let value: UnsafeMutableRawPointer
+    /// Receives the merged steps, for a trace.
+    let choices: UnsafeMutablePointer<[Path.Choice]>?
+    var takesReplies: Bool = true
+    var stepCount: Int = 0
+  }
+
+  /// A private loop may never end. After this many steps, the rest are ordinary steps.
+  private static let mostSteps: Int = 32
+
+  let records: UnsafeMutableBufferPointer<Record>
+  private let threads: UnsafeBufferPointer<MergedThread>
+  private let services: UnsafeBufferPointer<MergedService>
+  private let stepProperties: UnsafeBufferPointer<Closure>
+  private let constraint: Closure
+  private let counters: UnsafePointer<Normalizer>?
+  private let packing: Packing
+  private let stateSize: Int
+  private let meSize: Int
+  private let hasFreeTimeouts: Bool
+  private let splitsCrashes: Bool
+  private let forbiddenState: UnsafeMutableRawPointer
+  private let objections: Objections
+  /// Keeps the contexts of the closures alive.
+  private let rules: MergeRules
+
+  /// - Parameter forbiddenState: Inaccessible memory of the size of a state.
+  init(
+    _ rules: MergeRules, _ normalizer: UnsafePointer<Normalizer>?, _ objections: Objections,
+    forbiddenState: UnsafeMutableRawPointer
+  ) {
+    let system = rules.system
+    self.rules = rules
+    self.objections = objections
+    self.forbiddenState = forbiddenState
+    records = .copy(of: system.actions.map { _ in Record() })
+    threads = .init(lasting: rules.threads)
+    services = .init(lasting: rules.services)
+    stepProperties = .init(
+      lasting: system.properties.compactMap {
+        if case .step(let holds) = $0.predicate { Closure(ofStep: holds) } else { nil }
+      })
+    constraint = Closure(of: system.isWithinConstraint)
+    counters = system.renumber == nil ? nil : normalizer
+    packing = system.packing
+    stateSize = 8 * system.layout.words
+    meSize = rules.programs.roles.map(\.declaration.meSize).max() ?? 0
+    hasFreeTimeouts = rules.isUnlimited(.delay)
+    splitsCrashes = rules.splitsCrashes
+  }
+
+  // MARK: Extending steps
+
+  /// Takes the private steps with which the threads of an initial state begin.
+  func extend(initial state: UnsafeMutableRawPointer, noting choices: UnsafeMutablePointer<[Path.Choice]>? = nil) {
+    guard constraint.holds(state) else { return }
+
+    working(on: state, choices) { work in
+      // No timeout can be moved before the initial state.
+      work.takesReplies = false
+      for index in threads.indices {
+        for process in 0..<threads[index].processCount { run(threads.baseAddress! + index, process, &work) }
+      }
+    }
+  }
+
+  /// Takes the private steps that have become possible in the step from `source` to `state`.
+  func extend(
+    _ state: UnsafeMutableRawPointer, from source: UnsafeRawPointer, by origin: Origin,
+    noting choices: UnsafeMutablePointer<[Path.Choice]>? = nil
+  ) {
+    packing.clearUnusedPayloads(state.assumingMemoryBound(to: UInt64.self))
+    // The search has to see a violating step as it is.
+    for property in stepProperties where !property.holds(source, UnsafeRawPointer(state).word) { return }
+    guard constraint.holds(state) else {
+      if splitsCrashes { objections.raise(.constraint) }
+      return
+    }
+
+    let service = origin.service.map { services.baseAddress! + $0 }
+    if service?.pointee.isWasted(from: source, to: state) == true {
+      return state.copyMemory(from: source, byteCount: stateSize)
+    }
+
+    let mover = mover(from: source, to: state, by: origin)
+    let reply = service?.pointee.replies.added(from: source, to: state)
+    guard mover != nil || reply != nil else { return }
+
+    working(on: state, choices) { work in
+      if let service, let reply {
+        let canBeOmitted = service.pointee.isCovered && service.pointee.isReadOnly(from: source, to: state)
+        deliver(reply, of: service, canBeOmitted: canBeOmitted, &work)
+      }
+
+      guard let mover else { return }
+      for index in threads.indices where threads[index].role == origin.role {
+        let thread = threads.baseAddress! + index
+        if thread.pointee.line(of: mover, in: source) != thread.pointee.line(of: mover, in: state) {
+          run(thread, mover, &work)
+        }
+      }
+    }
+  }
+
+  /// The process whose program counters a step has changed.
+  private func mover(from source: UnsafeRawPointer, to state: UnsafeRawPointer, by origin: Origin) -> Int? {
+    var mover: Int?
+    for thread in threads {
+      for process in 0..<thread.processCount
+      where thread.line(of: process, in: source) != thread.line(of: process, in: state) {
+        if thread.role != origin.role || mover ?? process != process { objections.raise(.replacement) }
+        mover = process
+      }
+    }
+    return mover
+  }
+
+  private func working(
+    on state: UnsafeMutableRawPointer, _ choices: UnsafeMutablePointer<[Path.Choice]>?, _ body: (inout Work) -> Void
+  ) {
+    // Each part has its own allocation, because only small ones are on the stack.
+    withScratch(stateSize) { next in
+      withScratch(meSize) { me in
+        withScratch(stateSize + 32) { value in
+          var work = Work(state: state, next: next, me: me, value: value, choices: choices)
+          // An action does not write the padding at the end of its successor.
+          next.copyMemory(from: state, byteCount: stateSize)
+          body(&work)
+          if work.stepCount > 0 { counters?.pointee.renumber(state) }
+        }
+      }
+    }
+  }
+
+  // MARK: Private steps
+
+  /// Takes the steps of a thread for as long as they are private.
+  private func run(_ thread: UnsafePointer<MergedThread>, _ process: Int, _ work: inout Work) {
+    for _ in 0..<Self.mostSteps {
+      guard let step = thread.pointee.steps[thread.pointee.line(of: process, in: work.state)] else { return }
+
+      var ordinal = process
+      if step.probe == nil {
+        // The instances of a `ForEach` combine the process with an element.
+        ordinal = -1
+        repeat {
+          ordinal = step.expand.firstEnabled(in: work.state, from: ordinal + 1)
+        } while ordinal >= 0 && ordinal % thread.pointee.processCount != process
+      }
+      guard ordinal >= 0, attempt(step, ordinal, thread, process, value: work.value, work) else { return }
+
+      let service = step.repliedService.map { services.baseAddress! + $0 }
+      let reply = service?.pointee.replies.added(from: work.state, to: work.next)
+      commit(step, ordinal, &work)
+      if let service, let reply, work.takesReplies { deliver(reply, of: service, canBeOmitted: false, &work) }
+    }
+  }
+
+  /// Lets the caller take a new reply, if the search also covers the executions in which the caller never takes it.
+  ///
+  /// - Parameter canBeOmitted: Whether the server has changed nothing. If such a reply is never taken, the server might
+  ///   as well not have served the request.
+  private func deliver(_ reply: Int, of service: UnsafePointer<MergedService>, canBeOmitted: Bool, _ work: inout Work) {
+    let (process, port) = service.pointee.replies.receiver(of: reply, in: work.state)
+    let thread = threads.baseAddress! + service.pointee.callers[port]
+    guard let receipt = thread.pointee.receipts[thread.pointee.line(of: process, in: work.state)],
+      canBeOmitted || hasNoAlternative(to: receipt, of: service, thread, process, work),
+      attempt(receipt.step, reply, thread, process, value: service.pointee.replies.reply(reply, in: work.state), work)
+    else { return }
+
+    commit(receipt.step, reply, &work)
+    run(thread, process, &work)
+  }
+
+  /// Whether a loss, a timeout or a reply from another target would lead to nothing new.
+  private func hasNoAlternative(
+    to receipt: MergedReceipt, of service: UnsafePointer<MergedService>, _ thread: UnsafePointer<MergedThread>,
+    _ process: Int, _ work: Work
+  ) -> Bool {
+    guard receipt.needsNoChoice else { return false }
+
+    let canBeLost = service.pointee.loss?.firstEnabled(in: work.state, from: 0) ?? -1 >= 0
+    guard let timeout = receipt.timeout, timeout.expand.firstEnabled(in: work.state, from: process) == process else {
+      return !canBeLost
+    }
+
+    // A private timeout has the same result just before the server's step, where the search takes it anyway. If it
+    // costs nothing, it also stands for the timeout after a lost reply.
+    return receipt.canTimeOutEarly && (hasFreeTimeouts || !canBeLost)
+      && attempt(timeout, process, thread, process, value: work.value, work)
+  }
+
+  /// Writes the successor of a step to `work.next`, and returns whether the step is enabled and private.
+  private func attempt(
+    _ step: MergedStep, _ ordinal: Int, _ thread: UnsafePointer<MergedThread>, _ process: Int,
+    value: UnsafeMutableRawPointer, _ work: Work
+  ) -> Bool {
+    let record = records.baseAddress! + step.action
+    guard !record.pointee.isExcluded else { return false }
+    if !record.pointee.wasTried { record.pointee.wasTried = true }
+
+    guard step.expand.take(ordinal, from: work.state, into: work.next, stride: stateSize), !hasFreshCounter(work.next)
+    else { return false }
+    packing.clearUnusedPayloads(work.next.assumingMemoryBound(to: UInt64.self))
+    guard thread.pointee.looksSame(process, work.state, work.next) else { return false }
+
+    if let probe = step.probe {
+      let arguments = PrivacyProbe.Arguments(
+        forbiddenState: forbiddenState, me: work.me, value: value, state: work.state, process: process,
+        step: step.table,
+        ownLocals: thread.pointee.ownLocals)
+      let isWaiting = step.waits.contains(thread.pointee.line(of: process, in: work.next))
+      var run = ProbeRun(probe: probe, thread: thread, leavesStatement: !isWaiting, arguments: arguments)
+      let outcome = run.outcome()
+      if outcome == .hasTrapped { record.pointee.hasTrapped = true }
+      guard outcome == .isPrivate else { return false }
+    }
+
+    if !record.pointee.wasPrivate { record.pointee.wasPrivate = true }
+    return true
+  }
+
+  /// `makeLargest()` depends on all other counters, although it does not read them.
+  private func hasFreshCounter(_ state: UnsafeRawPointer) -> Bool {
+    guard let counters else { return false }
+    let bytes = state.assumingMemoryBound(to: UInt8.self)
+    return counters.pointee.counters.contains { sites in
+      sites.contains { bytes[$0.offset] >= firstFreshCounter && $0.value(in: state) != 0 }
+    }
+  }
+
+  private func commit(_ step: MergedStep, _ ordinal: Int, _ work: inout Work) {
+    work.state.copyMemory(from: work.next, byteCount: stateSize)
+    work.stepCount += 1
+    work.choices?.pointee.append(Path.Choice(action: step.action, ordinal: ordinal))
+    if !records[step.action].wasMerged { records[step.action].wasMerged = true }
+  }
+}

@@ -1,0 +1,139 @@
+import DistCheck
+import DistCheckEngine
+import DistCheckKernel
+
+@testable import DistCheckLanguage
+
+/// Compares the search of a `CallDesign` with reduced calls with its plain search.
+///
+/// Equal verdicts would say little, so the two searches also have to reach exactly the same observations.
+struct CallComparison {
+  struct Flag: Variables { var isSet = false }
+
+  /// Collects the observations of the last attempt of a search. Earlier attempts and walks could hide a missed state.
+  private final class Recorder: CallReducing {
+    var observations: Set<[Int]> = []
+    var reduction: CallReduction!
+
+    var isActive: Bool { reduction.isActive }
+    var isOutdated: Bool { reduction.isOutdated }
+
+    func applied(to system: TransitionSystem) -> TransitionSystem {
+      defer { observations = [] }
+      return reduction.applied(to: system)
+    }
+
+    func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool) -> Path? {
+      reduction.lift(path, from: abstract, to: concrete, isDeadlock: isDeadlock)
+    }
+
+    func refine(after fault: CheckResult.Fault) -> ErasureLesson { reduction.refine(after: fault) }
+    func withdraw(after fault: CheckResult.Fault?) -> Bool { reduction.withdraw(after: fault) }
+    func describe(in result: inout CheckResult) { reduction.describe(in: &result) }
+  }
+
+  private let design: CallDesign
+  private let system: TransitionSystem
+  private let mostStates: Int
+  private(set) var differences: [String] = []
+  /// The searches that check nothing but the observations. `reduced` is nil if the plain search is too large.
+  private(set) var plain: CheckResult?
+  private(set) var reduced: CheckResult?
+  /// The kinds of the properties that both searches have found to be violated.
+  private(set) var violations: [String] = []
+  private(set) var notes: [String] = []
+
+  init(_ design: CallDesign, mostStates: Int) throws {
+    var system = try CallSpecification<Flag>(design: design).lowered()
+    if let budget = design.budget { system = system.withFaults(budget) }
+    self.system = design.isSymmetric ? try system.symmetric() : system
+    self.design = design
+    self.mostStates = mostStates
+
+    compareObservations()
+    guard plain?.verdict == .holds else { return }
+    for property in system.properties { try compareVerdicts(on: property) }
+    try compareVerdicts(on: nil)
+  }
+
+  private mutating func compareObservations() {
+    func observe(reduces: Bool) -> (result: CheckResult, observations: Set<[Int]>) {
+      let specification = CallSpecification<Flag>(design: design)
+      let recorder = Recorder()
+      let predicate = PropertyTable.Predicate.always { state in
+        let observation = specification.observe(state.load(as: CallSpecification<Flag>.State.self))
+        recorder.observations.insert(observation)
+        return true
+      }
+      let property = PropertyTable(name: "observed", location: system.actions[0].location, predicate: predicate)
+      return (search(checking: property, reduces ? recorder : nil), recorder.observations)
+    }
+
+    let whole = observe(reduces: false)
+    plain = whole.result
+    guard whole.result.verdict != .inconclusive, whole.result.fault?.fault.message.contains("capacity") != true else {
+      return
+    }
+
+    let part = observe(reduces: true)
+    reduced = part.result
+    notes += part.result.facts.callNotes
+    if part.result.verdict != whole.result.verdict {
+      differences.append("\(whole.result.verdict) became \(part.result.verdict)")
+    } else if whole.result.verdict == .holds {
+      let missed = whole.observations.symmetricDifference(part.observations)
+      if let example = missed.first { differences.append("only one search observes \(example)") }
+      if notes.contains(where: { $0.contains("evaluation error") }) { differences.append("a merged step has failed") }
+    }
+  }
+
+  /// - Parameter property: Nil for deadlocks.
+  private mutating func compareVerdicts(on property: PropertyTable?) throws {
+    let name = property?.name ?? "deadlock"
+    let part = search(checking: property, Recorder())
+    notes += part.facts.callNotes
+
+    // A trace that replays proves the violation, so only the other verdicts need a plain search.
+    guard let trace = part.counterexample else {
+      let whole = search(checking: property, nil)
+      if whole.verdict != part.verdict { differences.append("\(name): \(whole.verdict) became \(part.verdict)") }
+      return
+    }
+
+    let replayed = restricted(to: property)
+    let isWithin = try trace.path.states(in: replayed).dropLast().allSatisfy { replayed.isWithinConstraint($0) }
+    if try Checker(replayed).replay(trace.token).violated != [name] || !isWithin {
+      differences.append("\(name): the trace does not replay")
+    }
+    violations.append(property.map { "\($0.kind)" } ?? name)
+  }
+
+  private func restricted(to property: PropertyTable?) -> TransitionSystem {
+    var system = system
+    system.properties = property.map { [$0] } ?? []
+    if property != nil { system.mayStop = { _ in true } }
+    return system
+  }
+
+  /// - Parameter recorder: Nil for the plain search.
+  private func search(checking property: PropertyTable?, _ recorder: Recorder?) -> CheckResult {
+    var system = restricted(to: property)
+    var options = SearchOptions(threads: 1)
+    options.tables.use = .never
+    system.lateRequests?.knowledge = []
+
+    if let recorder, let make = system.makeCallReduction {
+      options.mergesCalls = true
+      options.coversStates = design.covers
+      options.dropsLateRequests = design.dropsLateRequests
+      system.makeCallReduction = { plan in
+        recorder.reduction = make(plan) as? CallReduction
+        recorder.reduction.settings.hasSetters = false
+        return recorder
+      }
+    }
+
+    // A property can keep more locals alive, and so add states.
+    return Checker(system, bounds: Bounds(maxStates: plain == nil ? mostStates : nil), options: options).check()
+  }
+}
