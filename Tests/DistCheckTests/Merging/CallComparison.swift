@@ -44,9 +44,7 @@ struct CallComparison {
   private(set) var notes: [String] = []
 
   init(_ design: CallDesign, mostStates: Int) throws {
-    var system = try CallSpecification<Flag>(design: design).lowered()
-    if let budget = design.budget { system = system.withFaults(budget) }
-    self.system = design.isSymmetric ? try system.symmetric() : system
+    system = try design.lowered()
     self.design = design
     self.mostStates = mostStates
 
@@ -135,5 +133,18 @@ struct CallComparison {
 
     // A property can keep more locals alive, and so add states.
     return Checker(system, bounds: Bounds(maxStates: plain == nil ? mostStates : nil), options: options).check()
+  }
+}
+
+extension CallDesign {
+  /// The system of the design. Systems of earlier designs must not be used any more.
+  func lowered() throws -> TransitionSystem {
+    // Otherwise designs would share their observations, and the numbers for programs would run out.
+    LineTable.forgetPrograms(of: ID<Clients, 2>.Processes<CallerLocals>.self)
+    LineTable.forgetPrograms(of: ID<Replicas, 2>.Processes<ReplicaLocals>.self)
+
+    var system = try CallSpecification<CallComparison.Flag>(design: self).lowered()
+    if let budget { system = system.withFaults(budget) }
+    return isSymmetric ? try system.symmetric() : system
   }
 }

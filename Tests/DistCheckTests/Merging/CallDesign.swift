@@ -6,7 +6,7 @@ struct CallDesign {
   /// What a closure of a client does.
   enum Effect: CaseIterable {
     case nothing, local, durable, distant, exit, freshCounter
-    case readShared, writeShared, sometimesShared, compareCounter
+    case readShared, readLog, writeShared, sometimesShared, compareCounter
   }
 
   enum Callee: CaseIterable {
@@ -69,7 +69,7 @@ struct CallDesign {
 
 extension CallDesign {
   init(seed: Int) {
-    var dice = Dice(generator: SplitMix64(seed: UInt64(seed)))
+    var dice = Dice(generator: SplitMix64(seed: seed))
     clients = dice.pick(1, 1, 2)
     program = (0..<dice.pick(0, 1, 3 - clients)).map { _ in dice.instruction() }
     program.insert(.call(dice.request()), at: dice.pick(0, program.count))

@@ -83,6 +83,7 @@ struct CallSpecification<Opaque: Variables>: Specification {
     case .exit: if input % 2 == 1 { me.exit() }
     case .freshCounter: me.token.makeLargest()
     case .readShared: me.value = s.shared
+    case .readLog: me.value = 3 * s.logged % 7
     case .writeShared:
       let answers = fold(me.answers[0] ?? -1, me.answers[1] ?? 8)
       s.shared = fold(s.shared, me.value + me.durable + me.distant + answers)

@@ -90,8 +90,9 @@ import Testing
     let circumstance =
       switch rule.circumstance {
       case .exactExpectation: "`.expects` with counts or `.fails`"
-      case .reductionRequested: "`--reduce`"
+      case .reductionRequested: "`--reduce` without merged calls"
       case .versionComparison: "`distcheck diff`"
+      case .expectedError: "`.expects(.fails)`"
       case .possibility: "an `AlwaysPossible` property"
       case nil: ""
       }

@@ -98,4 +98,6 @@ package enum SearchCircumstance: Sendable {
   case versionComparison
   /// The model checks an `AlwaysPossible` property.
   case possibility
+  /// The model expects an evaluation error.
+  case expectedError
 }

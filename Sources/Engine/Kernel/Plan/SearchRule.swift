@@ -151,7 +151,7 @@ package struct SearchRule: Sendable {
       .turnsOff, "the check needs every execution"),
     SearchRule([.mergedCalls, .covering], in: .possibility, "the property has to be checked from every state"),
     SearchRule(
-      [.mergedCalls, .covering], in: .exactExpectation, "a reduced search may not fill a method to its capacity"),
+      [.mergedCalls, .covering], in: .expectedError, "a reduced search may not fill a method to its capacity"),
     SearchRule([.covering], with: [.lossyStorage], .turnsOff, "covering compares whole states"),
     SearchRule(
       [.sieve, .tables], with: [.mergedCalls, .covering], .turnsOff, "reducing calls changes the successors"),

@@ -117,6 +117,7 @@ struct CheckTask: ModelTask {
     if expectsCounts && !reducesCalls || model.expectation.outcome == .fails {
       checker.circumstances.insert(.exactExpectation)
     }
+    if model.expectation.outcome == .fails { checker.circumstances.insert(.expectedError) }
     if wantsReduction { checker.circumstances.insert(.reductionRequested) }
     return checker
   }

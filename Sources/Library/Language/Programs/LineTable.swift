@@ -53,7 +53,7 @@ struct LineTable {
   @usableFromInline let hidesHasCrashed: Bool
   @usableFromInline let observations: ProcessObservations
   private let names: [String: LineSet]
-  private let era: Int
+  private var era: Int
 
   @inlinable @inline(__always)
   static func of(_ type: Any.Type, _ header: ProcessHeader) -> UnsafePointer<LineTable> {
@@ -119,6 +119,14 @@ struct LineTable {
       var slot = Int(hash & mask)
       while entries[slot].hash != 0 { slot = (slot + 1) % count }
       entries[slot] = Entry(hash: hash, lines: lines)
+    }
+  }
+
+  /// Does what `ProgramNumbers.beginAnew()` does, for only one type of processes, so that other tests can run meanwhile.
+  static func forgetPrograms(of type: Any.Type) {
+    for program in UInt8.min...UInt8.max {
+      guard let table = ce_find_type(key(type, program))?.pointee.blanks else { return }
+      UnsafeMutablePointer(mutating: table.assumingMemoryBound(to: LineTable.self)).pointee.era = -1
     }
   }
 

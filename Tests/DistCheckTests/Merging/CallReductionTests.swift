@@ -1,0 +1,76 @@
+import DistCheck
+import DistCheckEngine
+import DistCheckKernel
+import TestSupport
+import Testing
+
+/// Merged calls and covering, against the plain search.
+@Suite(.timed, .serialized) struct CallReductionTests {
+  private typealias Request = CallDesign.Request
+
+  private func search(_ design: CallDesign, threads: Int = 1) throws -> CheckResult {
+    var options = SearchOptions(threads: threads)
+    options.mergesCalls = true
+    options.coversStates = design.covers
+    options.searchThresholds.sources = 3
+    options.searchThresholds.leastShared = 0
+    return Checker(try design.lowered(), options: options).check()
+  }
+
+  @Test func aCallIsOneStep() throws {
+    let result = try search(CallDesign(program: [.call(Request()), .line(.local), .call(Request(callee: .log))]))
+
+    #expect(result.holds && result.distinctStates == 3)
+    #expect(result.facts.mergedSteps == ["step 0", "step 0: reply", "step 1", "step 2", "step 2: reply"])
+    #expect(result.actions.allSatisfy { $0.coverage.enabled > 0 || !$0.name.hasPrefix("step") })
+    #expect(result.properties.map(\.kind) == [.deadlock])
+  }
+
+  @Test func aTraceShowsEveryMessage() throws {
+    let result = try search(CallDesign(program: [.call(Request()), .assertion(readsShared: false)]))
+
+    #expect(result.distinctStates == 2)
+    #expect(result.counterexample?.steps.dropFirst().map(\.action) == ["step 0", "put", "step 0: reply"])
+  }
+
+  @Test func coveringSavesTheSameStatesOnAnyNumberOfThreads() throws {
+    let read = CallDesign.Instruction.call(
+      Request(callee: .get, quorum: 1, attempts: 1, reply: .nothing, timeout: .nothing))
+    let design = CallDesign(program: [read, .line(.writeShared)], clients: 2, budget: [.delay: 1])
+    var uncovered = design
+    uncovered.covers = false
+
+    let result = try search(design)
+    #expect(result.holds && result.facts.coveredFields == ["get", "fault budget"])
+    #expect(try result.distinctStates < search(uncovered).distinctStates)
+    #expect(try result.distinctStates == search(design, threads: 3).distinctStates)
+  }
+
+  @Test(arguments: CallDesign.traps.keys.sorted()) func avoidsTheTrap(name: String) throws {
+    let notes = [
+      "only deep states count messages": "the calls of put were not reduced, because some code inspects its messages",
+      "only a covered state is a deadlock": "no covering, because",
+      "a private step violates a Step property": "a Step property is false for a step that changes nothing",
+      "an action replaces the method": "an effect replaces a whole",
+    ]
+    let comparison = try CallComparison(try #require(CallDesign.traps[name]), mostStates: 2_000)
+
+    #expect(comparison.reduced?.holds == true)
+    #expect(comparison.differences == [])
+    if let note = notes[name] { #expect(comparison.notes.contains { $0.contains(note) }, "\(comparison.notes)") }
+  }
+
+  @Test func randomProgramsAgree() throws {
+    let count = 12 * Scale.factor
+    var smaller = 0
+
+    for seed in 0..<count {
+      let comparison = try CallComparison(CallDesign(seed: seed), mostStates: 600)
+      #expect(comparison.differences == [], "seed \(seed)")
+      guard let plain = comparison.plain, let reduced = comparison.reduced else { continue }
+      if reduced.facts.hasReducedCalls && reduced.distinctStates < plain.distinctStates { smaller += 1 }
+    }
+
+    #expect(3 * smaller >= count, "only \(smaller) of \(count) programs were reduced")
+  }
+}
