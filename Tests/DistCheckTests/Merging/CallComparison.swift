@@ -55,28 +55,31 @@ struct CallComparison {
   }
 
   private mutating func compareObservations() {
-    func observe(reduces: Bool) -> (result: CheckResult, observations: Set<[Int]>) {
+    // The reduced search also tries lines that it has skipped. If such a state is unreachable, the invariant is false
+    // there, and the search has to start again instead of reporting it.
+    func observe(reachable: Set<[Int]>?) -> (result: CheckResult, observations: Set<[Int]>) {
       let specification = CallSpecification<Flag>(design: design)
       let recorder = Recorder()
       let predicate = PropertyTable.Predicate.always { state in
         let observation = specification.observe(state.load(as: CallSpecification<Flag>.State.self))
         recorder.observations.insert(observation)
-        return true
+        return reachable?.contains(observation) ?? true
       }
       let property = PropertyTable(name: "observed", location: system.actions[0].location, predicate: predicate)
-      return (search(checking: property, reduces ? recorder : nil), recorder.observations)
+      return (search(checking: property, reachable == nil ? nil : recorder), recorder.observations)
     }
 
-    let whole = observe(reduces: false)
+    let whole = observe(reachable: nil)
     plain = whole.result
     guard whole.result.verdict != .inconclusive, whole.result.fault?.fault.message.contains("capacity") != true else {
       return
     }
 
-    let part = observe(reduces: true)
+    let part = observe(reachable: whole.observations)
     reduced = part.result
     notes += part.result.facts.callNotes
-    if part.result.verdict != whole.result.verdict {
+    // After an evaluation error, the plain search has not made all observations.
+    if part.result.holds != whole.result.holds {
       differences.append("\(whole.result.verdict) became \(part.result.verdict)")
     } else if whole.result.verdict == .holds {
       let missed = whole.observations.symmetricDifference(part.observations)

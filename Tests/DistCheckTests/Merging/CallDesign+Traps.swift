@@ -27,6 +27,8 @@ extension CallDesign {
       "a property reads a local": Self(program: [put], observations: [.local]),
       "a property reads a distant local": Self(program: [.call(Request(reply: .distant))], observations: [.distant]),
       "a property reads the line": Self(program: [put], observations: [.line]),
+      "the constraint reads the line": Self(program: [put], observations: [.line], constraintObserves: true),
+      "two clients are at skipped lines": Self(program: [put], clients: 2, observations: [.line]),
       "only deep states are asked about": Self(program: [put], observations: [.done], delayOfObservations: 70),
       "only deep states count messages": Self(program: [put], observations: [.count], delayOfObservations: 70),
       "a property looks for a reply": Self(program: [.call(Request(callee: .log))], observations: [.hasReply]),

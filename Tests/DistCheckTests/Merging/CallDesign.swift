@@ -57,6 +57,8 @@ struct CallDesign {
   var observations: [Observation] = []
   /// How many steps a clock takes before the observations begin. Random walks do not get that far if it is large.
   var delayOfObservations: Int = 0
+  /// Whether the state constraint makes the observations too, so that its questions are binding.
+  var constraintObserves: Bool = false
   var stepProperty: StepProperty = .none
   var hasConstraint: Bool = false
   /// Whether an action changes the shared state once, at any time.
@@ -90,6 +92,8 @@ extension CallDesign {
 
     observations = Observation.allCases.filter { _ in dice.oneIn(10) }
     stepProperty = dice.oneIn(5) ? dice.pick(.increasing, .increasing, .alwaysChanges) : .none
+    if dice.oneIn(4) { observations.append(dice.pick(.line, .done)) }
+    constraintObserves = dice.oneIn(4)
     hasConstraint = dice.oneIn(6)
     hasDisturbance = dice.oneIn(2)
     isSymmetric = clients == 2 && dice.oneIn(2)

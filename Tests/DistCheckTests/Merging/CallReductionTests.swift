@@ -33,6 +33,12 @@ import Testing
     #expect(result.counterexample?.steps.dropFirst().map(\.action) == ["step 0", "put", "step 0: reply"])
   }
 
+  @Test func aQuestionThatMakesNoDifferenceKeepsNoStep() throws {
+    let comparison = try CallComparison(CallDesign(program: [.call(Request())], observations: [.line]), mostStates: 10)
+
+    #expect(comparison.plain?.distinctStates == 4 && comparison.reduced?.distinctStates == 2)
+  }
+
   @Test func coveringSavesTheSameStatesOnAnyNumberOfThreads() throws {
     let read = CallDesign.Instruction.call(
       Request(callee: .get, quorum: 1, attempts: 1, reply: .nothing, timeout: .nothing))

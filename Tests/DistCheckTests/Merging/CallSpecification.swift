@@ -180,11 +180,16 @@ struct CallSpecification<Opaque: Variables>: Specification {
 
   // MARK: Properties
 
-  func constraint(_ s: State) -> Bool { !design.hasConstraint || s.replica[0].value != 1 || s.replica[1].value != 0 }
+  func constraint(_ s: State) -> Bool {
+    if design.constraintObserves && observe(s).isEmpty { return false }
+    return !design.hasConstraint || s.replica[0].value != 1 || s.replica[1].value != 0
+  }
 
   var properties: Properties<State> {
     if design.stepProperty == .increasing {
-      Step("increasing") { old, new in new.replica[0].value >= old.replica[0].value && new.logged != 1 }
+      Step("increasing") { old, new in
+        new.replica[0].value >= old.replica[0].value && (old.logged, new.logged) != (0, 1)
+      }
     }
     if design.stepProperty == .alwaysChanges {
       Step("always changes") { old, new in old.logged == 0 || old.logged != new.logged || old.shared != new.shared }

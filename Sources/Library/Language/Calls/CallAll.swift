@@ -165,8 +165,8 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
   call.add(
     PrivacyProbe { address in
       let frame = ProbeFrame<State, Process>(address)
-      let asked = targets(frame.state.pointee, frame.me.pointee)
-      let body = request(frame.state.pointee, frame.me.pointee)
+      let asked = frame.evaluate(targets)
+      let body = frame.evaluate(request)
       answers.write(Answers(), in: &frame.me.pointee)
       frame.keep((body, asked, quorum.isReached(by: 0, of: asked.bits, frame.me.pointee)))
       return true

@@ -155,7 +155,7 @@ extension Endpoint {
     call.add(
       PrivacyProbe { address in
         let frame = ProbeFrame<State, Process>(address)
-        frame.keep((request(frame.state.pointee, frame.me.pointee), target(frame.state.pointee, frame.me.pointee)))
+        frame.keep((frame.evaluate(request), frame.evaluate(target)))
         return true
       })
     call.add(

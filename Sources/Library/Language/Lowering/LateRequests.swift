@@ -21,6 +21,9 @@ final class LateRequests: RequestDropping {
     let bodies: [[UInt8]]
   }
 
+  /// The name of the invariant that tests the choice.
+  static let testName: String = "dropped requests change nothing"
+
   /// The maximum number of probes. Each probe costs as much as one step in every state.
   private static let mostProbes: Int = 32
 
@@ -185,7 +188,7 @@ final class LateRequests: RequestDropping {
     reduced.ownLayout = system.ownLayout.map(withMarks)
     reduced.properties.append(
       PropertyTable(
-        name: "dropped requests change nothing", location: sources[0].service.declaration.loss.location,
+        name: Self.testName, location: sources[0].service.declaration.loss.location,
         predicate: .always(test(of: kinds, in: reduced))))
     return reduced
   }
@@ -207,13 +210,22 @@ extension Layout {
   /// The layout with room for a mark in a transport of these services. Network 0 has the requests, and 1 the replies.
   func withMarks(inNetwork index: Int, of fields: [String]) -> Layout {
     changingFeatures { part, field in
-      guard part.feature == .service, fields.contains(field), case .record(var networks) = part.kind,
-        case .hidden(var transport, let messages) = networks[index].layout.kind
-      else { return }
-      transport.layout.kind = .ordinal((0...255).map { .integer($0) })
-      networks[index].layout.kind = .hidden(transport, behind: messages)
+      guard part.feature == .service, fields.contains(field), case .record(var networks) = part.kind else { return }
+      networks[index].layout.widenTransport()
       part.kind = .record(networks)
     }
+  }
+
+  private mutating func widenTransport() {
+    guard case .hidden(var hidden, var shown) = kind else { return }
+
+    // The network of a method's replies can have a further layer, which hides the open calls.
+    if case .list = shown.layout.kind {
+      hidden.layout.kind = .ordinal((0...255).map { .integer($0) })
+    } else {
+      shown.layout.widenTransport()
+    }
+    kind = .hidden(hidden, behind: shown)
   }
 }
 

@@ -41,7 +41,6 @@ final class CallReduction: CallReducing {
     forbiddenState = PagedMemory(byteCount: programs.layout.stride, sparse: true, largePages: false)
     forbiddenState?.forbid(first: programs.layout.stride)
 
-    for role in programs.roles { role.lineTable?.pointee.observations.beginRecording() }
     // A probe proves nothing unless a read of this memory fails.
     let isReadable = forbiddenState.map { memory in unlessFailing { memory.base.load(as: UInt8.self) } != nil }
     if isReadable != false { giveUp(because: "memory cannot be protected on this system") }
@@ -62,14 +61,19 @@ final class CallReduction: CallReducing {
     while true {
       for objection in attempt?.objections.raised ?? [] { accept(objection) }
       attempt = nil
-      guard isActive, let forbiddenState else { return system }
+      guard isActive, let forbiddenState else {
+        for role in programs.roles { role.lineTable?.pointee.observations.endRecording() }
+        return system
+      }
 
+      for role in programs.roles { role.lineTable?.pointee.observations.beginRecording() }
       let rules = MergeRules(programs, marked(system), settings)
       let objections = Objections()
       let monitor = MergeMonitor(rules, objections)
       let merger = StepMerger(rules, normalizer, objections, forbiddenState: forbiddenState.base)
       let origins = system.actions.indices.map {
-        StepMerger.Origin(role: programs.flows[$0]?.role, service: rules.channel(ofAction: $0))
+        StepMerger.Origin(
+          role: programs.flows[$0]?.role, service: rules.channel(ofAction: $0), isNeedless: rules.isNeedlessLoss($0))
       }
       let attempt = Attempt(rules: rules, merger: merger, monitor: monitor, objections: objections, origins: origins)
       self.attempt = attempt
@@ -117,6 +121,7 @@ final class CallReduction: CallReducing {
       }
     }
 
+    reduced.properties = reduced.properties.map { checkingSkippedLines($0, attempt) }
     let test = PropertyTable.Predicate.always { [monitor = attempt.monitor] state in
       monitor.check(state)
       return true
@@ -129,6 +134,22 @@ final class CallReduction: CallReducing {
       reduced.covering = Covering(lists: coveredChannels(rules).map(\.requests), faultCounts: rules.faultCounts)
     }
     return reduced
+  }
+
+  private func checkingSkippedLines(_ property: PropertyTable, _ attempt: Attempt) -> PropertyTable {
+    // These invariants run parts of a program, which need the real program counters.
+    guard !(programs.assertions.map(\.name) + [LateRequests.testName]).contains(property.name) else { return property }
+
+    var checked = property
+    switch property.predicate {
+    case .always(let holds):
+      checked.predicate = .always(SkippedLineCheck(holds, usualValue: true, attempt.merger, attempt.objections).value)
+    case .sometimes(let holds):
+      checked.predicate = .sometimes(
+        SkippedLineCheck(holds, usualValue: false, attempt.merger, attempt.objections).value)
+    case .step, .possible, .temporal: break
+    }
+    return checked
   }
 
   private func coveredChannels(_ rules: MergeRules) -> [MergeRules.Channel] {
@@ -153,7 +174,7 @@ final class CallReduction: CallReducing {
   // MARK: Learning
 
   /// Takes a few random walks, which find most observations long before a search does. They also show which steps are
-  /// not worth trying. Neither affects the verdict.
+  /// not worth trying, and which lines merged steps skip. None of this affects the verdict.
   ///
   /// - Returns: False if the attempt has to be replaced.
   private func survivesWalks(_ attempt: Attempt) -> Bool {
@@ -175,6 +196,7 @@ final class CallReduction: CallReducing {
       for action in records.indices where records[action].hasTrapped { records[action].isExcluded = true }
     }
 
+    attempt.merger.isLearning = false
     for (action, record) in records.enumerated() {
       records[action] = StepMerger.Record(isExcluded: record.isExcluded || record.wasTried && !record.wasPrivate)
     }

@@ -62,6 +62,14 @@ struct MergeRules {
 
   func isCovered(_ channel: Channel) -> Bool { settings.covers && !channel.keepsOrder }
 
+  /// Whether an action loses messages whose callers can all time out for free. Such a message might as well stay in
+  /// flight, and never arrive.
+  func isNeedlessLoss(_ action: Int) -> Bool {
+    guard programs.losses.contains(action), let index = channel(ofAction: action) else { return false }
+    let policies = channels[index].service.calls.compactMap(\.call?.policy)
+    return isCovered(channels[index]) && isUnlimited(.delay) && policies.allSatisfy { $0.timesOut && !$0.takesCopies }
+  }
+
   /// The index of the channel whose messages an action serves or loses, or on which it replies.
   func channel(ofAction action: Int) -> Int? {
     let step = programs.roles.flatMap(\.steps).map(\.step).first { actions(of: $0).contains(action) }
@@ -119,12 +127,14 @@ struct MergeRules {
     }
 
     let declaration = role.declaration
+    let askedClasses = visibility.askedClasses(of: index)
     return MergedThread(
       role: role.table.pointee.number, processCount: declaration.count, entries: declaration.offset,
       counter: declaration.offset + declaration.localBytes + index, stride: declaration.entryStride,
       loader: declaration.loader.code, exitOffset: declaration.exitOffset, ownLocals: visibility.ownLocals,
       visibleBits: .init(lasting: visibility.visibleBits),
       lineClasses: .init(lasting: visibility.lineClasses(of: index)),
+      askedClasses: .init(lasting: askedClasses), earlierClasses: .copy(of: askedClasses.map { 1 << UInt64($0) }),
       steps: .init(lasting: steps), receipts: .init(lasting: receipts))
   }
 

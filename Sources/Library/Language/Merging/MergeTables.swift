@@ -43,13 +43,21 @@ struct MergedThread {
   let visibleBits: UnsafeBufferPointer<(offset: Int, mask: UInt8)>
 
   // These are indexed by the program counter.
-  /// Two lines are in the same class if nothing outside the thread can tell them apart.
+  /// A merged step has to stay within its class of lines.
   let lineClasses: UnsafeBufferPointer<Int>
+  /// The classes of lines that invariants and goals can tell apart. The number of a class is its first line.
+  let askedClasses: UnsafeBufferPointer<Int>
+  /// The `askedClasses` from which merged steps may lead to a line, as bits.
+  let earlierClasses: UnsafeMutableBufferPointer<UInt64>
   let steps: UnsafeBufferPointer<MergedStep?>
   let receipts: UnsafeBufferPointer<MergedReceipt?>
 
   func line(of process: Int, in state: UnsafeRawPointer) -> Int {
     Int(state.load(fromByteOffset: counter + process * stride, as: UInt8.self))
+  }
+
+  func move(_ process: Int, to line: Int, in state: UnsafeMutableRawPointer) {
+    state.storeBytes(of: UInt8(line), toByteOffset: counter + process * stride, as: UInt8.self)
   }
 
   /// Whether a process looks the same from outside in two states.

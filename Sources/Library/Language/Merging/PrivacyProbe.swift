@@ -30,8 +30,10 @@ final class PrivacyProbe {
 }
 
 /// The arguments of a `PrivacyProbe`, with their types.
+///
+/// `State` is not known to be copyable here. Otherwise unoptimised code would copy the state, which counts as a read.
 @frozen @usableFromInline
-struct ProbeFrame<State, Process> {
+struct ProbeFrame<State: ~Copyable, Process> {
   @usableFromInline let state: UnsafeMutablePointer<State>
   @usableFromInline let me: UnsafeMutablePointer<Process>
   @usableFromInline let value: UnsafeMutableRawPointer
@@ -42,6 +44,11 @@ struct ProbeFrame<State, Process> {
     state = arguments.pointee.forbiddenState.assumingMemoryBound(to: State.self)
     me = arguments.pointee.me.assumingMemoryBound(to: Process.self)
     value = arguments.pointee.value
+  }
+
+  @inlinable @inline(__always)
+  func evaluate<Result>(_ closure: (borrowing State, Process) -> Result) -> Result {
+    closure(state.pointee, me.pointee)
   }
 
   /// Stores a result, so that the optimiser keeps the reads that it depends on. There is room for a state and 32 bytes.

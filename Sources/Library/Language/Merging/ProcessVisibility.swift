@@ -7,11 +7,14 @@ struct ProcessVisibility {
   private let rules: MergeRules
   /// The sets of lines that the specification has asked about.
   private let observedLines: [LineSet]
+  /// Those of the binding questions; see `ProcessObservations`.
+  private let bindingLines: [LineSet]
 
   init(of role: LoweredRole, _ rules: MergeRules) {
     self.role = role
     self.rules = rules
-    observedLines = role.lineTable?.pointee.observedLines ?? []
+    observedLines = role.lineTable.map { $0.pointee.lines(ofQuestions: $0.pointee.observations.wasAsked) } ?? []
+    bindingLines = role.lineTable.map { $0.pointee.lines(ofQuestions: $0.pointee.observations.isBinding) } ?? []
   }
 
   private var hasOnCrash: Bool { role.threads.contains { !$0.graph.cleanups.isEmpty } }
@@ -44,7 +47,7 @@ struct ProcessVisibility {
     // Without erasure, no read is recorded. A computed property sets all bits.
     guard header.isErased, header.watched != .max else { return true }
     if local < 64 { return header.watched >> UInt64(local) & 1 == 1 }
-    return role.lineTable?.pointee.observations.has(ProcessObservations.distantLocals) ?? true
+    return role.lineTable?.pointee.observations.wasAsked(ProcessObservations.distantLocals) ?? true
   }
 
   private func mattersInCrash(_ local: Int) -> Bool {
@@ -53,9 +56,9 @@ struct ProcessVisibility {
 
   // MARK: Lines
 
-  /// For each program counter of a thread, the first one that nothing can tell from it.
+  /// For each program counter of a thread, the first one that only a `SkippedLineCheck` can tell from it.
   func lineClasses(of thread: Int) -> [Int] {
-    var sets = observedLines.map { $0.lines(of: thread) }
+    var sets = bindingLines.map { $0.lines(of: thread) }
     if endPreventsCrash { sets.append(role.table.pointee.running.lines(of: thread)) }
 
     // Another thread's write is a race only while this thread is at certain lines.
@@ -72,7 +75,14 @@ struct ProcessVisibility {
       sets.append(1 << UInt64(role.threads[thread].counter(0)))
     }
 
-    return (0..<RoleTable.mostLines).map { line in
+    return classes(sets)
+  }
+
+  /// For each program counter of a thread, the first one that gives the same answers to all questions.
+  func askedClasses(of thread: Int) -> [Int] { classes(observedLines.map { $0.lines(of: thread) }) }
+
+  private func classes(_ sets: [UInt64]) -> [Int] {
+    (0..<RoleTable.mostLines).map { line in
       (0..<line).first { other in sets.allSatisfy { ($0 >> UInt64(line) ^ $0 >> UInt64(other)) & 1 == 0 } } ?? line
     }
   }

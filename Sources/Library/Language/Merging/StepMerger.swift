@@ -14,6 +14,8 @@ final class StepMerger {
     let role: Int?
     /// The index of the service whose messages the action serves, loses or sends as replies.
     let service: Int?
+    /// Whether the source of each of its steps covers the target.
+    let isNeedless: Bool
   }
 
   /// What has happened to the attempts to merge an action. Threads only ever set these flags.
@@ -41,13 +43,15 @@ final class StepMerger {
   private static let mostSteps: Int = 32
 
   let records: UnsafeMutableBufferPointer<Record>
-  private let threads: UnsafeBufferPointer<MergedThread>
+  let threads: UnsafeBufferPointer<MergedThread>
+  let stateSize: Int
+  /// Whether a merged step may add to `earlierClasses`. During a search, all states have to be checked for the same lines.
+  @exclusivity(unchecked) var isLearning: Bool = true
   private let services: UnsafeBufferPointer<MergedService>
   private let stepProperties: UnsafeBufferPointer<Closure>
   private let constraint: Closure
   private let counters: UnsafePointer<Normalizer>?
   private let packing: Packing
-  private let stateSize: Int
   private let meSize: Int
   private let hasFreeTimeouts: Bool
   private let splitsCrashes: Bool
@@ -110,7 +114,7 @@ final class StepMerger {
     }
 
     let service = origin.service.map { services.baseAddress! + $0 }
-    if service?.pointee.isWasted(from: source, to: state) == true {
+    if origin.isNeedless || service?.pointee.isWasted(from: source, to: state) == true {
       return state.copyMemory(from: source, byteCount: stateSize)
     }
 
@@ -247,6 +251,12 @@ final class StepMerger {
       if outcome == .hasTrapped { record.pointee.hasTrapped = true }
       guard outcome == .isPrivate else { return false }
     }
+
+    let earlier = thread.pointee.earlierClasses
+    let source = thread.pointee.line(of: process, in: work.state)
+    let target = thread.pointee.line(of: process, in: work.next)
+    if isLearning { earlier[target] |= earlier[source] }
+    guard earlier[source] & ~earlier[target] == 0 else { return false }
 
     if !record.pointee.wasPrivate { record.pointee.wasPrivate = true }
     return true

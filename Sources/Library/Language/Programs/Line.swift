@@ -34,7 +34,7 @@ public func Line<State, Identity, Locals>(
   }
   let probe = PrivacyProbe { address in
     let frame = ProbeFrame<State, Process>(address)
-    guard isEnabled(frame.state.pointee, frame.me.pointee) else { return false }
+    guard frame.evaluate(isEnabled) else { return false }
     effect(&frame.state.pointee, &frame.me.pointee)
     return true
   }
@@ -97,7 +97,7 @@ public func Assert<State, Identity, Locals>(
   let statement: Statement<State, Identity, Locals> = Line(name, file: file, line: line) { _, _ in }
   let probe = PrivacyProbe { address in
     let frame = ProbeFrame<State, Process>(address)
-    return holds(frame.state.pointee, frame.me.pointee)
+    return frame.evaluate(holds)
   }
 
   statement.node.addAssertion(probe) { step, others in

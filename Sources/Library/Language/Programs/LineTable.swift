@@ -95,11 +95,11 @@ struct LineTable {
     return entries[Int(truncatingIfNeeded: slot)].lines
   }
 
-  /// The sets of lines that the specification has asked about since `observations` began to record.
-  var observedLines: [LineSet] {
-    let named = (0...Int(mask)).filter { observations.has(ProcessObservations.firstName + $0) }
-    return named.map { entries[$0].lines } + (observations.has(ProcessObservations.done) ? [unfinished] : [])
-      + (observations.has(ProcessObservations.crashed) ? [crashed] : [])
+  /// The sets of lines that some of the questions in `observations` ask about.
+  func lines(ofQuestions isIncluded: (Int) -> Bool) -> [LineSet] {
+    let named = (0...Int(mask)).filter { isIncluded(ProcessObservations.firstName + $0) }
+    return named.map { entries[$0].lines } + (isIncluded(ProcessObservations.done) ? [unfinished] : [])
+      + (isIncluded(ProcessObservations.crashed) ? [crashed] : [])
   }
 
   private init(_ names: [String: LineSet], unfinished: LineSet, crashed: LineSet, locals: [String]) {

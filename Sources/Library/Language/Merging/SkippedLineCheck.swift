@@ -1,0 +1,100 @@
+import CDistCheckEngine
+import DistCheckKernel
+
+/// Evaluates an invariant or a goal for the lines that merged steps have skipped.
+///
+/// A thread may not have taken its latest merged steps yet, and a property that asks `isAt` could see that. So the property
+/// is also evaluated with the threads at every combination of those lines. Some combinations may be unreachable. If one
+/// of them makes a difference, the property's questions become binding, and the search starts again.
+final class SkippedLineCheck {
+  /// One evaluation of the property, which reaches `ce_guard` through a C function.
+  private struct Evaluation {
+    let property: Closure
+    let state: UnsafeRawPointer
+    var value: Bool?
+  }
+
+  /// With more combinations in one state, it is cheaper not to merge the steps.
+  private static let mostCombinations: Int = 256
+
+  private let holds: (UnsafeRawPointer) -> Bool
+  private let property: Closure
+  /// The property's value when there is nothing to report: true for an invariant, and false for a goal.
+  private let usualValue: Bool
+  private let threads: UnsafeBufferPointer<MergedThread>
+  private let stateSize: Int
+  private let objections: Objections
+
+  init(_ holds: @escaping (UnsafeRawPointer) -> Bool, usualValue: Bool, _ merger: StepMerger, _ objections: Objections)
+  {
+    self.holds = holds
+    self.usualValue = usualValue
+    self.objections = objections
+    property = Closure(of: holds)
+    threads = merger.threads
+    stateSize = merger.stateSize
+  }
+
+  /// The value of the property in the state itself.
+  func value(in state: UnsafeRawPointer) -> Bool {
+    var own: Bool?
+    let hasAsked = ProcessObservations.listening { own = evaluate(state) }
+    // An evaluation error has to happen again, where the search catches it.
+    guard let own else { return holds(state) }
+    guard hasAsked && own == usualValue else { return own }
+
+    withScratch(stateSize) { copy in
+      copy.copyMemory(from: state, byteCount: stateSize)
+      var remaining = Self.mostCombinations
+      var isUsual = true
+      _ = ProcessObservations.listening { isUsual = isUsualEarlier(copy, thread: 0, process: 0, &remaining) }
+      if isUsual { return }
+
+      // With nothing listening, the property's questions become binding.
+      _ = evaluate(copy)
+      objections.raise(.observation)
+    }
+    return own
+  }
+
+  /// Tries each way to move back some of the threads from this one on. If it returns false, `state` shows why.
+  private func isUsualEarlier(
+    _ state: UnsafeMutableRawPointer, thread first: Int, process start: Int, _ remaining: inout Int
+  ) -> Bool {
+    for index in first..<threads.count {
+      let thread = threads.baseAddress! + index
+      for process in (index == first ? start : 0)..<thread.pointee.processCount {
+        let line = thread.pointee.line(of: process, in: state)
+        var others = thread.pointee.earlierClasses[line] & ~(1 << UInt64(thread.pointee.askedClasses[line]))
+
+        while others != 0 {
+          thread.pointee.move(process, to: others.trailingZeroBitCount, in: state)
+          others &= others - 1
+          remaining -= 1
+          guard remaining >= 0, evaluate(state) == usualValue,
+            isUsualEarlier(state, thread: index, process: process + 1, &remaining)
+          else { return false }
+        }
+        thread.pointee.move(process, to: line, in: state)
+      }
+    }
+    return true
+  }
+
+  /// Returns nil after an evaluation error.
+  private func evaluate(_ state: UnsafeRawPointer) -> Bool? {
+    var evaluation = Evaluation(property: property, state: state)
+    var fault = ce_fault()
+    let kind = withUnsafeMutablePointer(to: &evaluation) { evaluation in
+      ce_guard(
+        { address in
+          let evaluation = address!.assumingMemoryBound(to: Evaluation.self)
+          evaluation.pointee.value = evaluation.pointee.property.holds(evaluation.pointee.state)
+        }, evaluation, &fault, false)
+    }
+
+    // A failure marks the thread as having left the specification's code, but the caller's evaluation goes on.
+    if kind != CE_OK { ce_enter() }
+    return evaluation.value
+  }
+}
