@@ -33,8 +33,10 @@ extension CallDesign {
       "only deep states count messages": Self(program: [put], observations: [.count], delayOfObservations: 70),
       "a property looks for a reply": Self(program: [.call(Request(callee: .log))], observations: [.hasReply]),
       "a local is durable": Self(
-        program: [.line(.durable), put, publish], clientCrashes: .restarting, budget: [.crash: 1]),
-      "OnCrash reads a local": Self(program: [put, publish], clientCrashes: .anywhere, hasOnCrash: true),
+        program: [publish, .line(.durable), .call(Request(callee: .log, readsShared: true))],
+        clientCrashes: .restarting, budget: [.crash: 1]),
+      "OnCrash reads a local": Self(
+        program: [publish, .line(.local), put], clientCrashes: .anywhere, hasOnCrash: true),
       "a process restarts before its end": Self(
         program: [publish, post], clientCrashes: .restarting, budget: [.crash: 1]),
     ]
@@ -68,7 +70,7 @@ extension CallDesign {
       "a private step violates a Step property": Self(program: [log], stepProperty: .alwaysChanges),
       "a server violates a Step property": Self(program: [log], stepProperty: .increasing),
       "an assertion lies beyond the constraint": Self(
-        program: [put, .assertion(readsShared: false)], hasConstraint: true),
+        program: [put, .assertion(readsShared: true)], hasConstraint: true, hasDisturbance: true),
       "an action replaces the method": Self(program: [put], hasDisturbance: true, replacesMethod: true),
       "late requests differ": Self(
         program: [.either(Request(quorum: 0, reply: .nothing)), .line(.readShared), post], hasDisturbance: true),

@@ -34,9 +34,10 @@ import Testing
   }
 
   @Test func aQuestionThatMakesNoDifferenceKeepsNoStep() throws {
-    let comparison = try CallComparison(CallDesign(program: [.call(Request())], observations: [.line]), mostStates: 10)
+    let comparison = try CallComparison(
+      CallDesign(program: [.call(Request())], clients: 2, observations: [.line]), mostStates: 100)
 
-    #expect(comparison.plain?.distinctStates == 4 && comparison.reduced?.distinctStates == 2)
+    #expect(comparison.plain?.distinctStates == 19 && comparison.reduced?.distinctStates == 4)
   }
 
   @Test func coveringSavesTheSameStatesOnAnyNumberOfThreads() throws {

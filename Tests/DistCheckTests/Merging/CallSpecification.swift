@@ -125,7 +125,7 @@ struct CallSpecification<Opaque: Variables>: Specification {
     let method: WritableKeyPath<State, Method<Replica, 6, Int8, Int8>> = call.callee == .put ? \.put : \.get
     let request: (borrowing State, Process) -> Int8 = { s, me in call.readsShared ? s.shared : me.value }
     let reply: (inout State, inout Process, Int8) -> Void = { s, me, value in Self.apply(call.reply, value, &s, &me) }
-    let timeout: (inout State, inout Process) -> Void = { s, me in Self.apply(call.timeout, 5, &s, &me) }
+    let timeout: (inout State, inout Process) -> Void = { s, me in Self.apply(call.timeout, 3, &s, &me) }
 
     if call.callee == .log {
       return Call(

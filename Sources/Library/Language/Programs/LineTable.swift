@@ -81,8 +81,11 @@ struct LineTable {
     return hash | 1 << 63
   }
 
+  /// The table is passed by address. Otherwise Swift would copy it, in a way that proofs cannot translate.
   @inlinable @inline(__always)
-  func lines(named name: StaticString) -> LineSet {
+  static func lines(named name: StaticString, in table: UnsafePointer<LineTable>) -> LineSet {
+    let entries = table.pointee.entries
+    let mask = table.pointee.mask
     let hash = Self.hash(name.utf8Start, count: name.utf8CodeUnitCount)
     var slot = hash & mask
     while entries[Int(truncatingIfNeeded: slot)].hash != hash {
@@ -91,7 +94,7 @@ struct LineTable {
       }
       slot = (slot &+ 1) & mask
     }
-    observations.note(ProcessObservations.firstName &+ Int(truncatingIfNeeded: slot))
+    table.pointee.observations.note(ProcessObservations.firstName &+ Int(truncatingIfNeeded: slot))
     return entries[Int(truncatingIfNeeded: slot)].lines
   }
 

@@ -57,7 +57,7 @@ public struct Processes<Kind, let size: Int, Locals: ValueVariables> {
   /// The processes that are at a line, or inside a call or a procedure.
   @inlinable @inline(__always)
   public func at(_ name: StaticString) -> Identity.Set {
-    let lines = LineTable.of(Self.self, header).pointee.lines(named: name)
+    let lines = LineTable.lines(named: name, in: LineTable.of(Self.self, header))
     return Subset { lines.contains(any: entries[$0].lines) }
   }
 
@@ -127,7 +127,7 @@ public struct ProcessState<Locals: ValueVariables> {
   /// with this name. A name that the program does not have is an evaluation error.
   @inlinable @inline(__always)
   public func isAt(_ name: StaticString) -> Bool {
-    LineTable.of(type, header).pointee.lines(named: name).contains(any: entry.lines)
+    LineTable.lines(named: name, in: LineTable.of(type, header)).contains(any: entry.lines)
   }
 
   /// Whether all threads of the process have finished, not counting handlers.
