@@ -48,7 +48,8 @@ extension CallDesign {
     return [
       "a reply is lost": Self(program: [impatient, publish], transport: .unordered.losing, budget: [.loss: 1]),
       "a lost reply saves a delay": Self(
-        program: [impatient, .call(Request(callee: .log, attempts: 1)), publish], transport: .fifo.losing,
+        program: [impatient, publish, .call(Request(callee: .log, attempts: 1, timeout: .readLog)), publish],
+        transport: .fifo.losing,
         budget: [.loss: 1, .delay: 1]),
       "a request is served twice": Self(
         program: [put, publish], transport: .unordered.duplicating, budget: [.duplication: 1]),
@@ -70,7 +71,8 @@ extension CallDesign {
       "a private step violates a Step property": Self(program: [log], stepProperty: .alwaysChanges),
       "a server violates a Step property": Self(program: [log], stepProperty: .increasing),
       "an assertion lies beyond the constraint": Self(
-        program: [put, .assertion(readsShared: true)], hasConstraint: true, hasDisturbance: true),
+        program: [.call(Request(reply: .nothing)), .assertion(readsShared: true)], hasConstraint: true,
+        hasDisturbance: true),
       "an action replaces the method": Self(program: [put], hasDisturbance: true, replacesMethod: true),
       "late requests differ": Self(
         program: [.either(Request(quorum: 0, reply: .nothing)), .line(.readShared), post], hasDisturbance: true),

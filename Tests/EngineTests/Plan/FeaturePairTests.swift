@@ -151,6 +151,7 @@ import Testing
     case .mergedCalls, .covering:
       let names = feature == .covering ? holding.facts.coveredFields : holding.facts.mergedSteps
       return !names.isEmpty
+    case .anyMessages: return false
     case .sieve: return holding.sievedStates > 0
     case .tables: return holding.facts.tables.map { $0.states > 0 && $0.rows > 0 } ?? false
     }
