@@ -48,7 +48,9 @@ extension CallDesign {
     return [
       "a reply is lost": Self(program: [impatient, publish], transport: .unordered.losing, budget: [.loss: 1]),
       "a lost reply saves a delay": Self(
-        program: [impatient, publish, .call(Request(callee: .log, attempts: 1, timeout: .readLog)), publish],
+        program: [
+          impatient, publish, .call(Request(callee: .log, attempts: 1, reply: .nothing, timeout: .readLog)), publish,
+        ],
         transport: .fifo.losing,
         budget: [.loss: 1, .delay: 1]),
       "a request is served twice": Self(
