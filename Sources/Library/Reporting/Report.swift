@@ -267,6 +267,8 @@ extension Report {
     if hasAnyMessages { reductions.append("any-messages") }
     if !facts.deadFields.isEmpty { reductions.append("dead-fields") }
     if !facts.deadMessages.isEmpty { reductions.append("dead-messages") }
+    if !facts.mergedSteps.isEmpty { reductions.append("merged-calls") }
+    if !facts.coveredFields.isEmpty { reductions.append("covering") }
     loss = result.loss
 
     properties = result.properties.map {
@@ -337,7 +339,7 @@ extension Report {
   package var hasAnyMessages: Bool { facts.coreCount != nil }
 
   var hasShortestPaths: Bool {
-    !isDepthFirst && !hasAnyMessages && !reductions.contains("partial-order") && facts.deadMessages.isEmpty
+    !isDepthFirst && !hasAnyMessages && !reductions.contains("partial-order") && facts.deadMessages.isEmpty && !facts.hasReducedCalls
   }
 
   /// The violated property that the report shows. This is the expected property if it was violated, and otherwise the

@@ -21,6 +21,9 @@ struct LineSet: Equatable {
     return (lower | upper) & 1 != 0
   }
 
+  /// The lines of one thread, as bits.
+  func lines(of thread: Int) -> UInt64 { [first, second, third, fourth][thread] }
+
   mutating func insert(_ line: Int, of thread: Int) {
     self[keyPath: [\LineSet.first, \.second, \.third, \.fourth][thread]] |= 1 << UInt64(line)
   }
@@ -48,8 +51,9 @@ struct LineTable {
   /// `hasCrashed`.
   @usableFromInline let hidesIsDone: Bool
   @usableFromInline let hidesHasCrashed: Bool
+  @usableFromInline let observations: ProcessObservations
   private let names: [String: LineSet]
-  private let era: Int
+  private var era: Int
 
   @inlinable @inline(__always)
   static func of(_ type: Any.Type, _ header: ProcessHeader) -> UnsafePointer<LineTable> {
@@ -77,8 +81,11 @@ struct LineTable {
     return hash | 1 << 63
   }
 
+  /// The table is passed by address. Otherwise Swift would copy it, in a way that proofs cannot translate.
   @inlinable @inline(__always)
-  func lines(named name: StaticString) -> LineSet {
+  static func lines(named name: StaticString, in table: UnsafePointer<LineTable>) -> LineSet {
+    let entries = table.pointee.entries
+    let mask = table.pointee.mask
     let hash = Self.hash(name.utf8Start, count: name.utf8CodeUnitCount)
     var slot = hash & mask
     while entries[Int(truncatingIfNeeded: slot)].hash != hash {
@@ -87,7 +94,15 @@ struct LineTable {
       }
       slot = (slot &+ 1) & mask
     }
+    table.pointee.observations.note(ProcessObservations.firstName &+ Int(truncatingIfNeeded: slot))
     return entries[Int(truncatingIfNeeded: slot)].lines
+  }
+
+  /// The sets of lines that some of the questions in `observations` ask about.
+  func lines(ofQuestions isIncluded: (Int) -> Bool) -> [LineSet] {
+    let named = (0...Int(mask)).filter { isIncluded(ProcessObservations.firstName + $0) }
+    return named.map { entries[$0].lines } + (isIncluded(ProcessObservations.done) ? [unfinished] : [])
+      + (isIncluded(ProcessObservations.crashed) ? [crashed] : [])
   }
 
   private init(_ names: [String: LineSet], unfinished: LineSet, crashed: LineSet, locals: [String]) {
@@ -100,12 +115,21 @@ struct LineTable {
 
     let count = 2 << (Int.bitWidth - names.count.leadingZeroBitCount)
     mask = UInt64(count - 1)
+    observations = ProcessObservations(names: count)
     entries = UnsafeMutablePointer.copying([Entry](repeating: Entry(), count: count))
     for (name, lines) in names.sorted(by: { $0.key < $1.key }) {
       let hash = Self.hash(Array(name.utf8) + [0], count: name.utf8.count)
       var slot = Int(hash & mask)
       while entries[slot].hash != 0 { slot = (slot + 1) % count }
       entries[slot] = Entry(hash: hash, lines: lines)
+    }
+  }
+
+  /// Does what `ProgramNumbers.beginAnew()` does, for only one type of processes, so that other tests can run meanwhile.
+  static func forgetPrograms(of type: Any.Type) {
+    for program in UInt8.min...UInt8.max {
+      guard let table = ce_find_type(key(type, program))?.pointee.blanks else { return }
+      UnsafeMutablePointer(mutating: table.assumingMemoryBound(to: LineTable.self)).pointee.era = -1
     }
   }
 
