@@ -68,6 +68,9 @@ import Testing
     } else if run.uses(.lossyStorage) || pair.isLimited {
       // These searches never claim that all holds, but must not find a violation either.
       #expect(result.verdict == .inconclusive, "\(result)")
+    } else if run.uses(.anyMessages) {
+      #expect(result.verdict == .holds, "\(result)")
+      #expect(result.properties.allSatisfy { $0.verdict == ($0.kind == .deadlock ? .leftOut : .holds) })
     } else {
       #expect(result.verdict == .holds, "\(result)")
       #expect(result.properties.allSatisfy { $0.verdict == .holds || $0.kind == .sometimes && run.uses(.fewestFaults) })
@@ -80,7 +83,7 @@ import Testing
 
     let changingCounts: Set<SearchFeature> = [
       .symmetry, .erasure, .fewestFaults, .partialOrder, .view, .deadFields, .deadMessages, .lateRequests, .mergedCalls,
-      .covering,
+      .covering, .anyMessages,
     ]
     if verdict == .holds && changingCounts.isDisjoint(with: pair.features) {
       #expect(result.distinctStates == plain.distinctStates)
@@ -139,7 +142,7 @@ import Testing
     case .fewestFaults: return failing.faults?.fewest?.count == 1
     case .distribution: return holding.ranks.count == 2 && holding.ranks.allSatisfy { $0.states > 0 }
     case .depthFirst: return try failing.distinctStates < without(bug: .invariant).distinctStates
-    case .threads: return holding.contention?.meetings ?? 0 > 0
+    case .threads: return pair.first == .anyMessages ? holding.threads == 2 : holding.contention?.meetings ?? 0 > 0
     case .lossyStorage: return holding.loss != nil
     case .spilling: return holding.spilledBytes > 0 && failing.spilledBytes > 0
     // `FeatureRun` has stopped the search and resumed it.
@@ -151,7 +154,7 @@ import Testing
     case .mergedCalls, .covering:
       let names = feature == .covering ? holding.facts.coveredFields : holding.facts.mergedSteps
       return !names.isEmpty
-    case .anyMessages: return false
+    case .anyMessages: return try holding.facts.coreCount ?? .max < without().distinctStates
     case .sieve: return holding.sievedStates > 0
     case .tables: return holding.facts.tables.map { $0.states > 0 && $0.rows > 0 } ?? false
     }

@@ -153,6 +153,8 @@ struct FeatureRun: Hashable {
     options.searchThresholds.sources = 3
     options.searchThresholds.leastShared = 0
     options.searchThresholds.leastSieved = 1
+    options.searchThresholds.saturationChunk = 1
+    options.anyMessages = uses(.anyMessages)
     options.checksItself = uses(.selfCheck)
     options.minimizes = uses(.minimization)
     options.dropsLateRequests = uses(.lateRequests)

@@ -10,7 +10,7 @@ extension Request.Check {
     wishes.demand(.anyMessages)
     wishes.demand(.distribution, if: isDistributed)
     wishes.demand(.fewestFaults, if: fewestFaults != nil)
-    wishes.demand(.partialOrder, if: reductionCode != nil || reductionFile != nil)
+    wishes.demand(.partialOrder, if: reductionCode != nil || reductionFile != nil || options.mergesCalls)
     let plan = SearchPlan(wishes)
 
     options = SearchOptions(threads: options.threads)
@@ -18,6 +18,6 @@ extension Request.Check {
     fewestFaults = nil
     reductionCode = nil
     reductionFile = nil
-    return SearchFeature.allCases.filter { wishes.demanded.contains($0) && !plan.isOn($0) }.compactMap(\.option)
+    return SearchFeature.allCases.filter { wishes.demanded.contains($0) && !plan.isOn($0) }.compactMap(\.option).withoutRepetitions
   }
 }
