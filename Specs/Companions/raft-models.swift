@@ -56,7 +56,8 @@ extension Raft {
     // These models ignore `maxMessages`. They cover the nightly ones with the same terms, entries and restarts.
     Model("any messages", Raft<3>(maxEntries: 2)).symmetric().anyMessages()
     Model("any messages, a restart", Raft<3>(maxRestarts: 1)).symmetric().anyMessages()
-    Model("any messages, all at once", Raft<3>(maxTerm: 3, maxEntries: 2, maxRestarts: 1)).symmetric().anyMessages().nightly()
+    Model("any messages, all at once", Raft<3>(maxTerm: 3, maxEntries: 2, maxRestarts: 1)).symmetric().anyMessages()
+      .nightly()
 
     Model("a restart", Raft<3>(maxRestarts: 1))
       .expects(.holds, distinctStates: 169_707, generatedStates: 1_837_783, depth: 37).nightly()
@@ -96,7 +97,8 @@ extension Raft {
     // Two entries together with each other bound, from before the first election. Over `.unordered` nothing is lost.
     Model("two entries, three terms", Raft<3>(maxTerm: 3, maxEntries: 2, transport: .unordered)).symmetric()
     Model("two entries, a restart", Raft<3>(maxEntries: 2, maxRestarts: 1, transport: .unordered)).symmetric()
-    Model("two entries, reordered in one term", Raft<3>(maxTerm: 1, maxEntries: 2, maxMessages: 2)).symmetric().nightly()
+    Model("two entries, reordered in one term", Raft<3>(maxTerm: 1, maxEntries: 2, maxMessages: 2)).symmetric()
+      .nightly()
     Model("two entries, three terms, a restart", Raft<3>(maxTerm: 3, maxEntries: 2, maxRestarts: 1)).symmetric()
       .nightly()
     Model("two entries, reordered in two terms", Raft<3>(maxEntries: 2, maxMessages: 2)).symmetric().nightly()
@@ -121,7 +123,8 @@ extension Raft {
     // Among three servers, one vote besides its own is all that a candidate needs, however it counts.
     Model("four servers elect a leader", Raft<4>(maxTerm: 1, maxEntries: 0)).symmetric()
     // A leader restarts and is elected again, while a reply to its earlier request is still on its way.
-    Model("a reply outlives a term", Raft<3>(maxRestarts: 1, maxMessages: 2, transport: .unordered)).symmetric().nightly()
+    Model("a reply outlives a term", Raft<3>(maxRestarts: 1, maxMessages: 2, transport: .unordered)).symmetric()
+      .nightly()
 
     for copied in 0...1 {
       let raft = Raft<3>(transport: .unordered)

@@ -58,7 +58,8 @@ private struct Scratch: Specification {
   @Test func guardsThatDependOnOtherMessagesAreRefused() throws {
     let guards: [(Board) -> Bool] = [
       { $0.network.contains(.a) }, { $0.network.contains(.a) && !$0.network.contains(.b) },
-      { !$0.network.contains(.a) }, { $0.network.count == 2 }, { $0.network.count + 2 <= 1 }, { $0.network.count > 100 }, { $0.network.isFull },
+      { !$0.network.contains(.a) }, { $0.network.count == 2 }, { $0.network.count + 2 <= 1 },
+      { $0.network.count > 100 }, { $0.network.isFull },
       { $0.network.allSatisfy { $0 == .a } }, { Array($0.network).count > 1 }, { $0.network.choiceCount > 0 },
     ]
     for (index, isEnabled) in guards.enumerated() {
@@ -77,7 +78,8 @@ private struct Scratch: Specification {
   @Test func effectsThatDependOnOtherMessagesAreRefused() throws {
     let effects: [(inout Board) -> Void] = [
       { $0.y = $0.network.count }, { $0.network.removeAll() }, { $0.network = Network(.unordered) },
-      { if $0.network.contains(.b) { $0.network.send(.c) } }, { if $0.network.count > 1 { specificationFailure("crowded") } },
+      { if $0.network.contains(.b) { $0.network.send(.c) } },
+      { if $0.network.count > 1 { specificationFailure("crowded") } },
     ]
     for (index, effect) in effects.enumerated() {
       let result = try checker {
@@ -106,7 +108,9 @@ private struct Scratch: Specification {
   @Test func boundsInsideActionsAreLifted() throws {
     let result = try checker {
       step("Start", 0, 1, sending: .a)
-      On("Reply", \.network, .a) { s in s.network.count < 1 } then: { s in
+      On("Reply", \.network, .a) { s in
+        s.network.count < 1
+      } then: { s in
         for note in [Note.b, .c] where s.network.count < 1 { s.network.send(note) }
       }
       On("Finish", \.network, .c) { s in s.y = 1 }
@@ -220,8 +224,14 @@ private struct Scratch: Specification {
           s.trusted[node] = peer
           s.network.send(true, from: other, to: node)
         }
-        Action("Wait", for: Node.self) { s, node in s.trusted[node] != nil && s.phase[node] < 2 } then: { s, node in s.phase[node] += 1 }
-        Action("Hear", receiving: \.network) { s, m in if s.phase[m.to] == 2 && s.trusted[m.to] == m.from { s.phase[m.to] = 3 } }
+        Action("Wait", for: Node.self) { s, node in
+          s.trusted[node] != nil && s.phase[node] < 2
+        } then: { s, node in
+          s.phase[node] += 1
+        }
+        Action("Hear", receiving: \.network) { s, m in
+          if s.phase[m.to] == 2 && s.trusted[m.to] == m.from { s.phase[m.to] = 3 }
+        }
       }
       var properties: Properties<State> { Sometimes("all hear") { s in s.phase.min == 3 } }
       static var models: Models { [] }
@@ -284,7 +294,11 @@ private struct Scratch: Specification {
       step("Short", 0, 1, sending: .a)
       step("Long", 0, -1, sending: .a)
       step("Again", -1, 1, sending: .a)
-      On("Count", \.network, .a) { s in s.x > 0 } then: { s in if s.x == 1 { s.x = 2 } else { s.y = 1 } }
+      On("Count", \.network, .a) { s in
+        s.x > 0
+      } then: { s in
+        if s.x == 1 { s.x = 2 } else { s.y = 1 }
+      }
     }.check()
     #expect(result.counterexample?.steps.compactMap(\.action) == ["Long", "Again", "Count", "Count"])
   }

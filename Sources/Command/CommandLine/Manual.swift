@@ -62,7 +62,10 @@ enum Manual {
     let wanted = name.lowercased().replacing(/^engine\/|\.md$/, with: "")
     let section = sections[wanted]
     let topic = section?.page.lowercased() ?? wanted
-    guard let file = try groups.flatMap(\.pages).first(where: { $0.topic.lowercased() == topic.replacing("-", with: "") })?.file else {
+    guard
+      let file = try groups.flatMap(\.pages).first(where: { $0.topic.lowercased() == topic.replacing("-", with: "") })?
+        .file
+    else {
       return try declaration(name)
     }
     let page = try text(of: file)

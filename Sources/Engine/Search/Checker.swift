@@ -133,7 +133,9 @@ public struct Checker {
   /// Runs the kind of search that the plan asks for, from the initial states.
   func explore(taking taken: CheckpointSchedule? = nil) -> CheckResult {
     let plan = plan
-    if options.anyMessages { return AnyMessagesCheck.result(setup, wantedWitnesses: wantedWitnesses, plainSearch: Self.search) }
+    if options.anyMessages {
+      return AnyMessagesCheck.result(setup, wantedWitnesses: wantedWitnesses, plainSearch: Self.search)
+    }
     if plan.isOn(.distribution), let world { return lead(world, resumes: false, taking: taken) }
     if plan.isOn(.depthFirst) { return searchDepthFirst() }
     if plan.isOn(.lossyStorage), let lossy = options.lossy { return searchLossily(lossy) }

@@ -107,7 +107,9 @@ struct Remarks {
 
     func line(_ title: String, and others: [String] = [], _ isListed: (Property) -> Bool) -> [String] {
       let listed = report.properties.filter { isListed($0) && !(mayStop && $0.kind == .deadlock) }
-      let names = listed.map { $0.kind == .deadlock ? ($0.verdict == .leftOut ? "deadlocks" : "no deadlock") : $0.name.quoted } + others
+      let names =
+        listed.map { $0.kind == .deadlock ? ($0.verdict == .leftOut ? "deadlocks" : "no deadlock") : $0.name.quoted }
+        + others
       return names.isEmpty ? [] : ["\(title): \(names.joined(separator: ", "))"]
     }
 

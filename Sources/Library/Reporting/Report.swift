@@ -339,7 +339,8 @@ extension Report {
   package var hasAnyMessages: Bool { facts.coreCount != nil }
 
   var hasShortestPaths: Bool {
-    !isDepthFirst && !hasAnyMessages && !reductions.contains("partial-order") && facts.deadMessages.isEmpty && !facts.hasReducedCalls
+    !isDepthFirst && !hasAnyMessages && !reductions.contains("partial-order") && facts.deadMessages.isEmpty
+      && !facts.hasReducedCalls
   }
 
   /// The violated property that the report shows. This is the expected property if it was violated, and otherwise the

@@ -19,7 +19,8 @@ package struct CompiledLibrary: Sendable {
     [
       "", "Cluster", "Conformance", "Core", "Driving", "Engine", "Explanations", "Formulas", "Graphs", "JSON", "Kernel",
       "Language", "Logs", "Mappings", "Markov", "Messages", "Proofs", "Prover", "Reductions", "Reporting", "Runtime",
-      "Saturation", "Scenarios", "Search", "Simulation", "StateSpace", "Swift", "Symbolic", "Symmetry", "System", "Tables",
+      "Saturation", "Scenarios", "Search", "Simulation", "StateSpace", "Swift", "Symbolic", "Symmetry", "System",
+      "Tables",
       "Temporal",
     ].map { "DistCheck\($0)" } + ["CDistCheckEngine"]
 

@@ -209,7 +209,8 @@ extension FileResults.Model {
     // A scenario is a single execution, so it can refute a property but cannot confirm it.
     guard let report, report.scenario?.trace != nil || report.scenario == nil else { return [] }
     let properties = report.properties.filter { property in
-      (report.scenario == nil || property.verdict == .violated) && !(property.kind == .deadlock && (mayStop || report.hasAnyMessages))
+      (report.scenario == nil || property.verdict == .violated)
+        && !(property.kind == .deadlock && (mayStop || report.hasAnyMessages))
     }
     func outcome(_ kind: Ledger.Entry.Kind, _ name: String) -> Ledger.Outcome {
       entry?.existingPart(kind, name)?.outcome ?? .neverEvaluated(.forgotten)

@@ -29,7 +29,8 @@ extension FileResults {
     var remarks = paragraph(anyMessages) + bounds.flatMap { paragraph([$0.text]) }
     remarks += paragraph(star + limits + (isShortened ? budgets + assumptions : []) + ignoredDeadlocks, style.yellow)
     remarks += paragraph(hiddenDeadlocks, style.yellow)
-    remarks += paragraph((bounds.isEmpty ? [] : ["Nothing \(anyMessages.isEmpty ? "" : "else ")is known beyond these bounds."]) + options)
+    remarks += paragraph(
+      (bounds.isEmpty ? [] : ["Nothing \(anyMessages.isEmpty ? "" : "else ")is known beyond these bounds."]) + options)
     remarks += idleActions.flatMap { $0.visible().wrapped(to: columns) }.map(style.yellow)
     remarks += (omissions + specificationNotes + notes).flatMap { $0.visible().wrapped(to: columns) }.map(style.dim)
 

@@ -114,9 +114,12 @@ final class AnyMessagesCheck {
   }
 
   private func confirmRemaining(by plainSearch: SearchFunction) {
-    for index in unconfirmed.keys.sorted() where result.fault == nil && result.violated.isEmpty && !control.pointee.isStopped {
+    for index in unconfirmed.keys.sorted()
+    where result.fault == nil && result.violated.isEmpty && !control.pointee.isStopped {
       let time = setup.bounds.timeout.map { max(.milliseconds(1), $0 - (.now - start)) }
-      if let trace = confirmation.trace(deciding: index, setup, within: time, by: plainSearch) { settle(index, by: trace) }
+      if let trace = confirmation.trace(deciding: index, setup, within: time, by: plainSearch) {
+        settle(index, by: trace)
+      }
     }
   }
 

@@ -24,12 +24,16 @@ struct Confirmation {
   /// Looks for any execution that violates a property or reaches a goal, with an ordinary search of limited size.
   ///
   /// A saturated search finds the shortest paths first, and those often use duplicates although longer ones need none.
-  func trace(deciding property: Int, _ setup: SearchSetup, within time: Duration?, by plainSearch: SearchFunction) -> Trace? {
+  func trace(deciding property: Int, _ setup: SearchSetup, within time: Duration?, by plainSearch: SearchFunction)
+    -> Trace?
+  {
     var plain = system
     plain.erasure = nil
     plain.mayStop = { _ in true }
     plain.properties = [system.properties[property]]
-    if case .sometimes(let holds) = plain.properties[0].predicate { plain.properties[0].predicate = .always { !holds($0) } }
+    if case .sometimes(let holds) = plain.properties[0].predicate {
+      plain.properties[0].predicate = .always { !holds($0) }
+    }
 
     // One thread, so that the state limit cuts the search at the same place in every run.
     let bounds = Bounds(maxStates: 1_000_000, timeout: time, memory: max(0, setup.bounds.memory - search.byteCount))
@@ -44,13 +48,14 @@ struct Confirmation {
     if let record = moves(to: finding, reordering: false)?.first(where: \.duplicates)?.message {
       let message = system.layout.networks[Int(record[0])].list.element.value(at: Array(record.dropFirst()))
       return "the execution needs a duplicate of \(message), which \(limit) does not allow; "
- + "allow duplicates to see it, or raise the network's capacity if the protocol can send the copies itself"
+        + "allow duplicates to see it, or raise the network's capacity if the protocol can send the copies itself"
     }
     if moves(to: finding, reordering: true) != nil {
       return "the execution needs messages to be lost or reordered in a way that \(limit) does not allow; "
         + "use .unordered.losing.duplicating to see it"
     }
-    return "the execution could not be replayed; it may need more messages in flight than the network's capacity or a guard allows"
+    return
+      "the execution could not be replayed; it may need more messages in flight than the network's capacity or a guard allows"
   }
 
   private var isBudgeted: Bool {

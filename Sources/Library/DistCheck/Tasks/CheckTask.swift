@@ -84,7 +84,8 @@ struct CheckTask: ModelTask {
   }
 
   private func remarksOnAnyMessages(_ plan: SearchPlan) -> [String] {
-    ignoredOptions.map { "\($0) does not apply to a model with .anyMessages()" } + [plan.note(on: .view)].compactMap { $0 }
+    ignoredOptions.map { "\($0) does not apply to a model with .anyMessages()" }
+      + [plan.note(on: .view)].compactMap { $0 }
   }
 
   private func symmetric() throws(Event.Failure) -> TransitionSystem {

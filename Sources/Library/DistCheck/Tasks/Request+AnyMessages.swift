@@ -18,6 +18,7 @@ extension Request.Check {
     fewestFaults = nil
     reductionCode = nil
     reductionFile = nil
-    return SearchFeature.allCases.filter { wishes.demanded.contains($0) && !plan.isOn($0) }.compactMap(\.option).withoutRepetitions
+    return SearchFeature.allCases.filter { wishes.demanded.contains($0) && !plan.isOn($0) }.compactMap(\.option)
+      .withoutRepetitions
   }
 }
