@@ -55,6 +55,7 @@ private struct Generator {
       return (.number(literal), { _ in literal })
     case 2:
       let node = variable(Self.node, scope)
+      if below(4) == 0 { return (.make(.index, [node.term], .range(.number(0), Self.size - .number(1))), node.value) }
       return (Self.rank([node.term]), { Self.rank(node.value($0), of: $0[Self.size]!) })
     case 3:
       let one = number(scope, depth - 1)
@@ -126,6 +127,94 @@ private struct Generator {
     }
   }
 
+  /// Calls `body` for all values of the free variables, with two nodes.
+  private func forEachAssignment(_ body: (Structure, Generator.Values) -> Void) {
+    let structure = structure(nodes: 2)
+    for pair in structure.tuples(of: free.map(\.sort)) {
+      structure.variables = [free[0]: pair[0], free[1]: pair[1], Generator.size: 2]
+      body(structure, structure.variables)
+    }
+  }
+
+  @Test func theCasesOfAViolationAddUpToIt() {
+    var splitsByPart = 0
+    var splitsBySide = 0
+    for seed in 0..<300 * Scale.factor {
+      let made = (0..<3).map { formula(seed: 3 * seed + $0) }
+      let violation = Violation(
+        formula: made[0].term & made[1].term | made[2].term,
+        branches: [Branch(condition: made[0].term, place: ("a.swift", 1))])
+      let parts = violation.parts
+      let sides = violation.sides ?? [violation]
+      if parts.count > 1 { splitsByPart += 1 }
+      if sides.count > 1 { splitsBySide += 1 }
+
+      let unions = [parts, sides].map(violation.union)
+      forEachAssignment { structure, values in
+        let expected = made[0].value(values) & made[1].value(values) | made[2].value(values)
+        #expect(unions.allSatisfy { structure[$0] == expected }, "seed \(seed)")
+        for side in sides where structure.holds(side.formula) {
+          #expect(side.path.allSatisfy { $0.isTrue == (made[0].value(values) == 1) }, "seed \(seed)")
+        }
+      }
+    }
+    #expect(splitsByPart > 100 && splitsBySide > 100)
+  }
+
+  @Test func aMissingCaseIsNoticed() throws {
+    let validation = QueryValidation(sizes: (1...3).map { ["nodes": $0] }) { false }
+    let knows = Generator.knows(free)
+    let violation = Violation(formula: .exists([free[0]], knows) | .exists([free[0]], !knows))
+
+    try validation.validate(violation, splitInto: violation.parts)
+    #expect(throws: Disagreement.self) { try validation.validate(violation, splitInto: violation.parts.dropLast()) }
+  }
+
+  @Test func aFormulaThatContradictsItselfIsFalse() {
+    var random = SplitMix64(seed: 1)
+    var found = 0
+    for seed in 0..<500 * Scale.factor {
+      var pool = [formula(seed: 3 * seed).term, Generator.knows(free)]
+      for _ in 0..<6 {
+        let both = pool.randomElement(using: &random)! & pool.randomElement(using: &random)!
+        pool += [both, !both, .exists([free[0]], both)]
+      }
+
+      for term in pool where term != .no && term.contradictsItself {
+        found += 1
+        forEachAssignment { structure, _ in #expect(!structure.holds(term), "seed \(seed)") }
+      }
+    }
+    #expect(found > 50)
+  }
+
+  @Test func aLinearEquationHasOnlyItsSolution() {
+    var generator = Generator(random: SplitMix64(seed: 1))
+    var solved = 0
+    for _ in 0..<300 * Scale.factor {
+      let numbers = (0..<4).map { _ in generator.number(free, 0).term }
+      let equation = (numbers[0] - numbers[1]).equals(numbers[2] + numbers[3])
+      guard let solution = LinearForm.solution(of: equation, for: free[1]) else { continue }
+
+      solved += 1
+      forEachAssignment { structure, values in
+        #expect(structure.holds(equation) == (structure[solution] == values[free[1]]))
+      }
+    }
+    #expect(solved > 50)
+  }
+
+  @Test func queriesThatSharePremisesAreIndependent() throws {
+    let validation = QueryValidation(sizes: [["nodes": 2]]) { false }
+    let builder = QueryBuilder()
+    for seed in 0..<60 {
+      let formulas = [formula(seed: seed % 6).term, formula(seed: 6 + seed).term]
+      let query = builder.query(formulas[1], given: [formulas[0]], .init(hasThresholds: true))
+      #expect(query.formulas == formulas)
+      try validation.validate(query)
+    }
+  }
+
   @Test func aJoinSkipsNoSolution() {
     var skipped = 0
     for seed in 0..<1500 * Scale.factor {
@@ -155,7 +244,7 @@ private struct Generator {
       }
       let query = Query(
         comparisons.map { .exists([free[1]], $0) },
-        .init(keepsSmallCounts: true, hasThresholds: true, enumerates: seed % 2 == 0))
+        .init(keepsSmallCounts: true, hasThresholds: true, enumerates: seed % 2 == 0, isDirected: seed % 4 == 1))
       try validation.validate(query)
       if query.encoding.counts.isEmpty { axioms.formUnion(query.encoding.axioms.keys) }
     }
@@ -168,7 +257,7 @@ private struct Generator {
     for seed in 0..<1000 * Scale.factor {
       let style = Encoding.Style(
         splitsCounts: seed % 4 > 0, keepsSmallCounts: seed % 5 > 2, hasThresholds: seed % 2 == 0,
-        enumerates: seed % 11 < 3,
+        enumerates: seed % 11 < 3, isDirected: seed % 11 > 7, exposesKeys: seed % 11 > 8,
         extras: seed % 7 == 0 ? [.quorums, .smallCounts] : [])
       let query = Query([formula(seed: seed).term], style)
       #expect(throws: Never.self, "seed \(seed)") { try validation.validate(query) }

@@ -49,6 +49,32 @@ import Testing
     #expect(try confirmation.confirm([Self.query.reduced(to: ["f0", "f2"])], effort: 100) == [false])
   }
 
+  @Test func aCounterexampleKeepsOnlyTheElementsThatItNeeds() throws {
+    let node = Sort.identity("Nodes", size: Self.size)
+    let shape = Shape.record([("holders", .set(.scalar(node)))])
+    var symbols: [Symbol] = []
+    let state = try shape.unknown("s", symbols: &symbols)
+    let step = Transition(unknowns: Unknowns(), isTaken: .yes, next: state.mapped { _ in .no })
+    let hasTwo = Term.number(2).isAtMost(try state["holders"].table.count())
+
+    let full = InductionCounterexample(hasTwo, at: ["nodes": 4]) { _ in 1 }
+    let lines = try full?.lines(from: state, by: step, shape)
+    #expect(lines == ["holders: [2, 3] → []"])
+
+    let wrong = InductionCounterexample(hasTwo, at: ["nodes": 4]) { _ in 0 }
+    #expect(wrong == nil)
+  }
+
+  @Test func aBusyMachineGetsAsMuchProcessorTime() {
+    var limit = TimeLimit(processorTime: .seconds(1), slowdown: 1)
+    let wasStarved = limit.adjust(elapsed: limit.timeout, used: limit.timeout / 10)
+    #expect(wasStarved && limit.timeout > .seconds(10))
+
+    let wasStarvedAgain = limit.adjust(elapsed: limit.timeout, used: limit.timeout / 10)
+    let wasQuickQueryStarved = limit.adjust(elapsed: .milliseconds(100), used: .milliseconds(100))
+    #expect(!wasStarvedAgain && !wasQuickQueryStarved && limit.timeout < .seconds(2))
+  }
+
   /// Without shortening, the bounds of so many branches would be too long to be kept.
   @Test func theBoundsOfManyBranchesContainEveryValue() throws {
     var random = SplitMix64(seed: 1)

@@ -5,6 +5,10 @@ struct Attempt {
   enum Premises {
     /// The claim itself, and the guard without its quantifiers. That is enough for most steps.
     case own
+    /// The claim, and the lemmas that read no other fields than the claim and the step do.
+    case related
+    /// The claim, and the lemmas that count nothing.
+    case uncounted
     case lemmas, lemmasAndProperties, all
   }
 
@@ -16,6 +20,8 @@ struct Attempt {
   /// Whether a counterexample is sought at large sizes if the attempt fails.
   var searches: Bool = false
   var needsPatience: Bool = false
+  /// The longest chain of instances in which each creates a term for the next. Nil keeps Z3's limits.
+  var depth: Int?
 
   var hasAllAxioms: Bool { style.extras.isSuperset(of: [.quorums, .smallCounts]) }
 
@@ -26,8 +32,29 @@ struct Attempt {
     [
       "random_seed \(seed)", "relevancy \(seed % 4 == 3 && !style.hasThresholds ? 0 : 2)", "mbqi \(usesModels)",
       "arith.solver \(style.hasThresholds ? 2 : 6)",
+      "qi.eager_threshold \(depth ?? 10)", "qi.lazy_threshold \(depth ?? 20)",
     ].map { "(set-option :smt.\($0))" }.joined()
   }
+
+  static func directed(_ premises: Premises, effort: Int, depth: Int, exposesKeys: Bool = false) -> Attempt {
+    Attempt(
+      effort: effort, style: .init(hasThresholds: true, isDirected: true, exposesKeys: exposesKeys, weight: 3),
+      premises: premises,
+      usesModels: false, depth: depth)
+  }
+
+  /// The first attempts in a proof with written lemmas. Their depth is limited, so they make finitely many instances.
+  static let forSteps: [Attempt] = [
+    directed(.own, effort: 150, depth: 10), directed(.related, effort: 400, depth: 8),
+    directed(.lemmas, effort: 500, depth: 6),
+  ]
+
+  /// The attempts for each case of a step that has been split.
+  static let forCases: [Attempt] = [
+    directed(.related, effort: 1000, depth: 8), directed(.uncounted, effort: 700, depth: 7),
+    directed(.lemmas, effort: 1500, depth: 7), directed(.lemmas, effort: 1500, depth: 4),
+    directed(.all, effort: 1500, depth: 7, exposesKeys: true),
+  ]
 
   /// The attempts that are made for many steps at once.
   static let quick: [Attempt] = [

@@ -12,6 +12,11 @@ package final class GenericInduction {
     /// Whether the axioms allow such a step, although none was found at a small size. In that case, more time will not
     /// help.
     package var isBeyondAxioms: Bool = false
+    /// The tests in the action, with their results, that lead to the case that Z3 could not decide.
+    package var branch: [(place: Place, isTrue: Bool)] = []
+    fileprivate var transition: Transition?
+    /// The condition that all claims hold before the step, and that the step breaks this one.
+    fileprivate var formula: Term = .no
   }
 
   package struct Result {
@@ -31,7 +36,8 @@ package final class GenericInduction {
   fileprivate struct Argument {
     var premises: Set<Term>
     var axioms: [Axiom]
-    var query: Query
+    var queries: [Query]
+    var splits: [(whole: Violation, cases: [Violation])] = []
   }
 
   /// An answer "unsat" to one of several queries.
@@ -41,35 +47,10 @@ package final class GenericInduction {
     var reduced: Query
   }
 
-  /// The steps of one action that break one claim.
-  private struct Obligation {
-    var gap: Gap
-    var step: Term
-    var premises: [Term]
-    /// The premises that are properties.
-    var properties: Set<Term> = []
-    /// The conjuncts of the guard. `safeties` has the conjuncts that only say that some code does not trap.
-    var guards: Set<Term> = []
-    var safeties: Set<Term> = []
-
-    func premises(for attempt: Attempt) -> [Term] {
-      premises.filter {
-        $0 == gap.claim.before || (attempt.premises == .lemmas ? !properties.contains($0) : attempt.premises != .own)
-      }
-    }
-
-    func query(for attempt: Attempt) -> Query {
-      let dropped = attempt.premises == .own ? safeties.union(guards) : attempt.premises == .all ? [] : safeties
-      let formulas = (premises(for: attempt) + [step]).map {
-        Term.all($0.conjuncts.filter { $0.height == 0 || !dropped.contains($0) })
-      }
-      return Query(formulas, attempt.style)
-    }
-  }
-
   private let system: GenericSystem
   private let solvers: Solvers
   private let confirmation: CoreConfirmation
+  private let builder: QueryBuilder = QueryBuilder()
   private let isStopped: () -> Bool
   package let validation: QueryValidation
   /// The argument that excludes each claim-breaking step, by the step's formula.
@@ -106,6 +87,9 @@ package final class GenericInduction {
     var claims: [Claim] = system.claims + lemmas
     var gaps: [Gap] = []
     var open: [String] = []
+    // The properties are already proved by then, so a search could not refute them.
+    if allWritten { hasHesitated = true }
+
     attempts: while true {
       var needed: [Int] = claims.indices.filter {
         claims[$0].kind == .property || allWritten && claims[$0].kind == .written
@@ -145,7 +129,7 @@ package final class GenericInduction {
         proved: needed.sorted().map { claims[$0] }, gaps: gaps,
         axioms: Axiom.allCases.filter(used.flatMap(\.axioms).contains).map(\.rawValue),
         transcript: "(set-logic ALL)\n"
-          + (used.map { $0.query.script + "(set-info :status unsat)" } + open).map {
+          + (used.flatMap(\.queries).map { $0.script + "(set-info :status unsat)" } + open).map {
             "(push 1)\n\($0)\n(check-sat)\n(pop 1)\n"
           }.joined(), arguments: used)
     }
@@ -153,7 +137,22 @@ package final class GenericInduction {
 
   /// Evaluates the queries that a proof depends on in small finite structures.
   package func validate(_ result: Result) throws {
-    for argument in result.arguments where !isStopped() { try validation.validate(argument.query) }
+    for argument in result.arguments where !isStopped() {
+      try argument.queries.forEach(validation.validate)
+      for split in argument.splits { try validation.validate(split.whole, splitInto: split.cases) }
+    }
+  }
+
+  /// The fields of a state from which the action of a gap breaks its claim. Empty if no such state is known.
+  package func counterexample(for gap: Gap) throws -> [String] {
+    guard let sizes = gap.sizes, gap.action != nil, let transition = gap.transition,
+      try solvers.ask(Encoding(at: sizes).script([gap.formula]), effort: 4000) == .possible
+    else { return [] }
+
+    let found = InductionCounterexample(gap.formula, at: sizes) { [solvers] in
+      try? solvers.value(of: $0, completing: true)
+    }
+    return (try? found?.lines(from: system.state, by: transition, system.shape)) ?? []
   }
 
   /// Whether the assumptions rule out sizes that the types allow.
@@ -222,8 +221,10 @@ package final class GenericInduction {
     func given(_ transition: Transition) -> [Term] {
       transition.name == nil ? [system.premise] : premises + [system.constraint]
     }
-    let mayFail = try arePossible(system.transitions.map { given($0) + [$0.mayFail] }, 300)
-    let mayRun = try arePossible(system.transitions.map { given($0) + [$0.isTaken] }, 50)
+    let traps = system.transitions.map { given($0) + [$0.mayFail] }
+    let areOpen = try arePossible(traps, .directed(.all, effort: 300, depth: 4))
+    let mayFail = try arePossible(zip(traps, areOpen).map { $1 ? $0 : [.no] }, Attempt(effort: 300))
+    let mayRun = try arePossible(system.transitions.map { given($0) + [$0.isTaken] }, Attempt(effort: 50))
 
     for (transition, mayFail) in zip(system.transitions, mayFail) {
       if mayFail {
@@ -242,15 +243,18 @@ package final class GenericInduction {
   // MARK: Queries
 
   /// Whether the formulas may be satisfiable together. This is false only if they have been refuted.
-  private func isPossible(_ formulas: [Term], _ effort: Int) throws -> Bool { try arePossible([formulas], effort)[0] }
+  private func isPossible(_ formulas: [Term], _ effort: Int) throws -> Bool {
+    try arePossible([formulas], Attempt(effort: effort))[0]
+  }
 
-  private func arePossible(_ lists: [[Term]], _ effort: Int) throws -> [Bool] {
+  private func arePossible(_ lists: [[Term]], _ attempt: Attempt) throws -> [Bool] {
     let asked = lists.indices.filter { !lists[$0].contains(.no) }
-    let queries = asked.map { Query(lists[$0]) }
-    let answers = try solvers.ask(queries.map(\.script), effort: effort)
+    let queries = asked.map { builder.query(lists[$0].last!, given: lists[$0].dropLast(), attempt.style) }
+    let options = attempt.options(seed: 0)
+    let answers = try solvers.ask(queries.map(\.script), effort: attempt.effort, options: options)
 
     var result = lists.map { !$0.contains(.no) }
-    for refutation in try confirmedRefutations(of: queries, answers, effort: effort, options: Solvers.defaults) {
+    for refutation in try confirmedRefutations(of: queries, answers, effort: attempt.effort, options: options) {
       try validation.validate(refutation.reduced)
       result[asked[refutation.index]] = false
     }
@@ -269,26 +273,38 @@ package final class GenericInduction {
   }
 
   private func obligations(of claim: Claim, given claims: [Claim]) -> [Obligation] {
-    zip(system.transitions, claim.after).filter { $1 != claim.before || $0.name == nil }.map { transition, after in
+    let properties = Set(claims.filter { $0.kind == .property }.compactMap(\.before))
+      .subtracting(claims.filter { $0.kind == .written }.compactMap(\.before))
+
+    return zip(system.transitions, claim.after).filter { $1 != claim.before || $0.name == nil }.map {
+      transition, after in
       Obligation(
-        gap: Gap(claim: claim, action: transition.name),
-        step: system.premise & (transition.name == nil ? .yes : system.constraint) & transition.isTaken & !after,
+        gap: Gap(claim: claim, action: transition.name, transition: transition),
+        context: system.premise & (transition.name == nil ? .yes : system.constraint) & transition.isTaken,
+        violation: Violation(formula: !after, branches: transition.branches),
         premises: transition.name == nil ? [] : claims.compactMap(\.before),
-        properties: Set(claims.filter { $0.kind == .property }.compactMap(\.before)),
+        properties: properties,
         guards: Set(transition.isTaken.conjuncts),
         safeties: Set((claims.map(\.isExact) + [transition.succeeds]).flatMap(\.conjuncts)))
     }.filter { $0.step != .no }
   }
 
-  /// The obligation that the written lemmas imply a property. If they do, the property needs no induction.
+  /// The obligation that written lemmas imply a claim. If they do, the claim needs no induction.
   ///
-  /// Lemmas are always proved by induction, so the reasoning cannot be circular.
+  /// A lemma can follow only from the lemmas that are declared before it, so the reasoning cannot be circular.
   private func implication(of claim: Claim, given claims: [Claim]) -> Obligation? {
-    let lemmas = claims.filter { $0.kind == .written }.compactMap(\.before)
-    guard claim.kind == .property, let formula = claim.before, !lemmas.isEmpty, !lemmas.contains(formula) else {
-      return nil
-    }
-    return Obligation(gap: Gap(claim: claim), step: system.premise & !formula, premises: lemmas)
+    guard claim.kind != .inferred, let formula = claim.before else { return nil }
+
+    let lemmas = Array(claims.filter { $0.kind == .written }.compactMap(\.before).prefix { $0 != formula })
+    guard !lemmas.isEmpty else { return nil }
+    let violation = Violation(formula: !formula)
+    return Obligation(gap: Gap(claim: claim), context: system.premise, violation: violation, premises: lemmas)
+  }
+
+  /// Whether a claim gets the attempts that choose among lemmas and split steps. Inferred lemmas do not, because they
+  /// are small and often false.
+  private func isDirected(_ claim: Claim) -> Bool {
+    claim.kind != .inferred && system.claims.contains { $0.kind == .written }
   }
 
   private func argument(for obligation: Obligation) -> Argument? {
@@ -298,17 +314,22 @@ package final class GenericInduction {
   /// Asks about several obligations at once, and stores the arguments that are found.
   @discardableResult
   private func make(_ attempt: Attempt, seed: Int, for obligations: [Obligation]) throws -> [Solvers.Answer] {
-    guard !isStopped() else { return [] }
-    let queries = obligations.map { $0.query(for: attempt) }
+    guard !isStopped(), !obligations.isEmpty else { return [] }
+    let premises = obligations.map { $0.premises(for: attempt, fields: builder.fields) }
+    let queries = zip(obligations, premises).map { obligation, premises in
+      builder.query(
+        obligation.weakened(obligation.step, for: attempt),
+        given: premises.map { obligation.weakened($0, for: attempt) }, attempt.style)
+    }
     let options = attempt.options(seed: seed)
     let answers = try solvers.ask(queries.map(\.script), effort: attempt.effort, options: options)
 
     for refutation in try confirmedRefutations(of: queries, answers, effort: attempt.effort, options: options) {
       let obligation = obligations[refutation.index]
       let core = refutation.core
-      let used = obligation.premises(for: attempt).enumerated().filter { core.contains("f\($0.offset)") }.map(\.element)
+      let used = premises[refutation.index].enumerated().filter { core.contains("f\($0.offset)") }.map(\.element)
       arguments[obligation.step] = Argument(
-        premises: Set(used), axioms: Axiom.allCases.filter { core.contains("\($0)") }, query: refutation.reduced)
+        premises: Set(used), axioms: Axiom.allCases.filter { core.contains("\($0)") }, queries: [refutation.reduced])
     }
     return answers
   }
@@ -318,21 +339,93 @@ package final class GenericInduction {
     let alternatives = alternative.map { [$0] } ?? []
     var isImplied: Bool { alternative.flatMap(argument) != nil }
     var open = obligations.filter { argument(for: $0) == nil && failures[$0.step] != Set($0.premises) }
-    for (seed, attempt) in Attempt.quick.enumerated() where !open.isEmpty && !isImplied {
-      try make(attempt, seed: seed, for: open + (attempt.premises == .own ? [] : alternatives))
+    var isDone: Bool { open.isEmpty || isImplied }
+    func makeAll(_ attempts: [Attempt], for wanted: [Obligation]) throws {
+      for (seed, attempt) in attempts.enumerated() where !isDone {
+        // An implication has no premise of its own.
+        let asked = wanted.filter {
+          argument(for: $0) == nil && (attempt.premises != .own || $0.step != alternative?.step)
+        }
+        try make(attempt, seed: seed, for: asked)
+        open.removeAll { argument(for: $0) != nil }
+      }
+    }
+
+    if let claim = open.first?.gap.claim, isDirected(claim) {
+      try makeAll(Attempt.forSteps, for: open + alternatives)
+      if !isDone { try tryParts(of: open + alternatives) }
       open.removeAll { argument(for: $0) != nil }
     }
+
+    // Properties often follow from the lemmas. Few lemmas do, so their implications are tried last.
+    let isProperty = alternative?.gap.claim.kind == .property
+    try makeAll(Attempt.quick, for: open + (isProperty ? alternatives : []))
+    if !isProperty { try makeAll(Attempt.quick, for: alternatives) }
+
     if isImplied, obligations.contains(where: { argument(for: $0) == nil }) { return alternatives }
     for obligation in open { failures[obligation.step] = Set(obligation.premises) }
     return obligations
   }
+
+  // MARK: Case splits
+
+  /// Splits each obligation by the conjuncts of its claim, and tries to exclude every case.
+  private func tryParts(of obligations: [Obligation]) throws {
+    let cases = obligations.map { $0.violation.parts.map($0.restricted) }
+    try tryCases(cases.flatMap { $0 })
+    for (obligation, cases) in zip(obligations, cases) { combine(cases, into: obligation) }
+  }
+
+  private func tryCases(_ cases: [Obligation]) throws {
+    for (seed, attempt) in Attempt.forCases.enumerated() {
+      try make(attempt, seed: seed, for: cases.filter { argument(for: $0) == nil })
+    }
+  }
+
+  /// Stores an argument for an obligation if all its cases have one.
+  private func combine(_ cases: [Obligation], into obligation: Obligation) {
+    let found = cases.compactMap(argument)
+    guard found.count == cases.count else { return }
+
+    arguments[obligation.step] = Argument(
+      premises: Set(found.flatMap(\.premises)), axioms: found.flatMap(\.axioms), queries: found.flatMap(\.queries),
+      splits: found.flatMap(\.splits) + [(obligation.violation, cases.map(\.violation))])
+  }
+
+  /// Splits an obligation by the branches of its action, until every case is excluded or one cannot be split further.
+  ///
+  /// - Returns: That case, or nil if the obligation now has an argument.
+  private func undecidedBranch(of obligation: Obligation) throws -> Violation? {
+    guard !isStopped(), obligation.violation.path.count < 4,
+      let sides = obligation.violation.sides?.map(obligation.restricted)
+    else { return obligation.violation }
+
+    try tryParts(of: sides)
+    // The attempts for cases do not use models, so they can fail on a side that is easy.
+    try make(Attempt(effort: 300), seed: 0, for: sides.filter { argument(for: $0) == nil })
+    for side in sides where argument(for: side) == nil {
+      if let open = try undecidedBranch(of: side) { return open }
+    }
+
+    combine(sides, into: obligation)
+    return nil
+  }
+
+  // MARK: Slow attempts
 
   /// Returns an argument that no step breaks the claim. If there is none, returns nil and stores the findings in `gap`.
   private func exclude(_ obligation: Obligation, _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
     if let known = argument(for: obligation) { return known }
 
     let whole = Term.all(obligation.premises + [obligation.step])
+    gap.formula = whole
     gap.sizes = try smallest(whole, among: system.ladder.prefix(4))
+
+    if gap.sizes == nil, isDirected(gap.claim), isPatient() {
+      guard let open = try undecidedBranch(of: obligation) else { return argument(for: obligation) }
+      gap.branch = open.path
+      pending = gap
+    }
 
     var allowing = 0
     for (seed, attempt) in zip(Attempt.quick.count..., Attempt.slow)
@@ -340,7 +433,7 @@ package final class GenericInduction {
       let isAllowed = try make(attempt, seed: seed, for: [obligation]) == [.possible]
       if let found = argument(for: obligation) { return found }
       if attempt.searches {
-        if !hasHesitated, isPatient() {
+        if !hasHesitated, gap.claim.kind != .inferred {
           hasHesitated = true
           throw Hesitation()
         }

@@ -17,6 +17,8 @@ final class Solvers {
   private let pool: WorkerPool = WorkerPool(count: min(16, DistCheckSystem.Machine.processors))
   private let isStopped: () -> Bool
   private(set) var questions: Int = 0
+  /// The latest estimate of ``TimeLimit/slowdown``.
+  private let slowdown: Mutex<Double> = Mutex(1)
   /// Serialises the setting of options. Z3 sets an option for the whole process, and then copies the limits to the
   /// context that set it.
   private static let lock: Mutex<Void> = Mutex(())
@@ -31,7 +33,7 @@ final class Solvers {
   }
 
   /// - Parameter effort: The budget of each script, roughly in milliseconds. Z3 counts its own steps, so that a busy
-  ///   machine finds the same proof as an idle one. The wall-clock timeout only stops work that Z3 does not count.
+  ///   machine finds the same proof as an idle one. A limit on processor time stops work that Z3 does not count.
   func ask(_ scripts: [String], effort: Int, options: String = defaults) throws -> [Answer] {
     guard scripts.count > 1 else { return try scripts.map { try ask($0, effort: effort, options: options) } }
     while solvers.count < min(pool.count, scripts.count), let more = Z3(isStopped: isStopped) { solvers.append(more) }
@@ -50,8 +52,11 @@ final class Solvers {
     return try answer(script, by: solvers[0], effort: effort, options: options)
   }
 
-  /// The value of a constant in the solver's model, after a single script was found to be satisfiable.
-  func value(of name: String) throws -> Int? { try words("(eval \(name))", of: solvers[0]).first.flatMap { Int($0) } }
+  /// The value of an expression in the solver's model, after a single script was found to be satisfiable.
+  func value(of expression: String, completing: Bool = false) throws -> Int? {
+    let text = try words("(eval \(expression) :completion \(completing))", of: solvers[0]).joined()
+    return Bool(text).map { $0 ? 1 : 0 } ?? Int(text)
+  }
 
   /// - Returns: False if the solver was interrupted.
   private func set(_ options: String, of solver: Z3) throws -> Bool {
@@ -64,6 +69,20 @@ final class Solvers {
   }
 
   private func answer(_ script: String, by solver: Z3, effort: Int, options: String) throws -> Answer {
+    var limit = TimeLimit(processorTime: .milliseconds(4 * effort), slowdown: slowdown.withLock { $0 })
+    while true {
+      let start = ContinuousClock.now
+      let before = solver.processorTime
+      let answer = try answer(script, by: solver, effort: effort, timeout: limit.timeout, options: options)
+
+      let wasCutShort = limit.adjust(elapsed: .now - start, used: solver.processorTime - before)
+      slowdown.withLock { [limit] in $0 = limit.slowdown }
+      if answer != .unknown || !wasCutShort { return answer }
+    }
+  }
+
+  private func answer(_ script: String, by solver: Z3, effort: Int, timeout: Duration, options: String) throws -> Answer
+  {
     guard !isStopped() else { return .unknown }
     var errors = solver.evaluate("(reset)")
     guard try set("\(Self.unlimited)(set-option :unsat_core true)\(options)", of: solver) else { return .unknown }
@@ -73,7 +92,7 @@ final class Solvers {
       throw Disagreement(subject: "Z3 rejected a query: \(errors[...].before("\n"))")
     }
 
-    let limits = "(set-option :timeout \(4 * effort))(set-option :rlimit \(1500 * effort))"
+    let limits = "(set-option :timeout \(Int(timeout / .milliseconds(1))))(set-option :rlimit \(1500 * effort))"
     guard try set(limits, of: solver) else { return .unknown }
     let answer = solver.evaluate("(check-sat)")
     guard answer == "unsat\n" else { return answer == "sat\n" ? .possible : .unknown }

@@ -35,8 +35,9 @@ import Testing
         case 12: watched.all[true] = true; return n > 3 && watched.count == 1
         case 13: var t = s, ran = false; t.$written.update { _ in ran = true }; return n > 3 && !ran
         case 14: for i in 0...9223372036854775807 { if i > n { return false } }
-        case 15: log = Log(); for i in s.primary.indices { log.append(s.primary[i]) }
+        case 15: log = Log(); for i in s.primary.indices where s.primary[i] { log.append(s.primary[i]) }
         case 16: var k = log.count; for _ in 0..<6 { for _ in 0..<3 { k = k * 2 / 2 } }; return (0...k).contains { $0 > 3 }
+        case 17: log = Log(); for entry in s.primary { log.append(entry) }; return log.count > 3 && log[4] != log[3]
         default: break
         }
         return false
@@ -67,11 +68,22 @@ import Testing
           Always("shortest") { s in Bool.Map { $0 ? s.primary.count : s.backup.count }.min == s.backup.count }
           Always("ends") { s in (0...s.backup.count).contains { $0 == s.backup.count } && !(0..<n).contains(n) }
           Always("protocol") { s in Top(size: Index(s.backup.count)).doubled.size == s.backup.count }
+          Always("appending") { s in
+            var logs = Index.Map(s.backup)
+            for i in s.backup.count..<s.primary.count { logs[.max].append(s.primary[i + 1]) }
+            return logs[.max] == s.primary && logs[0] == s.backup
+          }
           Always("nested counts") { s in
             var k = 0
             for a in 0..<6 { for b in 0..<6 where s.primary.count > a + b { k += 1 } }
             return !(0..<k).contains { $0 > 40 }
           }
+        }
+        // Each of these follows from either of the others.
+        if variant == 18 {
+          Always("below four") { s in s.primary.count < 4 }
+          Inductive("up to three") { s in s.primary.count <= 3 }
+          Inductive("no fourth") { s in !s.primary.contains(index: 4) }
         }
         if variant == 8 { Lemmas { Always("odd") { _ in n < 2 || Bounded<2, n>.min == 2 } } }
       }
@@ -99,7 +111,7 @@ import Testing
     #expect(alone.code == 0 && alone.output.contains("not part of this proof: \"odd\""), "\(alone)")
   }
 
-  @Test(arguments: 1...7) func whatBreaksAtFourIsFound(variant: Int) async throws {
+  @Test(arguments: Array(1...7) + [17, 18]) func whatBreaksAtFourIsFound(variant: Int) async throws {
     let outcome = try await prove(variant: variant)
     #expect(outcome.code == 12 && outcome.output.contains("it is violated at n=4"), "\(outcome)")
   }
@@ -131,7 +143,7 @@ import Testing
           var x: Bounded<0, n> = 0
         }
         var actions: Actions<State> {
-          Action("A", for: ID<Nodes, n>.self) { _, a in a.index == 0 } then: { s, _ in
+          Action("A", for: ID<Nodes, n>.self) { _, a in a == ID(n - 1) } then: { s, _ in
             s.x = 1
             s.x = Bounded(s.x.value & 1)
           }

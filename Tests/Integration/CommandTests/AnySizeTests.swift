@@ -19,7 +19,7 @@ import Testing
         var (last, seen, count): (Node?, Node.Set, Int) = (nil, [], 0)
         switch variant {
         case 1: return votes.count >= 3
-        case 2: return votes.contains { $0.index == 9 }
+        case 2: return votes.contains { $0 == Node(nodes - 1) && nodes > 9 }
         case 3: for n in votes { last = n }
         case 4: for n in votes where seen.count < 9 { seen.insert(n) }
         case 5: for n in votes { if nodes > 9 { seen.insert(n); break } }
@@ -73,6 +73,9 @@ import Testing
             }
           }
         }
+        if variant == 14 {
+          Always("indices") { s in s.yes.allSatisfy { a in a.index < nodes && (a == 0) == (a.index == 0) && !s.no.contains { $0.index == a.index } } }
+        }
         Always("ring") { s in s.yes.allSatisfy { n in n.next.previous == n && (n.next != n || nodes == 1) && !s.no.contains { $0.isBetween(n, and: n.next) } } }
       }
       enum Answer: String { case yes, no }
@@ -97,7 +100,7 @@ import Testing
     #expect(summary["compared"].array.starts(with: ["nodes=1", "nodes=2"]) && summary["axioms"].array.count >= 3)
   }
 
-  @Test(arguments: ["everyday Swift", "pairs"]) func theStandardLibraryIsUnderstood(property: String)
+  @Test(arguments: ["everyday Swift", "pairs", "indices"]) func theStandardLibraryIsUnderstood(property: String)
     async throws
   {
     let outcome = try await prove(variant: 14, "--property=\(property)")

@@ -151,7 +151,7 @@ final class AnySizeProof {
     summary.fixed = system.fixedConstants + system.fixedTypes
     summary.derived = system.derivedConstants
 
-    if chosen.model.expectation != "holds" { try await searchLonger() }
+    if chosen.model.expectation != "holds" { try await searchLonger(at: system.start) }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
 
     var sizes = system.start
@@ -165,10 +165,10 @@ final class AnySizeProof {
       } catch is GenericInduction.Hesitation {
         summary.obstacles = [text(induction.pending!)]
         // Z3 is slowest on false claims, which a search at the next sizes often refutes at once.
-        try await searchLonger()
-        for more in 1...2 where violation == nil {
-          try await sample(at: system.start.merging([system.openSizes[0]: more], uniquingKeysWith: +))
-        }
+        try await searchLonger(at: system.start)
+        let larger = [1, 2].map { system.start.merging([system.openSizes[0]: $0], uniquingKeysWith: +) }
+        for sizes in larger where violation == nil { try await sample(at: sizes) }
+        if searched.contains(openPart(of: larger[1])) { try await searchLonger(at: larger[1]) }
         continue
       }
 
@@ -176,8 +176,13 @@ final class AnySizeProof {
         return try success(result, induction)
       }
 
+      // After the deadline every query is undecided, which says less than the obstacles that are already known.
+      if isStopped(), !summary.obstacles.isEmpty, result.gaps[0].sizes == nil { break }
+
       let gaps = result.gaps[...end]
       summary.obstacles = gaps.prefix(3).enumerated().map { ($0 == 0 ? "" : "without that: ") + text($1) }
+      summary.obstacles.insert(contentsOf: try induction.counterexample(for: gaps[0]).map { "  " + $0 }, at: 1)
+
       // Blame the first lemma that has a gap, because later gaps may be caused by losing that lemma.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
       if let failing = gap.sizes, !tried.isEmpty || failing.contains(where: { $1 > sizes[$0]! }) {
@@ -187,9 +192,7 @@ final class AnySizeProof {
         if violation == nil { try await sample(at: larger) }
         // Few random walks find two quorums among many nodes, so large sizes need the optimised build.
         let isLarge = larger.contains { $1 > system.start[$0]! + 1 }
-        if violation == nil, isLarge, !exhausted.contains(openPart(of: larger)) {
-          try await sample(at: larger, .optimized)
-        }
+        if isLarge || chosen.model.isOnlyProved == true { try await searchLonger(at: larger) }
       }
 
       if try rejectFalseLemmas(induction) {
@@ -320,12 +323,10 @@ final class AnySizeProof {
     try take(sample, violated)
   }
 
-  /// Searches the model itself, with the optimised build.
-  private func searchLonger() async throws {
-    guard violation == nil, chosen.model.isOnlyProved != true, !exhausted.contains(openPart(of: system.start)) else {
-      return
-    }
-    try await sample(at: system.start, .optimized, searchSeconds: max(2, Int((deadline - .now) / .seconds(8))))
+  /// Searches at one size, with the optimised build.
+  private func searchLonger(at sizes: Sizes) async throws {
+    guard violation == nil, !exhausted.contains(openPart(of: sizes)) else { return }
+    try await sample(at: sizes, .optimized, searchSeconds: max(2, Int((deadline - .now) / .seconds(8))))
   }
 
   private func take(_ sample: Sample, _ violated: ProofReport?) throws {
@@ -433,8 +434,11 @@ final class AnySizeProof {
   private func text(_ gap: GenericInduction.Gap) -> String {
     let claim = gap.claim.kind == .inferred ? "the lemma \(gap.claim.name)" : "\"\(gap.claim.name)\""
     guard let sizes = gap.sizes else {
+      let tests = gap.branch.map { "\($1) at \(URL(filePath: $0.file).lastPathComponent):\($0.line)" }
+      let branch = tests.isEmpty ? "" : ", in the branch where the condition is " + tests.joined(separator: " and ")
       return
         "Z3 could not decide for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
+        + branch
         + (gap.isBeyondAxioms
           ? ": no small size violates it, but the axioms cannot prove it; write a lemma that relies less on counting"
           : "")

@@ -1,5 +1,6 @@
 import DistCheckFormulas
 import DistCheckKernel
+import DistCheckLanguage
 import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
@@ -15,6 +16,11 @@ struct SampleTask: ModelTask {
   /// The names of all properties of the specification.
   let declared: [String]
   let searchSeconds: Int
+
+  private var isLong: Bool { searchSeconds > 2 }
+  private var listedModels: [Model] { ((try? target.program.models()) ?? []).map(\.model) }
+  /// The listed model decides, because a model that `-D` has changed does not keep this setting.
+  private var isOnlyProved: Bool { listedModels.contains { $0.name == model.name && $0.isOnlyProved } }
 
   private var claims: [PropertyTable] {
     system.properties.filter { [.always, .step].contains($0.kind) && $0.refinement == nil }
@@ -95,17 +101,57 @@ struct SampleTask: ModelTask {
     ])
   }
 
+  /// Searches with symmetry reduction if the specification allows it, because quorums of many nodes are otherwise out
+  /// of reach.
+  private func search(_ searched: TransitionSystem, for time: Duration) -> CheckResult {
+    let bounds = Bounds(maxStates: isLong ? 10_000_000 : 100_000, timeout: time)
+    if isLong, !searched.isSymmetric, !searched.interchangeable.isEmpty, let symmetric = try? searched.symmetric() {
+      let result = Checker.search(symmetric, bounds, threads: nil)
+      // The error may only mean that this model is not symmetric.
+      if result.verdict != .specificationError { return result }
+    }
+    return Checker.search(searched, bounds, threads: nil)
+  }
+
+  private static func violation(in result: CheckResult) -> (name: String, trace: Trace?)? {
+    result.properties.first { $0.verdict == .violated }.map { ($0.name, $0.trace) }
+  }
+
+  /// The state constraint of the searchable model whose constants are most like this model's.
+  ///
+  /// A model that is only proved has no bounds, so its search soon overflows a network. Any run within another model's
+  /// constraint is still a run of this model. A model that expects a violation is preferred, since it has room for one.
+  private func borrowedConstraint() -> ((UnsafeRawPointer) -> Bool)? {
+    let own = Dictionary(system.constants.map { ($0.name, $0.value) }) { $1 }
+    func distance(_ other: Model) -> (switches: Int, holds: Int) {
+      let switches = other.constants.count { name, value in
+        if case .boolean = value { own[name] != value } else { false }
+      }
+      return (switches, claims.contains { other.expectation.outcome == .violates($0.name) } ? 0 : 1)
+    }
+
+    let others = listedModels.filter {
+      $0.type == model.type && !$0.isOnlyProved && $0.script == nil && $0.faultBudget == .unlimited
+    }
+    return try? others.min { distance($0) < distance($1) }?.lowered().isWithinConstraint
+  }
+
   /// Runs a short search. Unless it has an evaluation error, it sends a line that says whether all properties hold. It
   /// sends a report only if a property is violated.
   private func search(since start: ContinuousClock.Instant) {
     var searched = system
     searched.properties = claims.filter { !$0.isStrengthening }
     searched.mayStop = { _ in true }
-    let bounds = Bounds(maxStates: searchSeconds > 2 ? 10_000_000 : 100_000, timeout: .seconds(searchSeconds))
-    let result = Checker.search(searched, bounds, threads: nil)
+    let result = search(searched, for: .seconds(isLong && isOnlyProved ? searchSeconds / 2 : searchSeconds))
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
 
-    var found = result.properties.first { $0.verdict == .violated }.map { (name: $0.name, trace: $0.trace) }
+    var found = Self.violation(in: result)
+    if found == nil, result.verdict != .holds, isLong, isOnlyProved, let constraint = borrowedConstraint() {
+      var bounded = searched
+      bounded.isWithinConstraint = { [system] in constraint($0) && system.isWithinConstraint($0) }
+      found = Self.violation(in: search(bounded, for: .seconds(searchSeconds)))
+    }
+
     // With many nodes, the search does not get deep enough to form two quorums, so try random walks too.
     if found == nil, result.verdict == .inconclusive {
       found = Simulation(searched, SimulationOptions(walks: 20_000, timeout: .seconds(2))).run().properties

@@ -8,6 +8,7 @@ enum Axiom: String, CaseIterable {
   case extremes = "a non-empty set of bounded numbers has a minimum and a maximum"
   case comprehension = "the elements that satisfy a condition form a set"
   case ring = "betweenness is a cyclic order, and no node is between a node and its successor"
+  case indices = "different identities have different indices, and the identity 0 has the index 0"
 }
 
 // Counts, sums, extremes, sets and rings become uninterpreted functions, about which the solver knows only these
@@ -41,7 +42,7 @@ extension Encoding {
       bound(.few, count, [element], body.indicator) { $0 }
       bound(.few, count, [element], (!body).indicator) { count.element.size! - $0 }
     }
-    for one in sums where extras.contains(.smallCounts) || style.enumerates {
+    for one in sums where extras.contains(.smallCounts) || style.enumerates || style.isDirected {
       for other in sums where other.name != one.name || !one.variables.isEmpty { compare(one, other) }
     }
   }
@@ -64,6 +65,8 @@ extension Encoding {
 
   /// Replaces the free parts of a binder by parameters.
   func abstracted(_ term: Term) -> (pattern: Term, parameters: [Term], arguments: [Term]) {
+    if let known = abstractions[term] { return known }
+
     var arguments: [Term] = []
     var parameters: [Term] = []
     let pattern = term.rewritten(simplifies: false) { part in
@@ -75,6 +78,7 @@ extension Encoding {
       parameters.append(.make(.variable("p\(parameters.count)"), [], part.sort.bounds == nil ? part.sort : .integer))
       return parameters.last
     }
+    abstractions[term] = (pattern, parameters, arguments)
     return (pattern, parameters, arguments)
   }
 
@@ -207,6 +211,19 @@ extension Encoding {
       names.flatMap { $0 }, sets.flatMap(\.parameters), call("and", claims + ["(<= 0 \(values[0]) \(size))"]),
       triggers: values)
     axioms[sets.count < 3 ? .pairs : .triples, default: []].append(axiom)
+  }
+
+  /// Declares the function from identities to their indices, and returns its name.
+  func index(of sort: Sort, in range: Sort) -> String {
+    let name = "index" + text(sort)
+    guard meanings[name] == nil else { return name }
+
+    declare(name, .index, [sort], range)
+    let reads = [call(name, ["a"]), call(name, ["b"])]
+    let isInjective = forAll(["a", "b"], [sort, sort], "(or (= a b) (not \(call("=", reads))))", triggers: reads)
+    let startsAtZero = "(= 0 \(call(name, [text(sort.first)])))"
+    axioms[.indices, default: []] += [isInjective, startsAtZero]
+    return name
   }
 
   /// Declares a ring function and returns its name. The axioms are those of Padon et al., "Ivy", 2016.

@@ -19,11 +19,57 @@ extension Encoding {
         return call("or", denied.map { existential(variables, !$0, and: others) })
       }
     }
+    if style.isDirected { return directed(variables, .all(tests + [body])) }
+
     let (keys, formula) = namingKeys(in: .all(tests + [body]), of: variables)
     let all = variables + keys
     let triggers = style.enumerates ? triggers(for: all, in: formula) : []
     return
       "(exists \(list(all.map(text), all.map(\.sort))) \(triggers.isEmpty ? text(formula) : annotated(text(formula), triggers)))"
+  }
+
+  /// A quantifier whose triggers are the smallest groups of reads that bind all its variables.
+  ///
+  /// Z3's own choice is often a term that only an instance would create, such as "this set is large".
+  private func directed(_ variables: [Term], _ body: Term) -> String {
+    let reads = reads(of: variables, in: body).prefix(12)
+    var groups: [[Int]] = [[]]
+    var triggers: [String] = []
+    for _ in 1...3 where triggers.isEmpty {
+      groups = groups.flatMap { group in reads.indices.filter { $0 > group.last ?? -1 }.map { group + [$0] } }
+      triggers = groups.filter { Set($0.flatMap { reads[$0].free }).isSuperset(of: variables) }.prefix(12).map {
+        ":pattern (\($0.map { text(reads[$0]) }.joined(separator: " ")))"
+      }
+    }
+
+    if triggers.isEmpty, let nested = body.conjuncts.first(where: { $0.operation == .bind(.exists) }) {
+      return existential(nested, within: variables, and: body.conjuncts.filter { $0 != nested })
+    }
+    let formula = triggers.isEmpty ? text(body) : call("!", [text(body)] + triggers)
+    let quantifier = "(exists \(list(variables.map(text), variables.map(\.sort))) \(formula))"
+    guard style.exposesKeys, variables.count == 1, let key = namedValue(of: variables[0], in: body) else {
+      return quantifier
+    }
+
+    // The body includes the bounds of the variable, so the instance implies the quantifier.
+    return call("or", [text(body.substituting(variables, by: [key])), quantifier])
+  }
+
+  /// A value with which a formula compares a variable, such as the element that a step adds to a set.
+  private func namedValue(of variable: Term, in body: Term) -> Term? {
+    body.first { $0.solved(for: variable)?.free.isSubset(of: body.free) == true }?.solved(for: variable)
+  }
+
+  /// The reads of the state that can be part of a trigger for some of the variables.
+  private func reads(of variables: [Term], in body: Term) -> [Term] {
+    var reads: [Term] = []
+    _ = body.first { term in
+      if term.symbol != nil, term.isPlain, term.free.isSubset(of: body.free), !term.free.isDisjoint(with: variables) {
+        reads.append(term)
+      }
+      return false
+    }
+    return reads
   }
 
   /// Replaces `f(n + 1)` by `f(m)`, where `m` is a new variable that is ordered right after `n`.
@@ -56,13 +102,7 @@ extension Encoding {
   /// Triggers that bind some variables through a read of the state, and try all marked terms for a few remaining
   /// variables.
   private func triggers(for variables: [Term], in body: Term) -> [String] {
-    var reads: [Term] = []
-    _ = body.first { term in
-      if term.symbol != nil, term.isPlain, term.free.isSubset(of: body.free), !term.free.isDisjoint(with: variables) {
-        reads.append(term)
-      }
-      return false
-    }
+    var reads = reads(of: variables, in: body)
     // An instance that contains a count creates new elements of intersections, which must not trigger further
     // instances.
     if body.hasCounts, variables.count <= 3 {

@@ -81,11 +81,19 @@ extension Encoding {
         Quorum(threshold: threshold, isReached: $0)
       }
     }
+
+    // Each intersection creates an element, for which the premises then speak of further large sets.
+    let goals = style.isDirected ? polarities(in: formulas.suffix(1)) : nil
+    func isWanted(_ quorum: Quorum) -> Bool {
+      goals == nil || goals?[[quorum.threshold.least, quorum.threshold.set.pattern]] != nil
+    }
+
     for (index, one) in quorums.enumerated() {
-      intersect([one])
+      if one.isReached || isWanted(one) { intersect([one]) }
       // It rarely matters that two sets both miss the same threshold.
       for other in quorums[index...]
       where one.isReached || other.isReached || one.threshold.least != other.threshold.least {
+        guard isWanted(one) || isWanted(other) else { continue }
         intersect([one, other])
         // The third set must be a fixed one, such as the set of correct nodes.
         for third in quorums where one.isReached && other.isReached && third.threshold.set.variables.isEmpty {

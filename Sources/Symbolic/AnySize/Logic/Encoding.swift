@@ -12,7 +12,7 @@ final class Encoding {
   }
 
   /// Choices between equivalent encodings. No single style is best for all queries.
-  struct Style {
+  struct Style: Hashable {
     /// Whether to state exactly how a step changes a count, but not which sets then intersect.
     var splitsCounts: Bool = true
     /// Whether a count that is compared with 2 or 3 stays a count.
@@ -23,6 +23,11 @@ final class Encoding {
     var hasThresholds: Bool = false
     /// Whether quantifiers are also instantiated for the constants of the query.
     var enumerates: Bool = false
+    /// Whether instances are directed at the last formula: every read of the state is a trigger, and large sets are
+    /// intersected only with the sets of that formula. `weight` then applies only to axioms.
+    var isDirected: Bool = false
+    /// Whether a directed query also offers the keys that occur only under a quantifier, where no trigger matches them.
+    var exposesKeys: Bool = false
     /// The quantifier weight. A greater weight makes Z3 delay instances for terms that other instances have created.
     var weight: Int = 1
     var extras: Set<Extra> = []
@@ -31,6 +36,7 @@ final class Encoding {
   private let finite: Structure?
   let style: Style
   private var lines: [String] = []
+  private(set) var formulas: [Term] = []
   private var named: [(name: String, formula: String)] = []
   /// The term that each uninterpreted function represents, by name. The solver is not told these meanings.
   private(set) var meanings: [String: (variables: [Term], term: Term)] = [:]
@@ -41,6 +47,7 @@ final class Encoding {
   var sorts: [Sort: String] = [:]
   private var texts: [Term: String] = [:]
   var lifted: [Term: Lifted] = [:]
+  var abstractions: [Term: (pattern: Term, parameters: [Term], arguments: [Term])] = [:]
   var counts: [Lifted] = []
   var thresholds: [Threshold] = []
   private var markedSorts: [Sort] = []
@@ -54,17 +61,46 @@ final class Encoding {
     self.style = style
   }
 
-  /// The commands that assert the formulas. In an unsat core, formula 3 is named `f3`, and each group of axioms is
-  /// named after its kind.
-  func script(_ formulas: [Term]) -> String {
-    for variable in Set(formulas.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
+  /// An independent copy. The queries of a proof share their premises, which are encoded only once.
+  init(continuing other: Encoding) {
+    finite = other.finite
+    style = other.style
+    lines = other.lines
+    formulas = other.formulas
+    named = other.named
+    meanings = other.meanings
+    variableSorts = other.variableSorts
+    binders = other.binders
+    sorts = other.sorts
+    texts = other.texts
+    lifted = other.lifted
+    abstractions = other.abstractions
+    counts = other.counts
+    thresholds = other.thresholds
+    markedSorts = other.markedSorts
+    sums = other.sums
+    quantifiedSets = other.quantifiedSets
+    axioms = other.axioms
+  }
+
+  func add(_ more: [Term]) {
+    for variable in Set(more.flatMap(\.free)).sorted(by: { $0.number < $1.number }) {
       declare(text(variable), [], meaning: variable)
     }
-    named = formulas.enumerated().map { index, formula in
+
+    for formula in more {
       binders.append([])
       let plain = style.keepsSmallCounts ? formula : formula.namingElements
-      return ("f\(index)", text(style.enumerates ? plain.marked : plain))
+      let assertion = text(style.enumerates || style.exposesKeys ? plain.marked : plain)
+      named.append(("f\(formulas.count)", assertion))
+      formulas.append(formula)
     }
+  }
+
+  /// Adds the last formulas, and returns the commands that assert all of them. In an unsat core, formula 3 is named
+  /// `f3`, and each group of axioms is named after its kind.
+  func script(_ last: [Term]) -> String {
+    add(last)
     relateThresholds(in: formulas)
     relateCounts(style.extras)
     named += Axiom.allCases.compactMap { kind in axioms[kind].map { ("\(kind)", call("and true", $0)) } }
@@ -204,6 +240,7 @@ final class Encoding {
       return unknown("mark\(markedSorts.firstIndex(of: sort)!)", [sort])
 
     case .first: return unknown("first" + text(term.sort))
+    case .index: return applied(index(of: term.parts[0].sort, in: term.sort))
     case .member: return unknown("member" + text(term.parts[1].sort), term.parts.map(\.sort))
     case .next, .previous, .between: return applied(ring(term.operation, term.parts[0].sort))
     case .bind(.exists): return existential(term)
@@ -216,9 +253,14 @@ final class Encoding {
 
   // MARK: Given sizes
 
+  func text(of symbol: Symbol, at keys: [Int]) -> String {
+    call(Self.plain(symbol.name), zip(keys, symbol.arguments).map(text))
+  }
+
   private func finiteText(_ term: Term, _ structure: Structure) -> String? {
     switch term.operation {
     case .size, .first: return text(structure[term])
+    case .index: return text(term.parts[0])
 
     case .next, .previous:
       return

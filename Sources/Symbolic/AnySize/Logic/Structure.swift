@@ -8,7 +8,7 @@ final class Structure {
   var variables: [Term: Int] = [:]
   var functions: [Symbol: [[Int]: Int]] = [:]
   /// Draws a function's missing value when the value is first needed. Without `draw`, missing values are 0.
-  var draw: ((Sort) -> Int)?
+  var draw: ((Symbol, _ keys: [Int]) -> Int)?
   /// How many more values of bound variables may be tried. Once the fuel is negative, the results of evaluation are
   /// meaningless.
   var fuel: Int = .max
@@ -46,7 +46,7 @@ final class Structure {
     case .function(let symbol):
       let keys = parts.map { self[$0] }
       if let value = functions[symbol]?[keys] { return value }
-      guard let value = draw?(symbol.sort) else { return 0 }
+      guard let value = draw?(symbol, keys) else { return 0 }
       functions[symbol, default: [:]][keys] = value
       return value
 
@@ -57,6 +57,7 @@ final class Structure {
     case .atMost: return self[parts[0]] <= self[parts[1]] ? 1 : 0
     case .add, .subtract, .multiply, .divide: return Int(clamping: term.operation.apply(self[parts[0]], self[parts[1]]))
     case .first: return 0
+    case .index: return self[parts[0]]
     case .mark: return 1
 
     case .next, .previous:

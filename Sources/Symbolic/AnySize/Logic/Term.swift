@@ -60,6 +60,8 @@ final class Term: Hashable, Sendable {
     /// Rounds down. The divisor is a positive literal.
     case divide
     case first, next, previous, between, member
+    /// The index of an identity.
+    case index
     /// A predicate that is always true. It offers a term to the solver for instantiating quantifiers over a sort.
     case mark(Sort)
     /// A binder, whose parts are a variable and a formula.

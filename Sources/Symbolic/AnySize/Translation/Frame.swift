@@ -132,6 +132,7 @@ final class Frame {
     case ("br", _, 1): return [edge(0, .yes, values)]
     case ("cond_br", 1, 2):
       let condition = try machine.condition(values[0])
+      if let place = machine.place { machine.branches?.append(Branch(condition: condition, place: place)) }
       return [edge(0, condition), edge(1, !condition)]
     // `throw` is refused, so the error target is never reached.
     case ("try_apply", 1..., 2): return [edge(0, .yes, [try apply(last, values)])]

@@ -80,6 +80,8 @@ extension LibraryCall {
   /// - Parameter stops: Whether the library function stops at the first true result.
   func tabulate(_ key: Shape, stops: Bool = false, _ body: (Symbolic) throws -> Symbolic) throws -> Table {
     let (table, failure) = try machine.pure { try Table(key, body) }
+    if failure.possible.contradictsItself { return table }
+
     let escapes =
       stops && failure.certain != .no ? Term.exists(table.variables, try table.body.term & !failure.certain) : .no
     machine.fail(

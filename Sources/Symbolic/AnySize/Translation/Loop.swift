@@ -19,12 +19,16 @@ final class Loop {
   /// For each carried term that an iteration changes only at its own element, the index of the key that holds the
   /// element.
   private var ownKeys: [Symbol: Int] = [:]
+  /// The elements, if the loop visits a range without gaps.
+  private var range: ConsecutiveNumbers?
+  /// The carried numbers to which every iteration of such a loop adds the same amounts, such as the length of a log.
+  private var counters: [Symbol: (keys: [Term], summands: [Summand])] = [:]
 
   private static var refusal: Refusal {
     Refusal(
       "the result of this loop may depend on the order of its iterations; "
         + "make each iteration write only to its own key or add to a set, use min() or max(), "
-        + "or make the element a parameter of the action; to copy a log, assign it and then truncate it"
+        + "or make the element a parameter of the action; to append to a log, loop over a range and append in every iteration"
     )
   }
 
@@ -51,6 +55,7 @@ final class Loop {
     isMember = try set.contains(element)
     multiplicity = try set.multiplicity(of: element, unknowns.variables, sequence.copies)
     if case .table = sequence, unknowns.variables.count == 1 { single = unknowns.variables[0] }
+    range = single.flatMap { ConsecutiveNumbers($0, where: isMember) }
 
     guard let literals = single?.sort.literals else { return try summarize(element) }
     return try unroll(
@@ -106,7 +111,10 @@ final class Loop {
         throw Self.refusal
       }
       machine.memory = initial
-      for cell in changed { findOwnKeys(start[cell]!.value, end[cell]!.value) }
+      for cell in changed {
+        findOwnKeys(start[cell]!.value, end[cell]!.value)
+        findCounters(start[cell]!.value, end[cell]!.value)
+      }
       for cell in changed {
         machine.memory[cell] = Machine.Cell(try result(initial[cell]!.value, start[cell]!.value, end[cell]!.value))
       }
@@ -142,13 +150,41 @@ final class Loop {
     }
   }
 
+  private func findCounters(_ before: Symbolic, _ after: Symbolic) {
+    guard let single, range != nil else { return }
+
+    _ = before.zipped(with: after) { old, new, keys in
+      if let old, let new, let symbol = old.symbol, carried[symbol] != nil, symbol.sort == .integer,
+        let summands = summands(in: new, after: old),
+        summands.allSatisfy({ $0.amount.literal != nil && !$0.condition.free.contains(single) })
+      {
+        counters[symbol] = (keys, summands)
+      }
+      return .yes
+    }
+  }
+
+  /// The value of a counter when the iteration for an element begins.
+  private func counted(_ read: Term, before element: Term) -> Term {
+    let (keys, summands) = counters[read.symbol!]!
+    let iterations = element - range!.first
+    return summands.reduce(initialValue(read)) { total, summand in
+      let increased = LinearForm(total + summand.amount * iterations).term
+      return summand.condition.substituting(keys, by: read.parts).choose(increased, else: total)
+    }
+  }
+
   private func initialValue(_ read: Term) -> Term {
     carried[read.symbol!]!.initial.substituting(carried[read.symbol!]!.keys, by: read.parts)
   }
 
   /// Replaces reads at an iteration's own key with their initial values, since no earlier iteration has written there.
+  /// Also replaces reads of counters.
   private func resolved(_ term: Term, at element: Term?) -> Term {
     term.rewritten { read in
+      if let symbol = read.symbol, counters[symbol] != nil, let element {
+        return counted(read.with(read.parts.map { resolved($0, at: element) }), before: element)
+      }
       guard let index = read.symbol.flatMap({ ownKeys[$0] }), read.parts[index] == element else { return nil }
       return initialValue(read.with(read.parts.map { resolved($0, at: element) }))
     }
@@ -161,6 +197,10 @@ final class Loop {
     }
     return try before.zipped(with: after) { old, new, keys in
       guard let old, let symbol = old.symbol, carried[symbol] != nil else { return old ?? new! }
+      if let range, counters[symbol] != nil {
+        return range.isEmpty.choose(initialValue(old), else: counted(old, before: range.last + .number(1)))
+      }
+
       let result =
         try ownKeys[symbol].map {
           hasIteration(keys[$0]).choose(resolved(at(keys[$0], new!), at: keys[$0]), else: initialValue(old))
@@ -203,9 +243,20 @@ final class Loop {
 
     guard case (let condition, let value?) = write(new) else { return initial }
     if isCarried(condition) { return try limit(of: independent(value), writtenTo: old, if: condition) }
+    if !counters.isEmpty, let writer = onlyElement(where: condition) {
+      return (hasIteration(writer) & at(writer, condition)).choose(at(writer, try independent(value)), else: initial)
+    }
+
     return some(condition).choose(
       try independent(value).free.isDisjoint(with: unknowns.variables)
         ? value : at(extreme(.greatest, condition), value), else: initial)
+  }
+
+  /// The only element that can satisfy a condition, such as "this iteration appends at index k".
+  private func onlyElement(where condition: Term) -> Term? {
+    let facts = condition.conjuncts.filter { !$0.free.contains(single!) }
+    let rest = facts.reduce(condition) { $0.replacing($1, by: .yes) }
+    return rest.conjuncts.compactMap { LinearForm.solution(of: $0, for: single!) }.first
   }
 
   /// The final value of a number that is only ever overwritten by larger numbers, or only by smaller ones.

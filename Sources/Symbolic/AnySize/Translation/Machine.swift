@@ -36,6 +36,8 @@ final class Machine {
   var modelListing: ModelListing?
   /// The ghost fields of the state; nil if it has none.
   var ghosts: GhostFields?
+  /// The tests that the effect of the current action has made so far. Nil outside an effect.
+  var branches: [Branch]?
   private var failure: Failure = Failure()
   private var cells = 0
   private var depth = 0

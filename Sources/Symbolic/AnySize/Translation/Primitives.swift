@@ -235,6 +235,9 @@ struct Primitives {
     term("Bounded.count ID.count") { try $0.ownSort.size! }
     add("Bounded.ordinal ID.index") { call in
       if call.machine.isListingProperties, try call.ownSort.bounds == nil { return .opaque }
+      if case .identity(_, let size) = try call.ownSort {
+        return .scalar(.make(.index, [try call[0].term], .range(.number(0), size - .number(1))))
+      }
       return .scalar(try call[0].term - call.bounds.lower)
     }
 

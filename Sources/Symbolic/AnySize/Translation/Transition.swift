@@ -9,6 +9,8 @@ struct Transition {
   var succeeds: Term = .yes
   var next: Symbolic
   var line: Int?
+  /// The tests of the effect that depend only on the state and the parameters.
+  var branches: [Branch] = []
 }
 
 extension Transition {
@@ -55,8 +57,10 @@ extension Transition {
       isTaken = isTaken & isEnabled
       guard let effect = action["then"], isTaken != .no else { return }
       let address = machine.allocate(next)
+      machine.branches = []
       _ = try machine.assuming(isEnabled) { try machine.call(effect, [address] + arguments) }
       next = try machine.load(address)
+      branches = (machine.branches.take() ?? []).filter { $0.condition.free.isSubset(of: unknowns.variables) }
     }.failure
 
     succeeds = !failure.certain
@@ -82,6 +86,7 @@ extension Transition {
       isTaken = tag.equals(accepted[0]) & isTaken.substituting([tag], by: accepted)
       succeeds = succeeds.substituting([tag], by: accepted)
       next = next.mapped { $0.substituting([tag], by: accepted) }
+      branches = branches.map { Branch(condition: $0.condition.substituting([tag], by: accepted), place: $0.place) }
     }
   }
 

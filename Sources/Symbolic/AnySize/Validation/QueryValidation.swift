@@ -10,6 +10,13 @@ struct Query {
     script = encoding.script(formulas)
   }
 
+  /// A query whose first formulas are already encoded.
+  init(_ last: Term, after premises: Encoding) {
+    encoding = Encoding(continuing: premises)
+    script = encoding.script([last])
+    formulas = encoding.formulas
+  }
+
   /// The query reduced to an unsat core, without the named assertions that are not in that core.
   func reduced(to core: [Substring]) -> Query {
     var reduced = self
@@ -38,6 +45,7 @@ package final class QueryValidation {
   /// The expensive formulas that have been tried once and are not repeated. Most queries of a proof share the same
   /// premises.
   private var costly: [Sizes: Set<Term>] = [:]
+  private var parsedLines: [String: [SExpression]] = [:]
   private var seed: Int = 0
 
   /// The work limit for one check. After `enoughWork`, a query is not tried in any further structure. Both count values
@@ -52,7 +60,7 @@ package final class QueryValidation {
   }
 
   func validate(_ query: Query) throws {
-    let interpreter = try ScriptInterpreter(query.script, query.encoding)
+    let interpreter = try ScriptInterpreter(commands(of: query.script), query.encoding)
     let checks = try checks(of: query, interpreter)
     for sizes in sizes {
       var work = 0
@@ -60,6 +68,34 @@ package final class QueryValidation {
         seed += 1
         interpreter.world = RandomStructure(sizes, seed: seed)
         work += try run(checks, of: query, in: interpreter.world)
+      }
+    }
+  }
+
+  private func commands(of script: String) throws -> [SExpression] {
+    try script.utf8.split(separator: UInt8(ascii: "\n")).flatMap { bytes in
+      let line = String(Substring(bytes))
+      if parsedLines[line] == nil { parsedLines[line] = try SExpression.all(in: line) }
+      return parsedLines[line]!
+    }
+  }
+
+  /// Tests that a violation is possible exactly if one of its cases is.
+  func validate(_ violation: Violation, splitInto cases: [Violation]) throws {
+    let agrees = violation.formula.equals(violation.union(of: cases))
+    for sizes in sizes {
+      var fuel = Self.fuel / 10
+      for _ in 0..<Self.maxStructures where fuel > 0 {
+        seed += 1
+        let world = RandomStructure(sizes, seed: seed)
+        for constant in agrees.free.sorted(by: { $0.number < $1.number }) {
+          world.structure.variables[constant] = world.value(of: constant.sort)
+        }
+
+        world.structure.fuel = fuel
+        let holds = withExtendedLifetime(world) { world.structure.holds(agrees) }
+        fuel = world.structure.fuel
+        guard holds || fuel < 0 else { throw Disagreement(subject: "the cases of an SMT query do not add up to it") }
       }
     }
   }

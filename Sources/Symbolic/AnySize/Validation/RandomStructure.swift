@@ -12,7 +12,7 @@ final class RandomStructure {
     structure = Structure(sizes)
     random = RandomSource(seed: seed, walk: 0)
     truthRate = [4, 7, 1][seed % 3]
-    structure.draw = { [unowned self] in value(of: $0) }
+    structure.draw = { [unowned self] symbol, _ in value(of: symbol.sort) }
   }
 
   /// The values of a sort. Unbounded integers are kept close to the sizes, so that they can equal a count.

@@ -22,9 +22,9 @@ final class ScriptInterpreter {
 
   private static let maxInstances: Int = 12
 
-  init(_ script: String, _ encoding: Encoding) throws {
+  init(_ commands: [SExpression], _ encoding: Encoding) throws {
     self.encoding = encoding
-    for items in try SExpression.all(in: script).map(\.items) {
+    for items in commands.map(\.items) {
       switch (items.first?.word, items.count) {
       case ("declare-sort", 3), ("declare-fun", 4): break
       case ("define-fun", 5): definitions[items[1].word] = (items[2].items, items[4])

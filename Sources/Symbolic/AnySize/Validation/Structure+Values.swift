@@ -53,7 +53,7 @@ extension Structure {
   }
 
   /// All keys, in the order of their ordinals.
-  private func keys(_ shape: Shape) throws -> [[Int]] {
+  func keys(_ shape: Shape) throws -> [[Int]] {
     switch shape {
     case .scalar(let sort): tuples(of: [sort])
     case .record(let fields): product(try fields.map { try keys($1) })

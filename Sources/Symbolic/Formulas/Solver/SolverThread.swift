@@ -22,6 +22,8 @@ final class SolverThread {
 
   private let condition = ConditionVariable()
   private var state = State.idle
+  /// The processor time that the solver's thread had used when it gave its latest answer.
+  private(set) var processorTime: Duration = .zero
   private let evaluate: (String) -> String
   private let interrupt: () -> Void
 
@@ -81,7 +83,12 @@ final class SolverThread {
         let answer: String? = unlessFailing { self.evaluate(commands) }
         condition.lock()
         if answer == nil { Self.hasCrashed.store(true, ordering: .relaxed) }
-        if case .asked = state { set(answer.map { .answered($0) } ?? .over) }
+        guard case .asked = state else { continue }
+
+        var time = timespec()
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        processorTime = .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+        set(answer.map { .answered($0) } ?? .over)
       }
     }
   }

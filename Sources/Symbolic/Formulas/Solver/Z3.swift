@@ -39,6 +39,9 @@ package final class Z3 {
 
   deinit { thread.end() }
 
+  /// The processor time that all answers so far have taken. Unlike the clock, it does not depend on other processes.
+  package var processorTime: Duration { thread.processorTime }
+
   /// The output of Z3 for some commands; empty once it has crashed, or has ignored an interrupt.
   package func evaluate(_ commands: String) -> String { thread.answer(to: commands, isStopped: isStopped) }
 

@@ -1,0 +1,31 @@
+/// Builds the queries of a proof, and caches the work that they share.
+final class QueryBuilder {
+  private var encodings: [Encoding.Style: [[Term]: Encoding]] = [:]
+  private var knownFields: [Term: Set<Symbol>] = [:]
+
+  /// Inference tries many sets of premises, so the cache is emptied when a style has this many.
+  private static let maxEncodings: Int = 200
+
+  func query(_ last: Term, given premises: [Term], _ style: Encoding.Style) -> Query {
+    if let known = encodings[style]?[premises] { return Query(last, after: known) }
+    if encodings[style]?.count == Self.maxEncodings { encodings[style] = nil }
+
+    let encoding = Encoding(style)
+    encoding.add(premises)
+    encodings[style, default: [:]][premises] = encoding
+    return Query(last, after: encoding)
+  }
+
+  /// The fields of the state that a formula reads.
+  func fields(of formula: Term) -> Set<Symbol> {
+    if let known = knownFields[formula] { return known }
+
+    var found: Set<Symbol> = []
+    _ = formula.first { part in
+      if let symbol = part.symbol { found.insert(symbol) }
+      return false
+    }
+    knownFields[formula] = found
+    return found
+  }
+}
