@@ -81,6 +81,21 @@ import TestSupport
     }
   }
 
+  @Test func aTokenSurvivesANewSizeParameter() throws {
+    func sized(_ sizes: [(name: String, value: Int)]) throws -> TransitionSystem {
+      var sized = try system()
+      sized.storedSizeNames = sizes.map(\.name)
+      sized.constants = sizes.map { (name: $0.name, value: .integer($0.value)) }
+      sized.constants.append((name: "retries", value: .integer(1)))
+      return sized
+    }
+
+    let token = try counterexample().token.forSystem(sized([("nodes", 3)]))
+    let extended = try sized([("nodes", 3), ("terms", 5)])
+    let resized = try sized([("nodes", 4), ("terms", 5)])
+    #expect(extended.accepts(token) && !resized.accepts(token))
+  }
+
   @Test func tokenOfAnotherSystem() throws {
     let token = try counterexample().token
     for other in [try system(name: "Plus"), try chain(to: 5).lowered()] {

@@ -150,12 +150,18 @@ extension TransitionSystem {
       layout, ownLayout.map { Packing($0) } ?? packing, initialStates.lazy.map { Array($0.prefix(layout.words)) })
   }
 
-  /// Whether a token was made for this system, possibly before the last constants were added to the specification.
+  /// Whether a token was made for this system, possibly before the last constants or the last size parameters were
+  /// added to the specification.
   package func accepts(_ token: ReplayToken) -> Bool {
-    var earlier = self
-    repeat {
-      if earlier.hasFingerprint(of: token) { return true }
-    } while earlier.constants.popLast() != nil
+    let sizes = min(storedSizeNames.count, constants.count)
+    for kept in (0...sizes).reversed() {
+      var earlier = self
+      earlier.constants.removeSubrange(kept..<sizes)
+      earlier.storedSizeNames.removeSubrange(kept..<sizes)
+      repeat {
+        if earlier.hasFingerprint(of: token) { return true }
+      } while earlier.constants.popLast() != nil
+    }
     return false
   }
 
