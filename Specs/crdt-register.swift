@@ -8,7 +8,7 @@ import DistCheck
 /// Assumed: no two writes have the same timestamp, and a write has a later one than all writes that its replica knew
 /// of. Lamport's logical clocks see to that, together with the identity of the replica. Clocks that show the time do so
 /// while they are synchronised. Of two concurrent writes one is lost in any case.
-struct LWWRegister<let replicas: Int, let updates: Int>: StateBased, Specification {
+struct LWWRegister<let replicas: Int, let updates: Int, let maxTime: Int>: StateBased, Specification {
   enum Clock: Enumeration {
     /// Shows one more than the latest timestamp that the replica knows of.
     case logical
@@ -23,7 +23,7 @@ struct LWWRegister<let replicas: Int, let updates: Int>: StateBased, Specificati
   /// Whether the value is compared with the specification. The history that this needs makes more states.
   var checksValue = true
 
-  typealias Time = Bounded<0, 99>
+  typealias Time = Bounded<0, maxTime>
   struct Timestamp: BitwiseCopyable, Equatable {
     var time: Time = 0
     var replica: Replica = 0
@@ -84,6 +84,7 @@ struct LWWRegister<let replicas: Int, let updates: Int>: StateBased, Specificati
       }
     }
     if checksValue { meetsSpecification("the last writer wins") }
+    if clock == .logical && breaksTies { proof }
     if clock == .logical {
       Sometimes("two writes have the same time") { s in
         s.payload[0].t.time == s.payload[1].t.time && s.payload[0].x != s.payload[1].x
@@ -92,15 +93,42 @@ struct LWWRegister<let replicas: Int, let updates: Int>: StateBased, Specificati
   }
 
   static var models: Models {
-    Model("LWW-Register", LWWRegister<3, 4>(checksValue: false))
+    Model("LWW-Register", LWWRegister<3, 4, 99>(checksValue: false))
       .expects(.holds, distinctStates: 10_632, generatedStates: 68_311, depth: 10)
-    Model("LWW-Register with synchronised clocks", LWWRegister<3, 4>(clock: .synchronised))
+    Model("LWW-Register with synchronised clocks", LWWRegister<3, 4, 99>(clock: .synchronised))
     // Whoever merges two such writes keeps the one that it hears of last.
-    Model("LWW-Register without a tie-break", LWWRegister<3, 4>(breaksTies: false))
+    Model("LWW-Register without a tie-break", LWWRegister<3, 4, 99>(breaksTies: false))
       .refutes("strong eventual consistency")
     // A replica replaces a value that came from the clock that is ahead. The next merge brings the old value back.
-    Model("LWW-Register with skewed clocks", LWWRegister<3, 4>(clock: .skewed))
+    Model("LWW-Register with skewed clocks", LWWRegister<3, 4, 99>(clock: .skewed))
       .refutes("a value that was replaced does not come back")
-    Model("LWW-Register and its specification", LWWRegister<3, 4>()).checking("the last writer wins")
+    Model("LWW-Register and its specification", LWWRegister<3, 4, 99>()).checking("the last writer wins")
+    // For `prove --any-size`: any number of replicas and updates, and logical clocks of any range.
+    Model("all sizes", LWWRegister<3, 4, 99>()).onlyProved().checking(
+      "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
+      "states only grow", "strong eventual consistency")
+  }
+
+  /// Each replica has the write with the latest timestamp among the writes that it has seen.
+  @PropertiesBuilder<State> var proof: Properties<State> {
+    Inductive("updates are numbered without gaps") { s in s.hasNoGaps }
+    Inductive("a writer's clock is not behind its writes") { s in
+      s.payload.allSatisfy { r in r.t.time <= s.payload[r.t.replica].t.time }
+    }
+    Inductive("a timestamp belongs to one write") { s in
+      s.allPairs { i, j in s.payload[i].t != s.payload[j].t || s.payload[i].x == s.payload[j].x }
+    }
+    Inductive("a replica has seen its value") { s in
+      Replica.all.allSatisfy { i in
+        guard let w = s.payload[i].x else { return s.payload[i].t == Timestamp() }
+        return s.delivered[i].contains(w)
+      }
+    }
+    Inductive("a replica is not behind a write that it has seen") { s in
+      s.allPairs { i, j in
+        guard let w = s.payload[i].x, s.delivered[j].contains(w) else { return true }
+        return compare(s.payload[i], s.payload[j])
+      }
+    }
   }
 }

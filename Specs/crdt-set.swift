@@ -77,6 +77,7 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
     if collects {
       AlwaysPossible("all tombstones are forgotten") { s in s.payload.allSatisfy { x in x.T.isEmpty } }
     }
+    if !collects { proof }
     // Both 1 and 2 added a. The remove came later, but had observed only 1.
     Sometimes("an add wins over a concurrent remove") { s in
       s.payload[0].E[.a] == [2] && s.payload[0].T == [1] && s.payload[1].E[.a] == [1]
@@ -93,5 +94,35 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
     // Replicas need not collect, so this includes the executions in which none does.
     Model("OR-Set and its specification", ORSet<3, 4>(collects: true))
       .checking("a remove takes away what it had observed, and nothing else")
+    // For `prove --any-size`: any number of replicas and updates.
+    Model("all sizes", ORSet<3, 4>()).onlyProved().checking(
+      "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
+      "states only grow", "strong eventual consistency")
+  }
+
+  /// The payload of a replica is determined by the updates that it has seen.
+  @PropertiesBuilder<State> var proof: Properties<State> {
+    Inductive("updates are numbered without gaps") { s in s.hasNoGaps }
+    Inductive("delivery is causal") { s in
+      s.delivered.allSatisfy { seen in seen.allSatisfy { u in s.history.saw[u].isSubset(of: seen) } }
+    }
+    Inductive("tags are the seen adds without a tombstone") { s in
+      Replica.all.allSatisfy { i in
+        Element.all.allSatisfy { e in
+          let adds = s.history.operation.keys { $0 == .add(e) }
+          return s.payload[i].E[e] == s.delivered[i].intersection(adds).subtracting(s.payload[i].T)
+        }
+      }
+    }
+    Inductive("tombstones are the adds that a seen remove saw") { s in
+      Replica.all.allSatisfy { i in
+        s.payload[i].T == Updates { add in s.delivered[i].contains { u in removes(u, add, s.history) } }
+      }
+    }
+  }
+
+  func removes(_ u: Update, _ add: Update, _ history: State.History) -> Bool {
+    history.saw[u].contains(add)
+      && Element.all.contains { e in history.operation[add] == .add(e) && history.operation[u] == .remove(e) }
   }
 }

@@ -3,7 +3,7 @@ import DistCheck
 extension GCounter {
   /// Strong eventual consistency for any number of replicas and updates, by induction. The laws need no lemma.
   @PropertiesBuilder<State> var proof: Properties<State> {
-    Inductive("updates are numbered without gaps") { s in s.allDelivered.allSatisfy { u in u <= s.allDelivered.count } }
+    Inductive("updates are numbered without gaps") { s in s.hasNoGaps }
     Inductive("a replica has the highest count of its own") { s in
       s.allPairs { i, g in s.payload[i].P[g] <= s.payload[g].P[g] }
     }
@@ -16,4 +16,9 @@ extension GCounter {
       }
     }
   }
+}
+
+extension Replicas {
+  /// Whether the updates so far have the numbers from 1 on, so that the next number is new.
+  var hasNoGaps: Bool { allDelivered.allSatisfy { u in u <= allDelivered.count } }
 }
