@@ -1,10 +1,18 @@
 import DistCheck
 
 // The invariants on which figure 3 rests. A mistake breaks one of them long before it loses an entry, so small models
-// show it. For the proof, see Ongaro, "Consensus: Bridging Theory and Practice", 2014, appendix B.
-extension Raft {
+// show it. See Ongaro, "Consensus: Bridging Theory and Practice", 2014, appendix B. These lemmas are for searches; those
+// of the proof for all sizes are in raft-induction.swift.
+extension RaftProtocol {
   /// A model that leaves out a rule is there to show which guarantee of figure 3 breaks, so it checks no lemma.
   var keepsAllRules: Bool { persistsVote && checksLogOnVote && checksPreviousEntry && commitsOnlyOwnTerm }
+
+  var isUnbounded: Bool { maxMessages == nil }
+  /// Restarts are counted only so that the state constraint can limit them.
+  var countsRestarts: Bool { !isUnbounded }
+
+  /// Whether the bounds of the model allow so many entries and terms.
+  func hasRoomFor(entries: Int, terms count: Int = 0) -> Bool { maxEntries >= entries && maxTerm >= count }
 
   @PropertiesBuilder<State> var lemmas: Properties<State> {
     if maxTerm <= lemmasUpToTerm && keepsAllRules {
@@ -74,113 +82,19 @@ extension Raft {
         }
       }
     }
-
-    if maxMessages == nil { proof }
-  }
-
-  /// Election safety and log matching for any number of servers, by induction.
-  @PropertiesBuilder<State> var proof: Properties<State> {
-    Inductive("a voter remembers its vote, or is in a later term") { s in
-      s.allVotes { j, i, t in s.currentTerm[j] > t || s.currentTerm[j] == t && s.votedFor[j] == i }
-    }
-    Inductive("nobody votes twice in a term") { s in
-      s.allVotes { j, i, t in Server.all.allSatisfy { k in k == i || !s.hasVoted(j, for: k, in: t) } }
-    }
-    Inductive("a term that had a leader gets no other") { s in
-      Server.all.allSatisfy { i in
-        Term.all.allSatisfy { t in
-          s.elected[t].isEmpty || s.currentTerm[i] > t || s.currentTerm[i] == t && s.role[i] != .candidate
-            || !Server.Set { j in s.hasVoted(j, for: i, in: t) || s.canVote(j, for: i, in: t) }.isMajority
-        }
-      }
-    }
-    Inductive("a leader is the only one of its term") { s in
-      Server.all.allSatisfy { i in s.role[i] != .leader || s.elected[s.currentTerm[i]] == [i] }
-    }
-    Inductive("an entry comes from the leader of its term") { s in
-      s.allEntries { n, t, _ in
-        !s.elected[t].isEmpty
-          && Server.all.allSatisfy { i in s.role[i] != .leader || s.currentTerm[i] != t || n <= s.log[i].count }
-      }
-    }
-    Inductive("all copies of an entry follow the same entry") { s in
-      s.allEntries { n, t, previous in s.allEntries { m, u, other in m != n || u != t || other == previous } }
-    }
   }
 }
 
-// What the rules and properties of raft.swift call: accessors, the history, and comparisons of logs.
+extension RaftProtocol.State {
+  /// Adds the entries that leader i has committed to the history.
+  mutating func recordCommitment(by i: RaftProtocol.Server) {
+    let last = commitIndex[i].value
+    for n in committedIn.indices where n <= last { committedIn[n] = min(committedIn[n], currentTerm[i]) }
 
-extension Raft.Message {
-  var term: Raft.Term {
-    switch self {
-    case .requestVoteRequest(let request): request.term
-    case .requestVoteResponse(let reply): reply.term
-    case .appendEntriesRequest(let request): request.term
-    case .appendEntriesResponse(let reply): reply.term
+    guard last > committed.count else { return }
+    for n in committed.count + 1...last {
+      committed.append(log[i][n])
+      committedIn.append(currentTerm[i])
     }
-  }
-
-  var isResponse: Bool {
-    switch self {
-    case .requestVoteRequest, .appendEntriesRequest: false
-    case .requestVoteResponse, .appendEntriesResponse: true
-    }
-  }
-}
-
-extension Raft.State {
-  /// Whether candidate i has counted the vote of server j, or that vote is on its way.
-  func hasVoted(_ j: Raft.Server, for i: Raft.Server, in t: Raft.Term) -> Bool {
-    currentTerm[i] == t && votesGranted[i].contains(j)
-      || network.contains(Packet(from: j, to: i, .requestVoteResponse(.init(term: t, voteGranted: true))))
-  }
-
-  func canVote(_ j: Raft.Server, for i: Raft.Server, in t: Raft.Term) -> Bool {
-    currentTerm[j] < t || currentTerm[j] == t && (votedFor[j] == nil || votedFor[j] == i)
-  }
-
-  func allVotes(satisfy claim: (_ voter: Raft.Server, _ candidate: Raft.Server, Raft.Term) -> Bool) -> Bool {
-    Raft.Server.all.allSatisfy { i in votesGranted[i].allSatisfy { j in claim(j, i, currentTerm[i]) } }
-      && network.allSatisfy { m in
-        guard case .requestVoteResponse(let reply) = m.body, reply.voteGranted else { return true }
-        return claim(m.from, m.to, reply.term)
-      }
-  }
-
-  /// Goes through the entries in logs and in requests, each with the term of the entry before it.
-  func allEntries(satisfy claim: (_ index: Int, Raft.Term, _ previous: Raft.Term) -> Bool) -> Bool {
-    log.allSatisfy { log in log.indices.allSatisfy { n in claim(n, log[n], n == 1 ? 0 : log[n - 1]) } }
-      && network.allSatisfy { m in
-        guard case .appendEntriesRequest(let request) = m.body, let entry = request.entries.last else { return true }
-        return claim(request.prevLogIndex + 1, entry, request.prevLogTerm)
-      }
-  }
-
-  mutating func recordCommitment(by i: Raft.Server) {
-    for index in 1...commitIndex[i].value {
-      if committed.contains(index: index) {
-        committedIn[index] = min(committedIn[index], currentTerm[i])
-      } else {
-        committed.append(log[i][index])
-        committedIn.append(currentTerm[i])
-      }
-    }
-  }
-
-  /// Whether the logs of two servers are the same up to every index at which they have entries of the same term.
-  func logsMatch(_ i: Raft.Server, _ j: Raft.Server) -> Bool {
-    for index in 1..<min(log[i].count, log[j].count) + 1 where log[i][index] == log[j][index] {
-      if !log[i].agrees(with: log[j], upTo: index) { return false }
-    }
-    return true
-  }
-
-  /// Whether a log has every entry that was committed before its server's current term.
-  func isComplete(_ i: Raft.Server) -> Bool {
-    for index in 1..<committed.count + 1 where committedIn[index] < currentTerm[i] {
-      if !log[i].contains(index: index) || log[i][index] != committed[index] { return false }
-    }
-    return true
   }
 }

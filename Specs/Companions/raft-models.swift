@@ -10,7 +10,7 @@ import DistCheck
 // - A request is not sent again while a copy of it is on its way: only the network duplicates it.
 // - A follower removes what conflicts with a new entry, appends it, and replies in a single step.
 // - What only candidates or only leaders need is reset when they become followers. `matchIndex` never decreases.
-extension Raft {
+extension RaftProtocol {
   func constraint(_ s: State) -> Bool {
     guard let maxMessages else { return true }
     return s.currentTerm.allSatisfy { $0 <= maxTerm } && s.log.allSatisfy { $0.count <= maxEntries }
@@ -153,10 +153,10 @@ extension Raft {
       .fairness(.none, of: "Timeout", "RequestVote", "AppendEntries")
       .checking("a stale leader or candidate learns the newer term")
 
-    // For `prove --any-size`: any number of servers, messages and restarts. The proof covers every run with up to
-    // 4 terms and 3 entries, but only some runs beyond that. `calmFrom` restricts timeouts once a server is in term 5,
-    // and `nextIndex` overflows when a log has 4 entries.
-    Model("all sizes", Raft<3>(maxTerm: 5, maxEntries: 4, maxRestarts: .max, maxMessages: nil))
-      .checking("election safety", "log matching").onlyProved()
+    // For `prove --any-size`: any number of servers, terms, entries, messages and restarts. The model has no state
+    // constraint, so `maxTerm` and `maxEntries` limit nothing.
+    Model("all sizes", Raft<3>(maxTerm: .max, maxEntries: .max, maxRestarts: .max, maxMessages: nil))
+      .checking("election safety", "leader append-only", "log matching", "leader completeness", "state machine safety")
+      .onlyProved()
   }
 }

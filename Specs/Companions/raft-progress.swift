@@ -8,7 +8,7 @@ import DistCheck
 //
 // Nothing is assumed of the servers in `stopping`. So each can take its last step at any moment, also as the leader.
 // Once it is calm, the others no longer wait for them.
-extension Raft {
+extension RaftProtocol {
   /// Takes the fairness assumptions from the steps of the servers that may stop.
   func excusingStopped(_ rules: Actions<State>, _ handlers: Actions<State>) -> Actions<State> {
     if stopping.isEmpty { return rules + handlers }
@@ -34,6 +34,9 @@ extension Raft {
                 || s.currentTerm[j] == s.currentTerm[i] && (s.votedFor[j] == nil || s.votedFor[j] == i))
         })
   }
+
+  /// Whether the election timer of server i can fire. It always can, except in a model of liveness that has become calm.
+  func mayTimeOut(_ s: State, _ i: Server) -> Bool { calmFrom == .max || s.currentTerm.max < calmFrom || isDue(s, i) }
 
   /// Whether server i is one to time out where timeouts do not compete: there is no leader to hear from, no election
   /// that can still succeed, and i has a log to be elected with. Randomised timeouts come to that sooner or later.
