@@ -18,6 +18,9 @@ struct SampleTask: ModelTask {
   let searchSeconds: Int
 
   private var isLong: Bool { searchSeconds > 2 }
+  private var listedModels: [Model] { ((try? target.program.models()) ?? []).map(\.model) }
+  /// The listed model decides, because a model that `-D` has changed does not keep this setting.
+  private var isOnlyProved: Bool { listedModels.contains { $0.name == model.name && $0.isOnlyProved } }
 
   private var claims: [PropertyTable] {
     system.properties.filter { [.always, .step].contains($0.kind) && $0.refinement == nil }
@@ -127,7 +130,7 @@ struct SampleTask: ModelTask {
       return (switches, claims.contains { other.expectation.outcome == .violates($0.name) } ? 0 : 1)
     }
 
-    let others = ((try? target.program.models()) ?? []).map(\.model).filter {
+    let others = listedModels.filter {
       $0.type == model.type && !$0.isOnlyProved && $0.script == nil && $0.faultBudget == .unlimited
     }
     return try? others.min { distance($0) < distance($1) }?.lowered().isWithinConstraint
@@ -139,11 +142,11 @@ struct SampleTask: ModelTask {
     var searched = system
     searched.properties = claims.filter { !$0.isStrengthening }
     searched.mayStop = { _ in true }
-    let result = search(searched, for: .seconds(isLong && model.isOnlyProved ? searchSeconds / 2 : searchSeconds))
+    let result = search(searched, for: .seconds(isLong && isOnlyProved ? searchSeconds / 2 : searchSeconds))
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
 
     var found = Self.violation(in: result)
-    if found == nil, result.verdict != .holds, isLong, model.isOnlyProved, let constraint = borrowedConstraint() {
+    if found == nil, result.verdict != .holds, isLong, isOnlyProved, let constraint = borrowedConstraint() {
       var bounded = searched
       bounded.isWithinConstraint = { [system] in constraint($0) && system.isWithinConstraint($0) }
       found = Self.violation(in: search(bounded, for: .seconds(searchSeconds)))
