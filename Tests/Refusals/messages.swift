@@ -12,7 +12,7 @@
 // options: --model without
 // row: A `Network` inside an optional, an enum or a container
 // options: --model nested
-// row: More than 14 networks
+// row: More than 7 networks
 // options: --model many
 // row: Roles or services
 // options: --model service
@@ -77,7 +77,7 @@ struct Messages: Specification {
 struct WithCounter: Variables { var network = Network<1, Versioned>(.unordered) }
 struct WithoutNetwork: Variables { var flag = false }
 struct WithOptional: Variables { var network: Network<1, Number>? }
-struct WithMany: Variables { var networks = ID<Nodes, 15>.Map(Network<1, Number>(.unordered)) }
+struct WithMany: Variables { var networks = ID<Nodes, 8>.Map(Network<1, Number>(.unordered)) }
 struct WithService: Variables { var service = Service<Single, 1, Void, Void>(.unordered) }
 struct WithEight: Variables { var network = Network<1, Packet<ID<Nodes, 8>, Bool>>(.unordered) }
 

@@ -19,7 +19,7 @@ package struct Networks {
   }
 
   /// The seal in a transport byte has room for this many network numbers.
-  package static var limit: Int { 14 }
+  package static var limit: Int { 7 }
 
   let sites: UnsafeMutableBufferPointer<Site>
   let stateWords: Int
@@ -51,13 +51,13 @@ package struct Networks {
   // MARK: Seals
 
   /// The number of the network that has this sealed transport; see `Transport`.
-  static func network(sealedAs transport: UInt8) -> Int { Int(transport &>> 4) &- 2 }
+  static func network(sealedAs transport: UInt8) -> Int { Int(transport &>> 5) &- 1 }
 
   /// Copies a core, and seals its networks, so that the specification cannot read them unnoticed.
   func seal(_ core: UnsafePointer<UInt64>, into state: UnsafeMutablePointer<UInt64>) {
     state.update(from: core, count: stateWords)
     let bytes = UnsafeMutableRawPointer(state).assumingMemoryBound(to: UInt8.self)
-    for network in sites.indices { bytes[sites[network].transport] |= UInt8(truncatingIfNeeded: network &+ 2) &<< 4 }
+    for network in sites.indices { bytes[sites[network].transport] |= UInt8(truncatingIfNeeded: network &+ 1) &<< 5 | 16 }
   }
 
   func isSealed(_ network: Int, in state: UnsafeRawPointer) -> Bool {

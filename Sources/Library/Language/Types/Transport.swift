@@ -46,10 +46,10 @@ public struct Transport: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.raw & 15 == right.raw & 15 }
 
-  /// Whether the upper four bits hold a seal, which they never do in a real state. A seal shows which code inspects the
-  /// messages. `--reduce` uses the seal 1, and `--any-messages` uses 2 plus the number of the network.
+  /// Whether the network is sealed, which it never is in a real state. A seal shows which code inspects the messages.
+  /// `--any-messages` also puts the network's number, from 1, into the upper three bits. In a service, they hold a mark.
   @inlinable @inline(__always)
-  var isSealed: Bool { raw & 240 != 0 }
+  var isSealed: Bool { raw & 16 != 0 }
 
   /// Fails with `NetworkSite.brokenSeal` if the transport is sealed.
   @inlinable @inline(__always)
