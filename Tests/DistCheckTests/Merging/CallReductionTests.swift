@@ -67,6 +67,18 @@ import Testing
     if let note = notes[name] { #expect(comparison.notes.contains { $0.contains(note) }, "\(comparison.notes)") }
   }
 
+  @Test(arguments: HiddenEffect.allCases) func findsTheViolation(after effect: HiddenEffect) throws {
+    for reduces in [false, true] {
+      var options = SearchOptions(threads: 1)
+      options.mergesCalls = reduces
+      options.coversStates = reduces
+      let system = try HiddenEffects<CallComparison.Flag>(effect: effect).lowered()
+
+      let trace = try #require(Checker(system, options: options).check().counterexample)
+      #expect(try Checker(system).replay(trace.token).violated == ["good"])
+    }
+  }
+
   @Test func randomProgramsAgree() throws {
     let count = 12 * Scale.factor
     var smaller = 0

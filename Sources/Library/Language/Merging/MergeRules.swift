@@ -92,7 +92,8 @@ struct MergeRules {
         requests: channel.requests, replies: channel.replies, callers: .init(lasting: callers),
         loss: channel.service.transports.contains(where: \.loses) ? loss : nil, isCovered: isCovered(channel),
         outsideMessages: bits(outside: [requests, channel.replies.first..<channel.replies.transport]),
-        outsideOptions: bits(outside: [requests, faultCounts]))
+        outsideOptions: bits(outside: [requests, faultCounts]),
+        significantBits: system.renumber == nil ? nil : bits(outside: []))
     }
   }
 
@@ -183,12 +184,13 @@ struct MergeRules {
     // A retry evaluates the request again, and the last timeout runs the `timeout:` closure.
     let retries = call.policy.retry(after: UInt8(line), step.table) >= 0
     let probe = call.isToAll ? nil : step.probes[retries ? 0 : 2]
-    let takesAnyQuorum = call.result == nil && (settings.splitsCrashes || !serversCanCrash(channel))
+    let canEndEarly = call.isToAll && !step.awaitsAll
     return MergedReceipt(
       step: merged(step, action: 1, probe: step.probes[1]),
       timeout: call.policy.timesOut ? merged(step, action: 2, probe: probe) : nil,
       canTimeOutEarly: !call.isToAll && (!retries || sendsEarly(on: channel)),
-      needsNoChoice: !call.isToAll || step.awaitsAll || takesAnyQuorum)
+      needsNoChoice: !canEndEarly || call.result == nil,
+      canHideCrash: canEndEarly && !settings.splitsCrashes && serversCanCrash(channel))
   }
 
   private func merged(_ step: ProgramStep, action number: Int, probe: PrivacyProbe?) -> MergedStep {

@@ -25,6 +25,9 @@ struct MergedReceipt {
   let canTimeOutEarly: Bool
   /// Whether the caller never does better by ignoring this reply and taking that of another target.
   let needsNoChoice: Bool
+  /// Whether this reply can end the call, and so prevent another target's crash before its reply. False if a late request
+  /// and an ordinary crash can replace that step; see `CallReduction.Settings.splitsCrashes`.
+  let canHideCrash: Bool
 }
 
 /// One thread of a role.
@@ -82,15 +85,44 @@ struct MergedService {
   /// The significant bits of a state outside the messages, and those outside the requests and the fault counts.
   let outsideMessages: UnsafeBufferPointer<UInt64>
   let outsideOptions: UnsafeBufferPointer<UInt64>
+  /// The significant bits of a state. Nil if the state has no counters, so that no step renumbers a message.
+  let significantBits: UnsafeBufferPointer<UInt64>?
 
-  /// Whether a step has changed nothing but the messages of this service.
+  /// Whether a step has only taken a request of this service and sent its reply.
   func isReadOnly(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {
-    agree(before, after, in: outsideMessages)
+    agree(before, after, in: outsideMessages) && keepsRequests(from: before, to: after)
+      && areAmong(
+        (before, replies.count(in: before)), (after, replies.count(in: after)), at: replies.first, replies.stride)
   }
 
   /// Whether a server's step or a loss has only used up a late request or a fault, so that its source covers its target.
   func isWasted(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {
     isCovered && awaitedCount(in: before) == awaitedCount(in: after) && agree(before, after, in: outsideOptions)
+      && keepsRequests(from: before, to: after)
+  }
+
+  private func keepsRequests(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {
+    areAmong(
+      (after, requests.count(in: after)), (before, requests.count(in: before)), at: requests.first, requests.stride)
+  }
+
+  /// Whether the messages of one state are a subsequence of those of another state.
+  ///
+  /// A server can change a counter without changing its rank. The change then shows only in the ranks that messages hold.
+  private func areAmong(
+    _ part: (state: UnsafeRawPointer, count: Int), _ whole: (state: UnsafeRawPointer, count: Int), at first: Int,
+    _ stride: Int
+  ) -> Bool {
+    guard let significantBits else { return true }
+    let mask = UnsafeRawBufferPointer(significantBits)
+
+    var found = 0
+    for index in 0..<whole.count where found < part.count {
+      let left = (part.state + found * stride).assumingMemoryBound(to: UInt8.self)
+      let right = (whole.state + index * stride).assumingMemoryBound(to: UInt8.self)
+      if (first..<first + stride).allSatisfy({ (left[$0] ^ right[$0]) & mask[$0] == 0 }) { found += 1 }
+    }
+    return found == part.count
   }
 
   private func awaitedCount(in state: UnsafeRawPointer) -> Int {

@@ -6,7 +6,7 @@ struct ReplyList {
   let first: Int
   let transport: Int
   private let countOffset: Int
-  private let stride: Int
+  let stride: Int
   /// The offsets in a reply of its target, its caller and its port, in that order.
   private let connection: ClosedRange<Int>
 
@@ -44,7 +44,7 @@ struct ReplyList {
     }
   }
 
-  private func count(in state: UnsafeRawPointer) -> Int {
+  func count(in state: UnsafeRawPointer) -> Int {
     Int(state.loadUnaligned(fromByteOffset: countOffset, as: UInt16.self))
   }
 }

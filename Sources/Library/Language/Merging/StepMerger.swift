@@ -200,6 +200,7 @@ final class StepMerger {
     let (process, port) = service.pointee.replies.receiver(of: reply, in: work.state)
     let thread = threads.baseAddress! + service.pointee.callers[port]
     guard let receipt = thread.pointee.receipts[thread.pointee.line(of: process, in: work.state)],
+      !receipt.canHideCrash,
       canBeOmitted || hasNoAlternative(to: receipt, of: service, thread, process, work),
       attempt(receipt.step, reply, thread, process, value: service.pointee.replies.reply(reply, in: work.state), work)
     else { return }
