@@ -38,6 +38,30 @@ import Testing
     #expect(try Script.history(script, options).answer("linearizable") == answer)
   }
 
+  @Test(arguments: [(":write :value 1", "1"), (":cas :value [2 1]", "1"), (":delete", "nil")])
+  func anUpdateWhoseInvocationIsCut(update: String, read: String) throws {
+    let lines: [String] = [
+      Script.edn("0 write 1; 0 write 2"), "{:process 0, :ty", "{:process 0 :type :ok :f \(update)}",
+      Script.edn("1 read nil -> \(read)"),
+    ]
+    let history = try RecordedHistory(parsing: lines.joined(separator: "\n"))
+    #expect(history.answer("linearizable") == "inconclusive")
+    #expect(!history.report().canAcceptGaps)
+  }
+
+  @Test func aCutLineInANewerJepsenLog() throws {
+    let lines = [":invoke\t:read\tnil", ":ok\t:read\tnil", ":invoke\t:read\tnil", ":o"]
+      .map { "INFO [2022-03-13 03:19:15,958] jepsen worker 0 - jepsen.util 0\t\($0)" }
+    #expect(remedies(try RecordedHistory(parsing: lines.joined(separator: "\n"))) == ["--allow cut-off"])
+  }
+
+  @Test(arguments: ["", "E"]) func theLongestErrorTextWins(general: String) {
+    var options = ReadingOptions()
+    options.errors = [(general, .info), ("E1", .absent)]
+    #expect(ErrorMeaning(of: "E1", options) == .absent)
+    #expect(ErrorMeaning(of: "E2", options) == .info)
+  }
+
   @Test func resultsOfTransactionsAndRecords() throws {
     #expect(remedies(try Script.history("0 txn [[:r :x nil]] -> [[:r :x nil]] :seen [[:r :x 1]]")) == ["--ignore seen"])
     let records = "client,op,value,start,end,response\n0,write,1,1,2,\n0,read,,3,4,1"

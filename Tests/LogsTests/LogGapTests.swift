@@ -25,6 +25,12 @@ import Testing
     #expect(try verify(cut, allowing: [.cutOff]).verdict == .inconclusive)
   }
 
+  @Test(arguments: ["Take a;Take a;\n", "Take a;Take b;\n", "Take a;Give a;\nTake b;\n"])
+  func twoEventsWithoutALineFeed(rest: String) throws {
+    let report = try verify("Take a;\nGive a;\n" + rest, pattern: #"(?<step>\w+) (?<client>\w+);"#)
+    #expect(report.verdict == .inconclusive)
+  }
+
   @Test func aLineAboutWhichTheMappingSaysNothing() throws {
     let silent = LockLog { line, event in if line["step"].isPresent { try LockLog().read(line, &event) } }
     let log = line("Take", "a") + "{\"msg\":\"heartbeat\"}\n" + line("Take", "b")

@@ -83,7 +83,9 @@ extension LogReader {
       line.bytes = LinePrefix.withoutColours(window.map(\.bytes).joined(separator: [10]).map { $0 })
       line.isUnfinished = window.last!.isUnfinished
       lastLine = line.bytes
-      if shapes.isJoined(line.bytes) { throw damage(Self.joinedLines, in: line, events: 2) }
+      if shapes.isJoined(line.bytes) || shapes.continuesEvent(line.bytes) && pattern.matchesTwice(line.bytes.text) {
+        throw damage(Self.joinedLines, in: line, events: 2)
+      }
 
       // A pattern can also be written for the envelope.
       if window.count == pattern.lineCount,

@@ -73,7 +73,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
       do throws(CommandError) {
         let report = try check(file.name, against: library)
         file.close(as: Ledger.Outcome(Self.status(of: report)))
-        if file.status == .inconclusive { gaps += report.gaps }
+        if file.status == .inconclusive, report.canAcceptGaps { gaps += report.gaps }
       } catch {
         Terminal.complain(error.message)
         file.close(as: Ledger.Outcome(error.status))

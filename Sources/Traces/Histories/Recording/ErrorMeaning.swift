@@ -17,7 +17,8 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
 
   /// Fails unless `--error` gives the error a meaning.
   init?(declaredFor text: String, _ options: ReadingOptions) {
-    guard let rule = options.errors.first(where: { $0.text.isEmpty || text.contains($0.text) }) else { return nil }
+    let rules = options.errors.filter { $0.text.isEmpty || text.contains($0.text) }
+    guard let rule = rules.max(by: { $0.text.count < $1.text.count }) else { return nil }
     self = rule.meaning
   }
 

@@ -195,7 +195,7 @@ struct HistoryBuilder {
   {
     let process = try process(event, fields, begins: false)
     guard case .busy(let index, let function) = running[Int(process)] else {
-      if blameSkippedLine(forEventOf: process, event.line) { return }
+      if blameSkippedLine(forEventOf: process, event.line) { return dropCompletion(event, fields, outcome) }
       throw notRunning(processes[process], event.line)
     }
 
@@ -207,6 +207,7 @@ struct HistoryBuilder {
     } catch {
       // The completion may belong to a later operation of this process, whose invocation was lost.
       guard spansDamage else { throw error }
+      dropCompletion(event, fields, outcome)
       if transactions.isEmpty {
         operations[index].span.forgetOutcome()
       } else {
@@ -214,6 +215,12 @@ struct HistoryBuilder {
       }
       running[Int(process)] = .gone(index: index)
     }
+  }
+
+  /// Notes whether a completion without an invocation may have changed the store.
+  private mutating func dropCompletion(_ event: Event, _ fields: EventFields, _ outcome: RecordedHistory.Outcome) {
+    let named: Function? = fields.f.flatMap { Function(event.text($0)) }
+    if outcome != .failed, named?.returnsValue != true { skipped.hasDroppedUpdate = true }
   }
 
   /// Explains a missing event by a line that was skipped since the process's previous event.

@@ -18,6 +18,8 @@ struct HistoryDamage: Sendable {
   var doubt: HistoryGap?
   /// Whether the value of a doubtful write may be cut, although earlier lines read that value.
   var doubtsWrites: Bool = false
+  /// Whether the file shows an update that was left out, and that may have deleted or repeated a value.
+  var mayRepeatValue: Bool = false
 
   /// Whether a violation has to be confirmed in a part of the history that the damage cannot affect.
   var needsConfirmation: Bool { doubt != nil || loss != nil && loss != .end }
@@ -46,6 +48,7 @@ extension RecordedHistory {
     }
     var parts: [(history: RecordedHistory, isWhole: Bool)] = []
     if case .from(let event) = loss { parts.append((base.prefix(before: event), false)) }
+    if damage.mayRepeatValue { return parts }
     if let explained = base.withoutReadsOfLostWrites() { parts.append((explained, damage.doubt == nil)) }
     return parts
   }

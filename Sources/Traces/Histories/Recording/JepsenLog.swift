@@ -36,7 +36,7 @@ enum JepsenLog {
         if hasTab || type.first == UInt8(ascii: ":") || isTable && type.isEmpty { return .damaged }
       }
       guard !type.isEmpty, !isTable, !isType(type) else { return .foreign }
-      followsLogger = process.elementsEqual("-".utf8) || process.elementsEqual("jepsen.util:".utf8)
+      followsLogger = process.elementsEqual("-".utf8) || process.starts(with: "jepsen.util".utf8)
       process = type
     }
   }

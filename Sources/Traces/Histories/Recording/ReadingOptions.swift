@@ -19,7 +19,7 @@ public struct ReadingOptions: Sendable {
   public var ignored: Set<String> = []
   /// Functions whose replies only acknowledge them.
   package var acknowledged: Set<String> = []
-  /// The meaning of the errors that contain each text. The first match counts.
+  /// The meaning of the errors that contain each text. The longest match counts.
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
   /// The kinds of gap in spite of which a model can hold.
   package var allowedGaps: Set<HistoryGap.Kind> = []

@@ -15,6 +15,8 @@ struct SkippedLines {
   private var places: [Place] = []
   private(set) var firstDamage: (place: Place, reason: String)?
   private(set) var lastDamage: (place: Place, reason: String)?
+  /// Whether the completion of an update was left out, because its invocation is lost.
+  var hasDroppedUpdate: Bool = false
   /// The error to throw if the file has no events at all, because it is then probably not a history.
   var refusal: LogError?
 
@@ -75,6 +77,7 @@ extension HistoryBuilder {
     if isInMiddle { report(.missingLines, "line \(first.place.line) is damaged (\(first.reason))") }
     if last.place.event == position { report(.cutOff, "the file is cut off (line \(last.place.line): \(last.reason))") }
 
+    history.damage.mayRepeatValue = skipped.hasDroppedUpdate && !history.hasTransactions
     history.damage.line = first.place.line
     if collectedCount != nil || !hasEvents || firstCompletion != nil {
       history.damage.loss = .anywhere

@@ -33,9 +33,15 @@ struct EventShapes {
     return shapes.contains { second in
       let length = shape.count - second.count
       return length > 0 && shape[length] == second[0] && shape.ends(with: second)
-        && shapes.contains { $0.count > length && $0.starts(with: shape[..<length]) } && !shape[..<length].isBlank
+        && shapes.contains { $0.count >= length && $0.starts(with: shape[..<length]) } && !shape[..<length].isBlank
         && !shapes.contains(shape)
     }
+  }
+
+  /// Whether a line is a whole event followed by more text, and is unlike any event itself.
+  func continuesEvent(_ line: [UInt8]) -> Bool {
+    let shape = Self.shape(of: line)
+    return !shapes.contains(shape) && shapes.contains { shape.starts(with: $0) }
   }
 
   private static func shape(of line: [UInt8]) -> [UInt8] {

@@ -31,6 +31,12 @@ struct LinePattern {
     return count
   }
 
+  /// Whether all the text after the first match is a second match, as when a line feed is lost.
+  func matchesTwice(_ text: String) -> Bool {
+    guard let first = try? regex.firstMatch(in: text), first.range.upperBound < text.endIndex else { return false }
+    return (try? regex.wholeMatch(in: String(text[first.range.upperBound...]))) != nil
+  }
+
   /// The groups that have matched; nil if the text does not match.
   func fields(in text: String) -> [TextField]? {
     guard let match = try? regex.firstMatch(in: text) else { return nil }
