@@ -99,7 +99,7 @@ struct SingleSessionCheck {
       if case .increment(let amount) = operation.call, amount < 0 { return nil }
     }
 
-    let start: (total: Int128, causes: [Int]) = (Int128(history.initialCount), [])
+    let start = (total: Int128(history.initialCount), causes: [Int]())
     var bounds: [KeyedValue: (total: Int128, causes: [Int])] = [:]
     for (index, operation) in attempts where operation.span.outcome == .ok {
       let session = KeyedValue(operation.key, operation.span.process)
