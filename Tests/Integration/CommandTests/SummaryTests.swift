@@ -173,7 +173,9 @@ import Testing
     let outcome = try await Workspace().shell(
       "ln -s '\(path)' . && \"$distcheck\" Specs/\(name).swift", environment: Workspace.optimized + ["COLUMNS": nil])
     let lines = outcome.output.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
-    #expect(outcome.code == 0 && lines.count <= 25 && lines.allSatisfy { $0.count <= 100 })
+    // Raft also lists the guarantees that hold for any number of messages.
+    let height = name == "raft" ? 28 : 25
+    #expect(outcome.code == 0 && lines.count <= height && lines.allSatisfy { $0.count <= 100 })
     #expect(!outcome.output.contains("…"))
   }
 }
