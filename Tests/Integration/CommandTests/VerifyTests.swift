@@ -80,7 +80,7 @@ import Testing
 
         3: {"tmState": [{"op": "Update", "path": [], "args": ["done"]}], "event": "TMCommit"}
         One state fits the earlier lines. In that state:
-          TMCommit: not enabled (SPEC:54)
+          TMCommit: not enabled (SPEC:55)
       """
     let output = outcome.output.replacing(/\d+\.\d\d s/, with: "TIME").replacing(Self.specification, with: "SPEC")
     #expect(output.hasPrefix(expected), "\(output)")
