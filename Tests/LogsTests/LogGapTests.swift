@@ -31,6 +31,12 @@ import Testing
     #expect(report.verdict == .inconclusive)
   }
 
+  @Test func twoPrefixedEventsOnOneLineAreBothRead() throws {
+    let first = "12:00:01 got " + line("Take", "a").dropLast() + "12:00:02 got "
+    #expect(try verify(first + line("Give", "a")).verdict == .accepted)
+    #expect(try verify(first + line("Take", "b")).verdict == .rejected)
+  }
+
   @Test func aLineAboutWhichTheMappingSaysNothing() throws {
     let silent = LockLog { line, event in if line["step"].isPresent { try LockLog().read(line, &event) } }
     let log = line("Take", "a") + "{\"msg\":\"heartbeat\"}\n" + line("Take", "b")

@@ -127,6 +127,19 @@ extension LogReader {
       var splitter = JSONSplitter()
       _ = splitter.feed(text[offset...], number: line.number)
       let closed = splitter.next()
+      // If the prefix comes again after a whole object, only a line feed is lost, and both events can be read.
+      if let closed, offset > 0, rest.isEmpty, case let after = text[(offset + closed.bytes.count)...],
+        let second = LinePrefix.objectStart(in: after),
+        EventShapes.shape(of: Array(after[..<second])) == EventShapes.shape(of: Array(text[..<offset])),
+        parse(closed.bytes, into: record, line: line.number) == nil
+      {
+        var next = line
+        next.bytes = Array(after)
+        lines.putBack([next])
+        record.madeExtras.prefix = prefix.bytes
+        return form
+      }
+
       let isExpected = forms.contains(form) || forms.isEmpty && prefix.isUsual
       // A valid object in the middle of a sentence is not damaged.
       let isDamaged =

@@ -44,7 +44,7 @@ struct EventShapes {
     return !shapes.contains(shape) && shapes.contains { shape.starts(with: $0) }
   }
 
-  private static func shape(of line: [UInt8]) -> [UInt8] {
+  static func shape(of line: [UInt8]) -> [UInt8] {
     let zero = UInt8(ascii: "0")
     var shape: [UInt8] = []
     shape.reserveCapacity(line.count)
