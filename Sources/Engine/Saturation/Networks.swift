@@ -57,7 +57,9 @@ package struct Networks {
   func seal(_ core: UnsafePointer<UInt64>, into state: UnsafeMutablePointer<UInt64>) {
     state.update(from: core, count: stateWords)
     let bytes = UnsafeMutableRawPointer(state).assumingMemoryBound(to: UInt8.self)
-    for network in sites.indices { bytes[sites[network].transport] |= UInt8(truncatingIfNeeded: network &+ 1) &<< 5 | 16 }
+    for network in sites.indices {
+      bytes[sites[network].transport] |= UInt8(truncatingIfNeeded: network &+ 1) &<< 5 | 16
+    }
   }
 
   func isSealed(_ network: Int, in state: UnsafeRawPointer) -> Bool {
