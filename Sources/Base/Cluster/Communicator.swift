@@ -19,7 +19,8 @@ package final class Communicator {
   /// How many ranks run on this machine.
   package private(set) var neighbours = 1
   package private(set) var host = ""
-  /// MPI counts the bytes of a message in 31 bits, so a longer one travels in parts.
+  /// The maximum number of words in one message. MPI counts the bytes of a message in 31 bits, so a longer one travels
+  /// in parts.
   private let mostWords: Int
   private let transport: any RankTransport
   private let abandon: Abandon
@@ -187,7 +188,7 @@ package final class Communicator {
   package var timeWaited: Duration { lock.withLock { waited } }
   package func noteWaiting(_ time: Duration) { lock.withLock { waited += time } }
 
-  /// Sets what the heartbeats of this rank carry.
+  /// Sets the status that this rank sends with its heartbeats.
   ///
   /// - Returns: On rank 0, the latest status of each rank; empty for a rank that has none yet.
   package func publish(status: [UInt64]) -> [[UInt64]] {

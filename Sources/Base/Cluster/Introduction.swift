@@ -46,7 +46,7 @@ package struct Introduction {
     return writer.words
   }
 
-  /// Why these ranks cannot search together.
+  /// The reason why these ranks cannot search together, or nil if they are compatible.
   static func obstacle(among all: [Introduction]) -> ClusterError? {
     for (rank, other) in all.enumerated() {
       if let failure = other.failure {

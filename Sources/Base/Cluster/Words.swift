@@ -10,7 +10,7 @@ package struct WordWriter {
   package mutating func put(_ more: [UInt64]) { words += [UInt64(more.count)] + more }
   package mutating func put(_ text: String) { put(text.utf8.map { UInt64($0) }) }
 
-  /// Writes whether there is a value, and then the value.
+  /// Writes an optional as a presence flag, followed by the value if there is one.
   package mutating func put<Value>(_ value: Value?, _ body: (inout WordWriter, Value) -> Void) {
     put(value != nil)
     if let value { body(&self, value) }

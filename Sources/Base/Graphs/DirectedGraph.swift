@@ -1,7 +1,8 @@
 /// A directed graph whose nodes and edges are numbered from 0. The edges that leave a node have consecutive indices.
 ///
-/// The algorithms of this module visit nodes and edges in the order of their indices, so their results are deterministic. None of
-/// them is recursive. They store nodes as `Int32`, which halves their memory on graphs of millions of nodes.
+/// The algorithms of this module visit nodes and edges in the order of their indices, so their results are
+/// deterministic. None of them is recursive. They store nodes as `Int32`, which halves their memory on graphs of
+/// millions of nodes.
 @usableFromInline
 package protocol DirectedGraph {
   var nodeCount: Int { get }

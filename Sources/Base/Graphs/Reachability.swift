@@ -1,5 +1,5 @@
 extension DirectedGraph {
-  /// For each node, whether it is a source or a source leads to it.
+  /// For each node, whether it is reachable from a source. Sources count as reachable.
   ///
   /// - Parameters:
   ///   - sources: For each node, whether it is a source.

@@ -6,10 +6,10 @@ extension DirectedGraph {
   /// `isEnough` returns true.
   ///
   /// - Parameters:
-  ///   - prunes: Whether a search ends at the length of the best cycle so far. This changes the result only through the number of
-  ///     reached nodes that `isEnough` sees.
-  ///   - isEnough: Called after each search once a cycle is known, with the number of searches so far and the total number of
-  ///     nodes that they reached.
+  ///   - prunes: Whether a search ends at the length of the best cycle so far. This changes the result only through the
+  ///     number of reached nodes that `isEnough` sees.
+  ///   - isEnough: Called after each search once a cycle is known, with the number of searches so far and the total
+  ///     number of nodes that they reached.
   @inlinable
   package func shortCycle(prunes: Bool, isEnough: (_ searches: Int, _ reached: Int) -> Bool) -> [Int]? {
     let acyclic = topologicalOrder()

@@ -1,5 +1,6 @@
 extension DirectedGraph {
-  /// The nodes in an order in which every edge leads forward. Nodes on a cycle, and nodes that a cycle leads to, are left out.
+  /// The nodes in an order in which every edge leads forward. Nodes on a cycle, and nodes that a cycle leads to, are
+  /// left out.
   ///
   /// Kahn, "Topological sorting of large networks", 1962.
   ///
@@ -27,7 +28,8 @@ extension DirectedGraph {
     return order
   }
 
-  /// The nodes that the roots lead to, in the order in which a depth-first search finishes them; nil if it meets a cycle.
+  /// The nodes that the roots lead to, in the order in which a depth-first search finishes them; nil if it meets a
+  /// cycle.
   ///
   /// Every edge leads backward in this order. So on the transpose of a graph, the result is a topological order of the
   /// graph that follows the order of the roots where it can.

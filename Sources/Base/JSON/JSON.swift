@@ -29,7 +29,7 @@ extension JSON: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, Express
   public init(booleanLiteral value: Bool) { self = .boolean(value) }
 }
 
-// A missing value becomes `null`.
+// These initialisers turn nil into `null`.
 extension JSON {
   public init(_ value: Int?) { self = if let value { .integer(value) } else { .null } }
   public init(_ value: String?) { self = if let value { .string(value) } else { .null } }
@@ -68,7 +68,7 @@ extension JSON {
 
   public func without(_ key: String) -> JSON { .object(members.filter { $0.key != key }) }
 
-  /// An object with one more member.
+  /// Returns a copy of this object with a member appended.
   public func with(_ key: String, _ value: JSON) -> JSON {
     .object(members + [Member(key: key, value: value)])
   }

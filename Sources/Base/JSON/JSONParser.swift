@@ -72,7 +72,7 @@ struct JSONParser<Grammar: JSONGrammar> {
   }
 
   private mutating func open(_ kind: JSONText.Kind, _ tokens: inout [Token], _ level: Int) throws(Failure) -> Int {
-    // A report wraps the values of a log, so it may be deeper.
+    // The lenient grammar allows deeper nesting, because it parses reports, which embed values from logs.
     let mostLevels = JSONText.mostLevels * (Grammar.isStrict ? 1 : 2)
     guard level < mostLevels else {
       throw failure("the value is nested more than \(mostLevels) levels deep")

@@ -15,7 +15,8 @@ package protocol JSONRecord: JSONRepresentable {
 extension JSONRecord {
   package var json: JSON { Self.keys.json(of: self) }
 
-  /// For released initialisers that cannot fail: a property whose key cannot be read stays blank.
+  /// Reads as many keys as possible, and leaves the other properties blank. Released initialisers that cannot fail use
+  /// this.
   package init(partial json: JSON) {
     self = .blank
     for key in Self.keys { _ = key.read(&self, json[key.name]) }
@@ -35,7 +36,8 @@ package struct JSONKey<Root>: @unchecked Sendable {
   fileprivate var write: (Root) -> JSON?
   fileprivate var read: (inout Root, JSON) -> Bool
 
-  /// A key that must be there, unless its property is optional. A property without a setter is only written.
+  /// A key that is required unless its property is optional. A read-only property is written to JSON, but not read
+  /// back.
   package static func key<Value: JSONRepresentable>(_ name: String, _ path: KeyPath<Root, Value>) -> Self {
     let writable = path as? WritableKeyPath<Root, Value>
     // Following a key path is slow, and a trace has many steps. So a stored property is reached by its offset.

@@ -1,8 +1,8 @@
 /// A JSON text as a flat list of tokens. Parsing the next line of a log reuses the list, and so does not allocate.
 ///
-/// A token refers to the text by byte offsets, and has the index of the token after its value, so a reader can skip a value
-/// in constant time. The grammar is strictly that of RFC 8259: no trailing commas, no control characters in strings, no lone
-/// surrogates, valid UTF-8, and nothing after the value. Keys must be unique.
+/// A token refers to the text by byte offsets, and has the index of the token after its value, so a reader can skip a
+/// value in constant time. The grammar is strictly that of RFC 8259: no trailing commas, no control characters in
+/// strings, no lone surrogates, valid UTF-8, and nothing after the value. Keys must be unique.
 ///
 /// Parsing is linear in the length of the text.
 public struct JSONText {

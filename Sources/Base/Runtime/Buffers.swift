@@ -11,7 +11,8 @@ extension UnsafeMutableBufferPointer {
 }
 
 extension UnsafeMutablePointer {
-  /// Uninitialised memory that shares no cache line with other memory, so that threads do not slow each other by false sharing.
+  /// Uninitialised memory that shares no cache line with other memory, so that threads do not slow each other by false
+  /// sharing.
   @inlinable
   package static func allocateLines(capacity: Int) -> Self {
     // Processors fetch lines of 64 bytes in pairs.

@@ -72,7 +72,7 @@ package func setNiceness(_ niceness: Int32, ofGroup group: pid_t) {
   #endif
 }
 
-/// The failure of a system call, in the words of the C library.
+/// A failed system call, described by the message from `strerror`.
 package struct SystemError: Error, CustomStringConvertible {
   package let description: String
 

@@ -1,6 +1,7 @@
 /// The limits that Linux sets for a process through its control groups, of version 1 or 2.
 ///
-/// The limit of each enclosing group applies too. systemd, Slurm and Kubernetes often set it above the process's own group.
+/// The limit of each enclosing group applies too. systemd, Slurm and Kubernetes often set it above the process's own
+/// group.
 package struct ControlGroup: Sendable {
   /// The memory limit in bytes, or nil if there is none.
   package private(set) var memory: Int?

@@ -43,7 +43,7 @@ package struct ExecutableSymbols {
     var command = 32
     var distance = UInt64(0)
     for _ in 0..<number(16, 4) {
-      // LC_SEGMENT_64: the header is the beginning of the segment that holds the beginning of the file.
+      // LC_SEGMENT_64: the segment at file offset 0 starts with the header, so it gives the load offset.
       if number(command, 4) == 0x19, number(command + 40, 8) == 0, number(command + 48, 8) > 0 {
         distance = header &- UInt64(number(command + 24, 8))
       }

@@ -18,7 +18,7 @@ package enum Pages {
     #endif
   }
 
-  /// Makes whole pages zero, and gives their memory back.
+  /// Zeroes whole pages, and returns their memory to the operating system.
   package static func discard(_ start: UnsafeMutableRawPointer, byteCount: Int) {
     if adviceZeroes, madvise(start, byteCount, MADV_DONTNEED) == 0 { return }
     if map(at: start, byteCount, MAP_FIXED | MAP_NORESERVE) == nil { memset(start, 0, byteCount) }

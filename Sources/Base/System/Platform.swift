@@ -10,7 +10,7 @@ package enum Platform {
       ["--whole-archive", path, "--no-whole-archive"]
     }
     package static let compilerFlags: [String] = []
-    /// The program that knows where the SDK is, if there is one.
+    /// The program that prints the path of the SDK, or nil if the platform needs none.
     package static let sdkFinder: String? = nil
     /// The program that opens a URL in the user's browser, or nil if there is no display.
     package static var opener: String? {

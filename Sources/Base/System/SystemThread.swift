@@ -27,7 +27,7 @@ package struct SystemThread {
     let code = pthread_create(
       &thread, &attributes,
       { argument in
-        // The parameter is optional in some C libraries only.
+        // Only some C libraries declare this parameter as optional, so convert it to an optional on all platforms.
         let argument: UnsafeMutableRawPointer? = argument
         Unmanaged<Body>.fromOpaque(argument!).takeRetainedValue().run()
         return nil

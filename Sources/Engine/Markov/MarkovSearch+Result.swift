@@ -1,9 +1,11 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-// Many specifications with quantities have no property but freedom from deadlock. One exploration is enough for them.
+// Many specifications with quantities check nothing else except deadlock. For them, this exploration replaces the usual
+// search.
 extension MarkovSearch {
-  /// The features that change neither the counts nor the verdict of a search. With any other feature, the search has to run.
+  /// The features that change neither the counts nor the verdict of a search. With any other feature, the search has to
+  /// run.
   private static let neutralFeatures: Set<SearchFeature> = [
     .faultBudget, .chance, .laterStart, .threads, .fullStorage, .compactStorage, .quantities, .minimization, .sieve,
     .tables,
@@ -37,7 +39,8 @@ extension MarkovSearch {
     return result
   }
 
-  /// Whether a state that may not stop has no step to another state. A search reports that as a deadlock, or in a remark.
+  /// Whether some state has no step to another state, although the system is not allowed to stop there. A search
+  /// reports that as a deadlock, or in a remark.
   private var hasStuckState: Bool { !mayStop(in: (0..<stateCount).lazy.filter(leadsOnlyToItself)) }
 
   private func leadsOnlyToItself(_ state: Int) -> Bool {

@@ -65,7 +65,7 @@ extension MarkovSearch {
     }
     guard let found else { return nil }
 
-    // A ghost field may overflow on the way.
+    // Fall back to the erased system if a ghost field overflows during the replay.
     for shown in [whole, system] {
       guard var trace = unlessFailing({ try? Trace(found, of: shown) }) else { continue }
       trace.token = trace.token.forSystem(whole)

@@ -5,10 +5,11 @@ import DistCheckSearch
 import DistCheckSymmetry
 import DistCheckSystem
 
-/// Explores a system for its quantities, and keeps every transition, which the store of a search does not.
+/// Builds the Markov model from which a system's quantities are computed. Unlike an ordinary search, it stores every
+/// transition.
 ///
-/// Threads expand states and look up their successors. One thread then numbers the new states in their order, so the model is
-/// the same for any number of threads.
+/// Threads expand states and look up their successors. One thread then numbers the new states in their order, so the
+/// model is the same for any number of threads.
 package final class MarkovSearch {
   /// The system with all the fields of its state.
   let whole: TransitionSystem
@@ -34,7 +35,8 @@ package final class MarkovSearch {
     system.relation = nil
     if MarkovParts.needsFairness(system) {
       system.erasure?.keepForFairness(of: system.actions)
-      // The representative of an orbit does not tell which process has had its turn.
+      // Per-instance fairness rules out symmetry, because the representative of an orbit does not show which process
+      // took a step.
       if system.actions.contains(where: { $0.fairness.scope != .action }) { system.isSymmetric = false }
     }
     whole = system

@@ -142,7 +142,8 @@ package struct Rewards: Sendable {
   }
 }
 
-/// Which scheduler a question is about. A scheduler picks a choice in each state.
+/// Whether a question asks for the minimum or the maximum over all schedulers. A scheduler picks a choice in each
+/// state.
 package enum Optimum: Sendable, CaseIterable {
   case least, greatest
 

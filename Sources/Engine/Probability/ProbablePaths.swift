@@ -15,7 +15,7 @@ package struct ProbablePaths {
     var choice = 0
     /// The number of counted steps.
     var length = 0
-    /// Minus the binary logarithm of the probability.
+    /// The negative base-2 logarithm of the probability.
     var surprise = 0.0
   }
 

@@ -20,11 +20,12 @@ package struct Solver: Sendable {
     case undefinedRatio
     /// Rewards have both signs, and there are choices.
     case mixedSigns
-    /// The question asks for the least sum of a negative reward, but only some schedulers are sure to reach the goal.
+    /// The question asks for the least sum of a negative reward, but only some schedulers reach the goal with
+    /// probability 1.
     case lossesBesideMisses
     /// A time bound in continuous time requires a Markov chain, but the model has choices.
     case choicesInContinuousTime
-    /// The question asks for a value in a goal state, but the goal can be missed.
+    /// The question asks for a value in a goal state, but the goal can be missed with positive probability.
     case uncertainGoal
     /// The question asks for the conditional mean of something that can be negative.
     case conditionalLosses

@@ -12,7 +12,7 @@ package final class ScriptRun {
 
   /// The script item that no execution got past.
   package struct Obstacle {
-    /// `step 3, Commit(s0), is enabled`, or the name of a check.
+    /// The claim that failed, such as `step 3, Commit(s0), is enabled` or the name of a check.
     package var claim: String
     package var location: SourceLocation
     package var reasons: [String]

@@ -2,10 +2,11 @@ import DistCheckKernel
 import DistCheckStateSpace
 
 extension Checker {
-  /// The limit of a search in which a collection seems to grow without end. It leaves room to find a counterexample.
+  /// The state limit that applies if a collection seems to grow without bound. It is high enough to give the search
+  /// time to find a counterexample.
   private static let statesDespiteGrowth: Int = 200_000
 
-  /// Runs a search. If a collection seems to grow without end and the user has set no limit, the search stops early.
+  /// Runs a search. If a collection seems to grow without bound and the user has set no limit, the search stops early.
   /// An unfinished search names the collection.
   func limitingGrowth<Failure>(_ search: (Checker) throws(Failure) -> CheckResult) throws(Failure) -> CheckResult {
     guard system.hasPooledValues, let growth = GrowthProbe.run(on: system) else { return try search(self) }

@@ -20,7 +20,7 @@ public struct Checker {
   package var behaviourOfSieve: (() -> UInt64)?
   /// Whether the caller runs more checks after a successful search. If so, the caller removes the checkpoint.
   package var leavesCheckpoint = false
-  /// The facts about the run that neither the options nor the system show.
+  /// Facts about the run that affect the plan, but cannot be derived from the options or the system.
   package var circumstances: Set<SearchCircumstance> = []
   /// Whether this is one of the searches of `checkWithFewestFaults`.
   package var seeksFewestFaults: Bool = false
@@ -209,7 +209,8 @@ public struct Checker {
   }
 
   private func result(of search: BreadthFirstSearch<some StateStore>) -> CheckResult {
-    // A step between representatives of orbits does not show which process acts, so `minimizeWithoutSymmetry` takes over.
+    // A step between representatives of orbits does not show which process acts, so `minimizeWithoutSymmetry` takes
+    // over.
     let minimizes = search.plan.isOn(.minimization) && !search.plan.isOn(.symmetry)
     let result = search.result(
       wantedWitnesses: wantedWitnesses, comparedStates: minimizes ? options.comparedStates : nil)

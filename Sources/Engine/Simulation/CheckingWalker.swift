@@ -19,7 +19,7 @@ struct CheckingWalker {
 
   let system: TransitionSystem
   private let options: SimulationOptions
-  /// Stored, because comparing strategies is a call into another module.
+  /// Whether the strategy is `swarm`. The result is cached, because comparing strategies is a call into another module.
   private let isSwarm: Bool
   private let packing: Packing
   private let words: Int
@@ -36,9 +36,9 @@ struct CheckingWalker {
   private let scan: SuccessorScan
   private let choices: UnsafeMutablePointer<Path.Choice>
   private let visited: WalkMemory
-  /// Nil if temporal properties are not checked.
+  /// The visited states, which are searched for lassos. Nil if temporal properties are not checked.
   let walked: WalkedStates?
-  /// Nil if walks do not restart from rare states.
+  /// Chooses where walks restart. Nil if walks do not restart from rare states.
   let guide: RestartGuide?
   private let weights: UnsafeMutablePointer<Double>
   /// For each goal, the last walk that reached it.

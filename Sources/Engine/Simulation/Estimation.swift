@@ -39,7 +39,7 @@ package struct Estimation {
   private let system: TransitionSystem
   private let options: Options
   private let pool: WorkerPool
-  /// More runs would take too much memory without making any interval much narrower.
+  /// The maximum number of runs. More runs would take too much memory without making any interval much narrower.
   private static let maxRuns = 4_000_000
 
   package init(_ system: TransitionSystem, _ options: Options) {
@@ -86,7 +86,7 @@ package struct Estimation {
 package struct Sample {
   package enum Outcome { case reached, missed, unknown }
 
-  /// Unknown if the run was cut off by its depth, or by the state constraint.
+  /// The outcome stays `unknown` if the depth limit or the state constraint cuts the run off.
   package var outcome = Outcome.unknown
   /// Whether the run reached the condition of a conditional quantity.
   package var condition = Outcome.reached

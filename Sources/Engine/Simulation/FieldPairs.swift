@@ -3,11 +3,12 @@ import DistCheckRuntime
 
 /// Follows a walk, and reports the values that pairs of fields take together.
 ///
-/// Whole states are nearly all new in a large model, and single fields soon have no new values. Pairs are in between.
-/// Networks are left out, because their many values would hide the progress of the nodes. The entries of a map count as
-/// one field, in any order, so a situation does not seem new merely because it happens to another node.
+/// Pairs are a useful measure of novelty: in a large model nearly every whole state is new, whereas single fields soon
+/// run out of new values. Networks are left out, because their many values would hide the progress of the nodes. The
+/// entries of a map count as one field, in any order, so a situation does not seem new merely because it happens to
+/// another node.
 struct FieldPairs {
-  /// The work for a step grows with the number of fields, so further fields are combined with the first ones.
+  /// The maximum number of fields, which limits the work per step. Any further fields are merged into the first ones.
   private static let maxFields: Int = 32
 
   /// A field, with one entry for each key of the map that contains it.
@@ -95,7 +96,7 @@ struct FieldPairs {
     var hash = mix(fieldHashes[first], fieldHashes[second] &* 5)
     guard fields[first].count == fields[second].count else { return hash }
 
-    // Two maps of one size probably have the same keys, so it matters which entries go together.
+    // Two maps of the same size probably have the same keys, so hash their entries in pairs, key by key.
     for key in 0..<fields[first].count {
       hash &+= mix(entryHashes[fields[first].firstEntry + key], entryHashes[fields[second].firstEntry + key] &* 5)
     }

@@ -14,7 +14,8 @@ final class GoalExpansion {
   private let system: TransitionSystem
   private let words: Int
   private let scan: SuccessorScan
-  /// Stored behind a pointer, because it has to survive the non-local jump of an evaluation error.
+  /// The part that is being evaluated. It is stored behind a pointer, because it has to survive the non-local jump of
+  /// an evaluation error.
   private let site: UnsafeMutablePointer<WalkSite> = .allocate(capacity: 1)
   /// The successors within the constraint.
   @exclusivity(unchecked) private var choices: [Path.Choice] = []

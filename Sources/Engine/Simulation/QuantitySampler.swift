@@ -178,7 +178,8 @@ final class QuantitySampler {
           }
         }
 
-        // A sum without a goal waits for a state without steps.
+        // A sum without a goal ends when the system stops, so a run that can reach a state without steps is not
+        // trapped.
         if left == 0 || left == before && quantity.goal == nil { return false }
       }
       return true

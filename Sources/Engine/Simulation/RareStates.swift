@@ -6,14 +6,14 @@ import DistCheckRuntime
 /// A deep bug needs several unlikely events in a row. A walk that restarts from a rare value gets the first of them for
 /// free. Threads only read this table during a round of walks, and `Simulation` adds their sightings between rounds.
 final class RareStates {
-  /// A restart takes the rarest among this many random values of a random pair.
+  /// The number of values that a restart samples from a random pair of fields. It chooses the rarest of them.
   private static let draws: Int = 8
   /// A pair with more values than this says little about progress, so its further values are ignored.
   private static let maxValuesOfPair: Int = 4096
   /// A value that was seen this often is not rare, and counting it further would only take time.
   private static let commonCount: Int = 4096
 
-  /// What one batch of walks has seen.
+  /// The values that one batch of walks has seen.
   struct Sightings {
     /// A batch records no further paths once they have this many steps in total.
     private static let maxSteps: Int = 4096

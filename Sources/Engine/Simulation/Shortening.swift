@@ -175,7 +175,7 @@ final class Shortening {
     while let node = graph.takeNext(), node < budget, !shouldStop {
       work -= 1
       let depth = graph.depth(of: node)
-      // Nothing that is found from here on can save more.
+      // Stop once no deeper state can save more steps than the best short cut so far.
       if depth >= run.states.count - 1 - position - (best?.saving ?? 0) { break }
       switch expansion.expand(packing.unpack(graph.states.state(node))) {
       case .failed: break

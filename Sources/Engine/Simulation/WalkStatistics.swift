@@ -6,12 +6,12 @@ struct WalkStatistics {
 
   var walks = 0
   var restarts: Int = 0
-  /// Transitions taken.
+  /// The number of transitions taken.
   var steps = 0
   /// The number of states checked: the states on the walks, and all their successors.
   var checkedStates = 0
   var statesOutsideConstraint = 0
-  // Lengths, in states.
+  // The lengths of the walks, measured in states.
   var totalLength = 0
   var shortest = Int.max
   var longest = 0

@@ -5,12 +5,12 @@ import DistCheckRuntime
 ///
 /// A field's cost shows only in states that differ in nothing else, and random walks hardly ever meet two such states.
 /// So each probe explores a small part of the system to its full depth, such as two clients and one key. It starts from
-/// a state of a random walk, and at first takes only the steps that change nothing but networks. Whenever it runs out of
-/// steps, it lets a few more bits of the state vary.
+/// a state of a random walk, and at first takes only the steps that change nothing but networks. Whenever it runs out
+/// of steps, it lets a few more bits of the state vary.
 final class DeepSample {
-  /// One probe has at most this fraction of the sample.
+  /// Each probe contributes at most about `1 / minProbes` of the sample.
   private static let minProbes: Int = 5
-  /// Probes near the end of an execution find few states, so more probes may be needed.
+  /// The maximum number of probes. Probes near the end of an execution find few states, so more probes may be needed.
   private static let maxProbes: Int = 24
   private static let walkLength: Int = 64
   /// States with more elements in Swift collections are left out. A collection might double in every step.

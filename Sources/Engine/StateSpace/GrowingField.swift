@@ -25,7 +25,7 @@ struct GrowingField {
     sizes.total(of: PooledSizes.fields(of: layout), at: address)
   }
 
-  /// A length that leaves the short collections of the initial states some room.
+  /// The length limit to suggest: three more than the longest short collection of this type in the initial states.
   private func limit(for type: PooledType) -> Int {
     let stride = type.element()?.stride ?? 1
     let counts = initial[type.identifier, default: [:]].keys.compactMap { PooledContent(number: $0)?.size }.map {

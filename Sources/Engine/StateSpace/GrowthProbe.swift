@@ -1,20 +1,20 @@
 import DistCheckKernel
 
-/// Looks for a collection that grows without end, which would keep a search from finishing.
+/// Looks for a collection that grows without bound, which would keep a search from finishing.
 ///
-/// A breadth-first search drowns in short collections, so the probe always expands the largest state that it knows.
-/// The result is only a suspicion, and never decides whether a property holds.
+/// A breadth-first search spends all its time on states with short collections, so the probe always expands the largest
+/// state that it knows. The result is only a suspicion, and never decides whether a property holds.
 package final class GrowthProbe {
   package struct Growth {
     /// Names the field, and gives a state constraint that limits it.
     package var remark: String
     /// The index of the action that last made the state larger.
     package var action: Int
-    /// How deep a search can go before the values become unwieldy.
+    /// The depth limit that keeps a search from building excessively large values.
     package var safeDepth: Int
   }
 
-  /// How often the largest state has to be outdone.
+  /// The number of times that the probe must find a new largest state before it reports growth.
   private static let neededRecords: Int = 200
   private static let hugeSize: Int = 50_000
   /// The probe gives up after expanding this many states without finding a larger one.

@@ -90,7 +90,7 @@ package struct OutcomeAnalysis {
     var counts: [UInt64: (states: Int, initial: Int)] = [:]
     for node in 0..<graph.count where !graph.outside.contains(node) {
       counts[reachable[node], default: (0, 0)].states += 1
-      // The initial states have the first numbers.
+      // The initial states are numbered first.
       if node < graph.initial.count { counts[reachable[node]]?.initial += 1 }
     }
     return counts.sorted { ($1.key.nonzeroBitCount, $0.key) < ($0.key.nonzeroBitCount, $1.key) }.map { goals, count in

@@ -8,7 +8,7 @@ package struct ReductionAdvisor {
   private let wishes: SearchWishes
   private let safetyWishes: SearchWishes
 
-  /// - Parameter safetyWishes: The wishes that the same search would have with `--safety`.
+  /// - Parameter safetyWishes: The features that the same search would request with `--safety`.
   package init(_ system: TransitionSystem, wishes: SearchWishes, safetyWishes: SearchWishes) {
     self.system = system
     self.wishes = wishes

@@ -140,7 +140,8 @@ package final class SizeSurvey {
 
   private var shallowCount: Int { levelEnds.last ?? 0 }
 
-  /// The number of states for each value of all other fields together.
+  /// The factor by which a field multiplies the state count: the number of states, divided by the number that remain
+  /// distinct if the field is ignored.
   ///
   /// A sample misses most of the states that differ only in this field, so its ratio tends to be too low. The result is
   /// the highest ratio among the shallow states, each deep probe, and all states together.

@@ -1,8 +1,8 @@
 import DistCheckGraphs
 import DistCheckKernel
 
-/// All states of a small system and all transitions between them, for questions about the whole graph: what can still be
-/// reached from a state, and by which transitions.
+/// All states of a small system and all transitions between them, for questions about the whole graph: what can still
+/// be reached from a state, and by which transitions.
 ///
 /// States are numbered in breadth-first order, so a state with a smaller number never has a longer shortest path. One
 /// thread explores the states, and stores them unpacked. Symmetry is ignored, so every state of an orbit is present. A

@@ -1,11 +1,12 @@
 import DistCheckRuntime
 
-/// A cache of the images of list elements of 2 to 16 bytes. A network holds the same few messages in most states.
+/// Caches the results of permuting list elements of 2 to 16 bytes. This pays off because a network holds the same few
+/// messages in most states.
 struct ElementImages {
   static var sizes: ClosedRange<Int> { 2...16 }
   private static var count: Int { 2048 }
 
-  /// The beginning and the end of an element. They can overlap.
+  /// The first and the last bytes of an element. The two ranges can overlap.
   private typealias Ends = (UInt64, UInt64)
 
   private struct Entry {

@@ -31,7 +31,8 @@ struct ImageComparison {
   private let outsideConditions: UnsafeMutableBufferPointer<Unmanaged<Condition>>
   private let mask: UnsafeMutableBufferPointer<UInt64>
   private let salts: UnsafeMutableBufferPointer<UInt64>
-  /// The images that differ from the state and from each other, followed by those that repeat an earlier one.
+  /// The permuted copies of the state. The distinct ones come first, followed by those that equal the state or an
+  /// earlier copy.
   private let images: UnsafeMutablePointer<Image>
   /// The state, followed by its images.
   private let states: UnsafeMutablePointer<UInt64>
@@ -72,8 +73,8 @@ struct ImageComparison {
 
     if expected.isExplored {
       forEachStep(of: states) { successor, label in
-        // A successor outside the constraint is never explored, so this is the only chance to compare it with its images.
-        // A permutation that leaves the state as it is can still change that successor.
+        // A successor outside the constraint is never explored, so this is the only chance to compare it with its
+        // images. A permutation that leaves the state as it is can still change that successor.
         let outside = evaluateOutside(successor)
         for index in 0..<(outside == nil ? count : total) {
           permute(successor, into: scratch, as: images[index])

@@ -48,8 +48,8 @@ struct PermutationTable {
   let lookups: UnsafeMutableBufferPointer<Lookup>
   let conditionalLookups: UnsafeMutableBufferPointer<Lookup>
   let calls: UnsafeMutableBufferPointer<Call>
-  /// The bytes in which two images with equal fingerprints can differ, the most significant first. The list ends before the
-  /// first word that a single lookup for each byte cannot compute.
+  /// The bytes in which two images with equal fingerprints can differ, the most significant first. The list ends before
+  /// the first word with a byte that needs more than a single lookup.
   let leadingBytes: UnsafeMutableBufferPointer<Lookup>
   let areLeadingBytesAll: Bool
 

@@ -59,7 +59,7 @@ final class PermutationTables {
     }
 
     let opaqueWord = flat.firstOpaqueByte / 8
-    // A word is compared as a little-endian integer.
+    // Reverse the bytes within each word, because words are compared as little-endian integers.
     let leading = (0..<8 * opaqueWord).map { $0 ^ 7 }.filter {
       unsorted[$0] != 0 && (flat.isInMap[$0] || !flat.replacements[$0].isEmpty)
     }
@@ -142,7 +142,8 @@ final class PermutationTables {
     }
 
     private mutating func addList(_ list: SymmetryOperation, _ element: Range<Int>, at field: Move) {
-      // An unused slot is zero, which is the empty set but also the first identity.
+      // Unused slots must stay zero. Permuting leaves an empty set at zero, but would change identity 0, so elements
+      // with identities need a check of the count.
       let needsCount = program[element].contains { $0.code == .identity }
       for slot in 0..<list.count {
         let isUsed = PermutationTable.Condition(

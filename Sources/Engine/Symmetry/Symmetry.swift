@@ -16,7 +16,8 @@ public struct Symmetry {
   let mask: [UInt64]
   /// Every field of a state that a permutation changes.
   let program: [SymmetryOperation]
-  /// The fields of the kinds that have no sort key, with the plain data next to them.
+  /// The program that computes signatures. It covers the fields of kinds without a sort key, and the plain data next to
+  /// them.
   let signature: [SymmetryOperation]
   /// Like `signature`, but with the fields of all kinds. Fingerprints are taken from it.
   let fullSignature: [SymmetryOperation]

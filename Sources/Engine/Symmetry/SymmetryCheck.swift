@@ -49,7 +49,8 @@ package final class SymmetryCheck {
   /// each action's successors, and the values of the step properties for those steps. A state outside the constraint is
   /// not expanded.
   ///
-  /// The search evaluates invariants and goals just outside the constraint too, so successors there are compared as well.
+  /// The search evaluates invariants and goals just outside the constraint too, so successors there are compared as
+  /// well.
   ///
   /// - Parameters:
   ///   - state: The unpacked state.
@@ -212,8 +213,8 @@ package final class SymmetryCheck {
     var mayStop: Bool?
     var steps: Steps?
 
-    /// Whether an evaluation fails here but not in `other`. The search reports the errors of a state, but never
-    /// explores an image.
+    /// Whether an evaluation fails here but not in `other`. The search never explores a permuted state, so it would
+    /// miss an error that occurs only there.
     func fails(unlike other: Observation, in system: TransitionSystem) -> Bool {
       func isLost<Value>(_ own: Value?, _ theirs: Value?) -> Bool { own == nil && theirs != nil }
       let isStuck = steps.map { steps in system.isStuck { steps.counts[$0] > 0 } } ?? false

@@ -20,9 +20,10 @@ struct SymmetryOperation {
     /// A case of an enum that `when` cannot recognise. The nested program is for the projected payload of case number
     /// `count`.
     case enumeration
-    /// A set of other values that contain identities; the program is for such a value.
+    /// A set of compound values that contain identities. The nested program handles one value.
     case domainSubset
-    /// A map with such values as keys; the program up to `middle` is for a key, the rest for a value.
+    /// A map whose keys are compound values that contain identities. The nested program handles a key up to `middle`,
+    /// and a value after that.
     case domainMap
     /// The number of a pooled value that contains identities. `mask` has a bit for each of their kinds.
     case pooled

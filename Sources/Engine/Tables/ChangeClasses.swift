@@ -2,8 +2,9 @@ internal import CDistCheckEngine
 import DistCheckRuntime
 import Synchronization
 
-/// Sorts the changes to the projections of predicates into 63 classes, so that one word says which changes the steps of a
-/// state make. All workers share the classes.
+/// Classifies the ways in which steps change a predicate's projection, which is the part of the state that the
+/// predicate reads. There are 63 classes, so the changes made by all steps of a state fit in a one-word bit set. All
+/// workers share the classes.
 ///
 /// Each part of a projection has its own range of classes. A change belongs to the first part that it affects, and gets
 /// the next free class for that part's value in the projection. A projection's key determines these values, so a key
@@ -14,7 +15,7 @@ final class ChangeClasses {
     var word: UInt64
   }
 
-  /// The owners are spread over many locks, so that workers seldom wait for each other.
+  /// A part of the class table with its own lock. Sharding keeps workers from waiting for each other.
   private final class Shard: Sendable {
     let changes: Mutex<[Owner: [UInt64]]> = Mutex([:])
   }

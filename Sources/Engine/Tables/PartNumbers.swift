@@ -38,7 +38,8 @@ final class PartNumbers {
   let imageCount: Int
   /// The parts, in the layout that the C lookup code reads.
   let parts: UnsafeMutablePointer<ce_part>
-  /// The bits of two groups of parts, once numbered states have more than `directBits`.
+  /// Two masks that split a numbered state into halves. They are set once numbered states have more than `directBits`
+  /// bits.
   let halves = UnsafeMutablePointer<(ce_numbers, ce_numbers)>.filled(with: (ce_numbers(), ce_numbers()))
   let directBits: Int
   /// Whether a value could not be numbered.

@@ -2,7 +2,8 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// How the bytes of a state are divided into *parts*, whose values get numbers, and into *fields*, of which projections consist.
+/// Divides the bytes of a state in two ways for the transition cache. *Parts* are the units whose values are numbered.
+/// *Fields* are the units that projections are made of.
 ///
 /// Everything that maps and roles hold for one identity forms a part. So does each network, bag or set, and every other
 /// large variable. Small variables share a part if one action writes them together. A field is a variable across all
@@ -99,7 +100,8 @@ final class Partition {
     splitLists.deallocate()
   }
 
-  /// Whether all split networks have a growing transport. This is required because counts do not record an order.
+  /// Whether every split network is a set that only grows. This is required because element counts do not record an
+  /// order.
   func keepsSets(in state: UnsafeRawPointer) -> Bool { splitNetworks.allSatisfy { $0.list.isSet(state + $0.offset) } }
 
   func atoms(ofField field: Int?) -> Set<Int> { Set(atoms.indices.filter { atoms[$0].field == field }) }
@@ -133,7 +135,7 @@ private struct Places {
 
   /// A variable with more bits than this has too many values to share a part with others.
   private static let mostSmallBits = 32
-  /// Each part costs a lookup in every state.
+  /// The maximum number of parts for small variables. Each part costs a lookup in every state.
   private static let mostSmallParts = 4
 
   private static func isConstant(_ hidden: Layout.Field, in layout: Layout) -> Bool {

@@ -113,7 +113,8 @@ struct RowBuilder {
     return row
   }
 
-  /// Writes a row without edges for one source. Its pattern would seldom recur, so it is not shared, and its changes get no classes.
+  /// Writes a row without edges for one source. Its pattern would seldom recur, so it is not shared, and its changes
+  /// get no classes.
   ///
   /// - Parameter used: The number of words occupied by direct rows that are still needed.
   mutating func writeDirect(to tables: TransitionTables, used: inout Int) -> Row? {

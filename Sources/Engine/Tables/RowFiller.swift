@@ -218,7 +218,7 @@ struct RowFiller {
       (holds, touched) = tracer.evaluate(predicate, isStep: isStep)
     }
 
-    // A request that adds no fields to the projection would be repeated forever.
+    // Give up if the projection already has these fields, because the same request would be repeated forever.
     if wanted.isSubset(of: tables.projections[predicate]) { tables.giveUp() }
     wish(.predicate(predicate, reads: wanted))
     // Let the descent continue, so that all its requests (`wish`) are collected in one pass. This provisional answer is
@@ -352,7 +352,7 @@ struct RowFiller {
     let part = atoms[atom].part
     let field = atoms[atom].field
     guard part >= 0 else {
-      // The instance uses a split list as a whole.
+      // The instance accesses a whole split list rather than single elements, so this row cannot be cached.
       row.discard()
       return 0
     }
@@ -360,7 +360,8 @@ struct RowFiller {
     if siblings[part] == 0 || run.ordinal != nil && changedDimensions >> part & 1 == 1 { return part }
     let isElement = atoms[atom].element != nil
     if !isElement && siblings[part] & known & ~tables.constantParts == 0 {
-      // A second trace shows whether the instance reads this field of other identities. Below the root it costs too much.
+      // A second trace shows whether the instance reads this field of other identities. That is worth its cost only at
+      // the root of the decision tree.
       guard known == tables.constantParts else { return part }
       tracer.ignoreAtoms { [atoms] in atoms[$0].part >= 0 && (atoms[$0].field != field || atoms[$0].part == part) }
       guard tracer.run(instance.action, from: instance.first, to: instance.first + 1).unknownAtom != nil else {
@@ -395,8 +396,8 @@ struct RowFiller {
     return changed
   }
 
-  /// Adds an instance's outcome to the row. A successor outside the constraint gets no numbers, because most values
-  /// would otherwise belong to no stored state.
+  /// Adds an instance's outcome to the row. Unless `numbersAll` is set, a successor outside the constraint is not
+  /// numbered. Otherwise most numbers would be spent on values that occur in no stored state.
   private mutating func addOutcome(_ action: Int, _ ordinal: Int, _ changed: UInt64, _ tables: TransitionTables) -> Bool
   {
     packing.clearUnusedPayloads(tracer.successor)

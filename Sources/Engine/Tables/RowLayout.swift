@@ -19,7 +19,8 @@ struct RowTag {
   let word: UInt64
   /// The offset of the edge's word in a body.
   var edge: Int { Int(word >> CE_KEY_BITS) }
-  /// The index also holds patterns, by their hashes, under an edge that no row has.
+  /// Whether this tag identifies a pattern instead of a row. Patterns are indexed by their hashes under the reserved
+  /// edge 1.
   var isOfPattern: Bool { edge == 1 }
 }
 
@@ -42,7 +43,7 @@ extension Instances {
 /// The instances that an edge passes on to its rows.
 struct InstanceList: RandomAccessCollection {
   let words: UnsafeMutablePointer<UInt64>
-  /// A bit for each dimension that the rows of the edge know.
+  /// A bit for each dimension whose value is fixed in the rows of this edge.
   var known: UInt64 { words[0] }
   var startIndex: Int { 0 }
   var endIndex: Int { Int(words[1]) }

@@ -2,7 +2,8 @@ internal import CDistCheckEngine
 import DistCheckKernel
 import DistCheckRuntime
 
-/// A set or a bag that only grows, and whose elements the tables treat as variables; see `tracing.h`.
+/// A set or a bag that only grows, and whose elements the transition cache treats as separate variables; see
+/// `tracing.h`.
 ///
 /// The state is followed by one byte for each known element, which counts its occurrences in the list. One more byte
 /// for each owner of elements holds their total. The totals belong to the state constraint's projection. So the

@@ -14,7 +14,7 @@ package final class TableComparison {
     /// An instance behaves the same in all states that agree on the dimensions of its row. Counters are renumbered part
     /// by part.
     case steps = "the steps of a state"
-    /// The tallies of a state count its steps by action.
+    /// A state's tallies give the number of its steps for each action.
     case counts = "the number of enabled instances"
     /// A projection's key and a class together identify one change, and the tallies of a state contain the classes of
     /// all its steps.
@@ -26,7 +26,7 @@ package final class TableComparison {
   package enum Result: Equatable {
     case agrees
     case contradicts(Fact)
-    /// The tables cannot list the outcomes at present.
+    /// The comparison was skipped, because the cache cannot list the state's outcomes at present.
     case postponed
   }
 
@@ -177,7 +177,8 @@ package final class TableComparison {
 
   // MARK: Properties
 
-  /// A successor as rows describe it: with counts, and before its counters are renumbered.
+  /// The target of a step in the form that the cache uses: with the element counts of split lists, and before counters
+  /// are renumbered.
   private func unnumberedTarget(of step: Step, from state: [UInt64]) -> [UInt64]? {
     guard code.system.renumber != nil, let expand = code.system.actions[step.choice.action].unnumbered else {
       return counted(step.target)

@@ -56,7 +56,8 @@ package final class TableTrial {
     return true
   }
 
-  /// Adds the time and work since the last mark. The search calls this after each level, so the time between levels does not count.
+  /// Adds the time and work since the last mark. The search calls this after each level, so the time between levels
+  /// does not count.
   package func note(work: Int) {
     guard work >= mark.work else { return }
     let time = clock() - mark.time
@@ -101,13 +102,14 @@ package final class TableTrial {
     guard thresholds.use == .auto, recent > max(grace, spent.time) / 8 else { return false }
     defer { reviewed = spent }
 
-    // Without the cache, a long search is faster than its first levels, and may get the guard filter.
+    // Lower the estimated time without the cache for a long search, which speeds up after its first levels and may get
+    // the guard filter.
     let plain = spent.time > grace * 32 ? plain * 4 / 5 : plain
     let recentPlain = plain * (spent.work - reviewed.work)
     // The first lookups always miss, so ignore them.
     let misses = lookups < 8000 ? 0 : Double(rows - reviewed.rows) / Double(max(1, lookups - reviewed.lookups))
 
-    // The costlier a step is, the longer the first rows take, and the more there is to gain.
+    // Be more patient if steps are expensive: the first rows take longer to fill, but the cache can also save more.
     let patience = max(grace, min(plain * (work - spent.work), thresholds.grace * 3))
     let isPromising = misses < 0.1 || recent <= recentPlain * 1.5
     let allowed = (misses > 0.4 ? grace : patience * (isPromising ? 3 : 2)) + plain * work * thresholds.mostLoss

@@ -30,7 +30,8 @@ package final class TableWorker {
   private lazy var comparison: TableComparison = TableComparison(self)
   private let canonicalizer: Canonicalizer?
   private let scratch: UnsafeMutablePointer<UInt64>
-  /// How often an invariant and a step property would have been evaluated without the memo, since the memo was last emptied.
+  /// The number of evaluations that each invariant (`states`) and each step property (`steps`) would have needed
+  /// without the memo. The counts are reset when the memo is emptied.
   private(set) var occasions = (states: 0, steps: 0)
   /// The number of source states explored since the rows were cleared.
   private(set) var sourceCount: Int = 0
@@ -58,7 +59,7 @@ package final class TableWorker {
 
     var next = lists.base
     func list<Element>(_ count: Int) -> UnsafeMutablePointer<Element> {
-      // The gap lets the lists begin in different sets of the processor's cache.
+      // Pad the lists, so that they start in different sets of the processor's cache.
       defer { next += (count * MemoryLayout<Element>.stride + 383) & -64 }
       return next.bindMemory(to: Element.self, capacity: count)
     }
@@ -120,7 +121,8 @@ package final class TableWorker {
 
   // MARK: Numbers
 
-  /// The numbers of a packed state, or under symmetry those of its orbit; nil if the tables are exhausted.
+  /// Converts a packed state to a numbered state. Under symmetry, the result represents the state's orbit. Returns nil
+  /// if the state cannot be numbered.
   package func numbers(of packed: UnsafePointer<UInt64>) -> ce_numbers? {
     packing.unpack(packed, into: scratch)
     guard numbers.countElements(in: scratch) else {
@@ -132,7 +134,8 @@ package final class TableWorker {
     return result
   }
 
-  /// Restores a packed state. Under symmetry the result is the canonical form of the orbit, which depends on no numbers.
+  /// Converts a numbered state back to a packed state. Under symmetry, the result is the orbit's canonical form, which
+  /// does not depend on the numbering.
   package func restore(_ state: ce_numbers, into packed: UnsafeMutablePointer<UInt64>) {
     write(state, to: scratch)
     canonicalizer?.canonicalize(scratch)
@@ -176,7 +179,8 @@ package final class TableWorker {
   /// Evaluates `mayStop` in a source of the last descent. An evaluation error counts as false.
   package func mayStop(in source: Int) -> Bool { descent.pointee.mayStop(descent.pointee.context, source) }
 
-  /// Calls the body with each source of the last `explore` that has enabled steps, none of which changes it. Crashes do not count.
+  /// Calls the body with each source state of the last `explore` that has enabled steps, all of which are self-loops.
+  /// Crashes are ignored.
   @inline(__always)
   package func forEachUnchangedSource(_ body: (Int) -> Void) {
     let batchSize = Int(CE_DESCENT_BATCH)
@@ -224,7 +228,8 @@ package final class TableWorker {
 
   /// The sources of `descent` that lead to one of the targets, or nil if finding them needs the compiled code.
   ///
-  /// - Parameter areOutside: Whether one of the states may lie outside the constraint. Every step that leaves the constraint then counts.
+  /// - Parameter areOutside: Whether one of the states may lie outside the constraint. Every step that leaves the
+  ///   constraint then counts.
   package func sources(leadingTo targets: [ce_numbers], areOutside: Bool) -> Set<Int>? {
     guard begin(isExploring: false), ce_find_successors(descent, false), isReliable else { return nil }
     let successors = descent.pointee.successors!

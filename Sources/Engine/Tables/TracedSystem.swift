@@ -132,7 +132,7 @@ final class TracedSystem {
     guard let plain = action.bare, let expand = Closure(of: plain).twin else { return nil }
     var twin = action
     twin.expand = { expand.expand($0, $1, $2, $3) }
-    // The budget has to see the first fault of each kind.
+    // Bypass an unlimited fault budget only after it has recorded the first fault of this kind.
     let isUnlimited = limits.allowsAnyNumber(of: action.fault) && limits.allowsAnyNumber(of: action.secondFault)
     if isUnlimited && action.fault.map(limits.hasHappened) ?? true {
       twin.fault = nil

@@ -69,7 +69,8 @@ struct Tracer {
   }
   private var sourceTaints: UnsafeMutablePointer<UInt8> { taints + (Int(CE_TRACED_BYTES) &- 16 &* words) }
 
-  /// Calls a function with the states on its stack, and returns false if it has failed. The function calls `begin`.
+  /// Allocates the traced states on the stack and runs the body, which must call `begin`. Returns false if the body
+  /// fails.
   func withStates(
     _ context: UnsafeMutableRawPointer,
     _ body: @convention(c) (UnsafeMutableRawPointer?, UnsafeMutablePointer<ce_trace>?) -> Void

@@ -8,8 +8,8 @@ import Synchronization
 /// computed only once. All workers share the cache, each through a `TableWorker`.
 ///
 /// `Partition` divides a state into parts, and `PartNumbers` numbers their values. A *projection* is what one predicate
-/// reads, or one field of all identities. A *dimension* is the number of a part or the key of a projection. The rows form a
-/// decision tree over dimensions, which `RowFiller` fills on first use and `ce_find_successors` descends.
+/// reads, or one field of all identities. A *dimension* is the number of a part or the key of a projection. The rows
+/// form a decision tree over dimensions, which `RowFiller` fills on first use and `ce_find_successors` descends.
 ///
 /// LTSmin caches transitions in the same way (Blom, van de Pol, Weber, "LTSmin: Distributed and Symbolic Reachability",
 /// 2010). It uses a static matrix of what each step reads, whereas here each row is traced when it is filled.
@@ -189,7 +189,8 @@ package final class TransitionTables {
 
   /// The maximum number of bits in a numbered state that a store can use directly as a key.
   package var directBits: Int { numbers.directBits }
-  /// The bits of two groups of parts, fewer than 64 for each. The groups are chosen once a numbered state exceeds `directBits`.
+  /// Two masks that split a numbered state into halves of fewer than 64 bits each. They are chosen once a numbered
+  /// state exceeds `directBits`.
   package var halves: UnsafePointer<(ce_numbers, ce_numbers)> { UnsafePointer(numbers.halves) }
 
   package var needsMaintenance: Bool {

@@ -1,6 +1,7 @@
 import DistCheckGraphs
 
-/// The strongly connected components of an automaton, with their marks. No transition leads to a component with a higher number.
+/// The strongly connected components of an automaton, with their marks. No transition leads to a component with a
+/// higher number.
 struct AutomatonComponents {
   /// The component of each node.
   let of: [Int]

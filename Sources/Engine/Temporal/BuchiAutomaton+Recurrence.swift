@@ -40,10 +40,10 @@ extension BuchiAutomaton {
     return result
   }
 
-  /// Whether a run can be in any state of the automaton, whatever letters led there.
+  /// Whether a product search can start from every system state, regardless of the path that leads to it.
   public var pairsAll: Bool { entersAnywhere || readsEveryWord }
 
-  /// Whether there is one state, and every word has a run from its first letter on.
+  /// Whether the automaton has a single state, and can read every word from its first letter.
   public var readsEveryWord: Bool { isTotal && entries.contains { $0.cube == .all } }
 
   /// Whether there is a single state, with a transition to itself for every letter. Only the marks then distinguish

@@ -3,17 +3,17 @@
 /// The construction has five steps:
 ///
 /// 1. The formula is brought into negation normal form and simplified (`FormulaTable`). The rules cover constants,
-///    absorption, syntactic implication, and eventual and universal formulas, as in F G F p = G F p.
-///    Etessami and Holzmann, "Optimizing Büchi automata", CONCUR 2000; Somenzi and Bloem, "Efficient Büchi automata from
-///    LTL formulae", CAV 2000.
+///    absorption, syntactic implication, and eventual and universal formulas, as in F G F p = G F p. Etessami and
+///    Holzmann, "Optimizing Büchi automata", CONCUR 2000; Somenzi and Bloem, "Efficient Büchi automata from LTL
+///    formulae", CAV 2000.
 /// 2. Each state is a set of formulas that the rest of the word must satisfy (`FormulaExpansion`). Expansion laws turn
 ///    it into a disjunction of terms, each with a condition on the next letter and formulas that must hold afterwards:
 ///    f U g = g ∨ (f ∧ X (f U g)), where the second case *promises* g, and f R g = g ∧ (f ∨ X (f R g)). Each g that can
-///    be promised has a mark, which is on the transitions that do not promise g. So a run that sees each mark infinitely
-///    often postpones nothing forever.
-///    Couvreur, "On-the-fly verification of linear temporal logic", FM 1999; Duret-Lutz and Poitrenaud, "SPOT: an
-///    extensible model checking library using transition-based generalized Büchi automata", MASCOTS 2004. With marks on
-///    transitions, G F p has one state; with marks on states it would have two.
+///    be promised has a mark, which is on the transitions that do not promise g. So a run that sees each mark
+///    infinitely often postpones nothing forever. Couvreur, "On-the-fly verification of linear temporal logic", FM
+///    1999; Duret-Lutz and Poitrenaud, "SPOT: an extensible model checking library using transition-based generalized
+///    Büchi automata", MASCOTS 2004. With marks on transitions, G F p has one state; with marks on states it would have
+///    two.
 /// 3. States that accept nothing are removed, and states with the same transitions are merged. States and transitions
 ///    that others simulate are merged or removed (`SimulationRelation`), and redundant marks are dropped
 ///    (`reduceMarks`). A run leaves components only finitely often, so the marks on those transitions are chosen to

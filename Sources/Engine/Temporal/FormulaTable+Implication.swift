@@ -14,7 +14,7 @@ extension FormulaTable {
     return result
   }
 
-  /// The rules that take the premise apart.
+  /// Tries to prove the implication by decomposing its premise.
   private mutating func followsByStronger(_ stronger: ID, _ weaker: ID) -> Bool {
     switch nodes[stronger] {
     case .constant, .literal: return false
@@ -27,7 +27,7 @@ extension FormulaTable {
     }
   }
 
-  /// The rules that take the conclusion apart.
+  /// Tries to prove the implication by decomposing its conclusion.
   private mutating func followsByWeaker(_ stronger: ID, _ weaker: ID) -> Bool {
     switch nodes[weaker] {
     case .constant, .literal: return false

@@ -32,7 +32,7 @@ struct SimulationRelation {
     }
   }
 
-  /// Whether the upper state accepts all that the lower one accepts, as far as simulation shows it.
+  /// Whether `upper` simulates `lower`, and so accepts every word that `lower` accepts.
   func isAbove(_ upper: Int, _ lower: Int) -> Bool {
     isAbove.isEmpty ? lower == upper : isAbove[lower * count + upper]
   }

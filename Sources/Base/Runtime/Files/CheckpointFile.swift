@@ -49,7 +49,7 @@ package enum CheckpointFile {
     return pread(descriptor, &word, 8, 0) == 8 && word == magic
   }
 
-  /// - Throws: A `FileError` that is a refusal, if something other than a checkpoint is at a checkpoint's path.
+  /// - Throws: A `FileError` with `isRefusal` set, if something other than a checkpoint is at a checkpoint's path.
   package static func refuseOthers(in folder: String) throws(FileError) {
     for path in [path(in: folder), newPath(in: folder)] where isOurs(path) == false {
       throw FileError(

@@ -4,8 +4,8 @@ import DistCheckSystem
 public struct FileError: Error, Equatable {
   public var path: String
   public var reason: String
-  /// Whether distcheck refuses to proceed, as opposed to a system call failing: another search uses the folder, or a
-  /// file is not ours.
+  /// True if distcheck itself refused to proceed, because another search uses the folder or distcheck did not write the
+  /// file. False if a system call failed.
   public var isRefusal = false
 
   package init(_ path: String, code: Int32 = errno) {
@@ -57,7 +57,7 @@ public enum Folder {
   }
 }
 
-/// `open`, under a name that methods of the same name do not hide.
+/// Calls the C library's `open`. Types that have their own `open` method can use this name instead.
 func openFile(_ path: String, _ flags: Int32, _ mode: mode_t) -> Int32 { open(path, flags, mode) }
 
 /// Whether a path still leads to an open file. Links are not followed.

@@ -40,7 +40,7 @@ package final class WordFile {
   package init(creating path: String, header: Header? = nil, isNameless: Bool = false) throws(FileError) {
     self.path = path
     headerBytes = header == nil ? 0 : Header.words * 8
-    // A search that was killed before it had a checkpoint has left nothing of use.
+    // Remove any leftover file that no checkpoint refers to. Its search was killed and cannot be resumed.
     if header != nil { Self.remove(path) { _, isClaimed in !isClaimed } }
     descriptor = openFile(path, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else {

@@ -51,7 +51,7 @@ package struct EnumMetadata {
         cases.append((name, nil))
         continue
       }
-      // The flag of an indirect case.
+      // Bit 0 of the record's flags marks an indirect case.
       if record.load(as: UInt32.self) & 1 != 0 { indirectCases.insert(index) }
       guard allowsIndirectCases || indirectCases.isEmpty else {
         throw OpaqueCase(name: name, reason: "an indirect case is a pointer, not a finite type")
@@ -84,8 +84,8 @@ package struct EnumMetadata {
 /// Follows a 32-bit offset that is relative to its own address.
 private func relative(_ field: UnsafeRawPointer) -> UnsafeRawPointer { field + Int(field.load(as: Int32.self)) }
 
-/// A mangled name is text with embedded references: a byte from 0x01 to 0x17 is followed by four bytes, one from 0x18 to
-/// 0x1F by a pointer; a zero byte ends it.
+/// A mangled name is text with embedded references: a byte from 0x01 to 0x17 is followed by four bytes, one from 0x18
+/// to 0x1F by a pointer; a zero byte ends it.
 private func mangledLength(_ name: UnsafeRawPointer) -> Int {
   var length = 0
   while true {

@@ -29,7 +29,7 @@ package struct ValueWitnesses {
   }
 }
 
-/// The types whose values are mostly references.
+/// The kinds of types whose values usually hold a reference: objects, functions and existentials.
 package enum ReferenceKind {
   case object, function
   /// An existential that refers to its value: `any Error`, or one whose protocols are only for classes.

@@ -20,7 +20,7 @@ package struct AbstractView {
       $0.judgingSteps(of: system.actions.map(\.expand), system.packing, normalizedBy: represent)
     }
     viewed.growth = nil
-    // The search finds and reports evaluation errors.
+    // Ignore evaluation errors in this test, because the search itself finds and reports them.
     viewed.flawOfView = { sample in unlessFailing { flaw(near: sample, in: system) } }
     return viewed
   }

@@ -1,26 +1,27 @@
 /// A way to search smaller states than those of the specification.
 ///
-/// A search applies its abstractions in order. If an evaluation error shows that one of them has left out too much, the search
-/// refines that abstraction and starts again. At the end it lifts each trace back to the specification.
+/// A search applies its abstractions in order. If an evaluation error shows that one of them has left out too much, the
+/// search refines that abstraction and starts again. At the end it lifts each trace back to the specification.
 package protocol Abstraction {
   /// The system with the smaller states.
   func applied(to system: TransitionSystem) -> TransitionSystem
 
-  /// The path of the concrete system that a path of the abstract one stands for; nil if there is none.
+  /// Translates a path of the abstract system into a path of the concrete system. Returns nil if no such path exists.
   ///
   /// - Parameter isDeadlock: Whether the path has to end in a state without steps.
   func lift(_ path: Path, from abstract: TransitionSystem, to concrete: TransitionSystem, isDeadlock: Bool) -> Path?
 
-  /// Keeps the value whose absence has caused an evaluation error.
+  /// If an evaluation error was caused by an omitted value, keeps that value from now on.
   func refine(after fault: CheckResult.Fault) -> ErasureLesson
 
-  /// Keeps everything from now on, if the abstraction may have caused an unexplained error or a trace that cannot be lifted.
+  /// Keeps everything from now on, if the abstraction may have caused an unexplained error or a trace that cannot be
+  /// lifted.
   ///
   /// - Parameter fault: The error; nil for a trace.
   /// - Returns: Whether the search has to start again.
   func withdraw(after fault: CheckResult.Fault?) -> Bool
 
-  /// Adds to a result what the abstraction has left out.
+  /// Records in the result which values the abstraction has left out.
   func describe(in result: inout CheckResult)
 }
 
@@ -85,13 +86,14 @@ package struct ErasedValues: Abstraction {
 
   package func describe(in result: inout CheckResult) { result.facts.ghosts = erasure.ghosts }
 
-  /// An erased ghost has a value that no effect expects, and the value to which a local is reset can single out an identity.
+  /// Whether erasure may have caused an error. An erased ghost field holds a value that no effect expects, and
+  /// resetting a local to a fixed identity can break symmetry.
   private func mayHaveCaused(_ fault: CheckResult.Fault) -> Bool {
     guard let trace = fault.trace, trace.steps.last?.state == nil else {
       return whole.isSymmetric && fault.fault.frames.isEmpty
     }
 
-    // The erasure is innocent if the whole system fails on the same path.
+    // If the original system fails on the same path, erasure did not cause the error.
     do {
       try catchingEvaluationErrors { [whole] in _ = try? trace.token.path.states(in: whole) }
       return true
@@ -135,7 +137,8 @@ package struct DroppedRequests: Abstraction {
     result.properties.remove(at: testIndex)
     result.facts.droppedRequests = dropping.fields
 
-    // An action that only takes dropped requests is never seen to be enabled, which is no reason for a warning.
+    // An action that handles only dropped requests never appears enabled. Mark it as optional to avoid a coverage
+    // warning.
     let takers = dropping.takers
     for (index, action) in result.actions.enumerated() where action.coverage.enabled == 0 {
       if takers.contains(action.name) { result.actions[index].isOptional = true }

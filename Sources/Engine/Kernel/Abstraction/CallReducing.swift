@@ -1,4 +1,5 @@
-/// Merges the private steps of a program with calls into the steps before them, and sets up `Covering`.
+/// Reduces the search of a program that calls services. It merges each private step into the preceding step, and sets
+/// up `Covering`.
 ///
 /// Both reductions depend on what the specification observes, which the search finds out while it runs.
 package protocol CallReducing: Abstraction {

@@ -11,7 +11,7 @@ package final class DeadValueCheck {
   private struct Removal {
     var subject: String
     var remove: (UnsafeMutableRawPointer) -> Void
-    /// Nil for a field.
+    /// Removes the dead messages of a network. Nil if the dead value is a field.
     var dropper: MessageDropper?
   }
 

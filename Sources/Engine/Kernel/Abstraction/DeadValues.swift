@@ -27,8 +27,8 @@ package struct DeadValues: Codable, Sendable {
     return states.map { $0.changed(by: remove) }
   }
 
-  /// The system to search. Its initial states keep their dead messages, so that a path does not begin with their
-  /// receipts.
+  /// Returns the reduced system. Its initial states keep their dead messages, so that no path has to begin by receiving
+  /// them.
   package func applied(to system: TransitionSystem) -> TransitionSystem {
     guard !isEmpty else { return system }
     var reduced = system.changingSuccessors(removal(in: system))

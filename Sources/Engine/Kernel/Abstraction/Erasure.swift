@@ -18,7 +18,8 @@ package protocol Erasure: AnyObject {
   /// read.
   func keep(_ accesses: StateAccesses)
 
-  /// Keeps the locals at each fair line that can lead to itself. Fairness has to know whether such a step changes something.
+  /// Keeps the locals at each fair line that can lead to itself. Fairness has to know whether such a step changes
+  /// something.
   func keepForFairness(of actions: [ActionTable])
 
   /// Erases nothing from now on.
@@ -90,8 +91,8 @@ extension Erasure {
     return ghosts.isEmpty || limit.isReached ? nil : leak(in: system)
   }
 
-  /// Looks for a step in which a ghost field reaches another field without being read: through an `inout` argument, or as
-  /// the result of a mutating method.
+  /// Looks for a step in which a ghost field reaches another field without being read: through an `inout` argument, or
+  /// as the result of a mutating method.
   private func leak(in system: TransitionSystem) -> CheckResult.Fault? {
     let scan = SuccessorScan(system)
     defer { scan.deallocate() }

@@ -1,9 +1,10 @@
-/// Leaves out of a search's states the late requests that are *inert*: no server changes anything by taking one.
+/// Removes *inert* late requests from the states of a search. A request is late if its caller no longer waits, and
+/// inert if handling it changes nothing.
 ///
-/// It learns as an ``Erasure`` does. The search tests in every state that the chosen requests are inert, and fails if one is not.
-/// It also fails if that test takes too long; see ``RequestProbeLimit``.
+/// It learns as an ``Erasure`` does. The search tests in every state that the chosen requests are inert, and fails if
+/// one is not. It also fails if that test takes too long; see ``RequestProbeLimit``.
 package protocol RequestDropping: AnyObject {
-  /// The services and methods of which requests are dropped.
+  /// The names of the services and methods whose late requests are dropped.
   var fields: [String] { get }
 
   /// The actions that could have taken a dropped request, although the search has not seen them enabled.
@@ -15,18 +16,18 @@ package protocol RequestDropping: AnyObject {
   /// Chooses the requests that are inert on some random walks.
   func choose(in system: TransitionSystem)
 
-  /// The system that drops them. It has that test as one more invariant.
+  /// Returns a system that drops the chosen requests, with an extra invariant that checks that they are inert.
   func applied(to system: TransitionSystem) -> TransitionSystem
 
-  /// The state of that system which stands for a state.
+  /// Returns the state with its dropped requests removed.
   func image(of state: [UInt64]) -> [UInt64]
 
-  /// - Returns: Whether the failure is about dropped requests, which are then kept.
+  /// - Returns: Whether dropping requests caused the error. If so, those requests are kept from now on.
   func learn(from fault: EvaluationError) -> Bool
 }
 
 extension RequestDropping {
-  /// The same steps in the system that keeps all requests; nil if that needs further steps.
+  /// Replays a path in the system that keeps all requests. Returns nil if the path would need extra steps there.
   package func execution(of path: Path, _ searched: TransitionSystem, in whole: TransitionSystem, isDeadlock: Bool)
     -> Path?
   {
@@ -47,7 +48,7 @@ extension RequestDropping {
 }
 
 extension TransitionSystem {
-  /// All that a search has learned about the values that it leaves out.
+  /// Everything that erasure and request dropping have learned so far, encoded as words.
   package var knowledge: [UInt64] {
     get { (erasure?.knowledge ?? []) + (lateRequests?.knowledge ?? []) }
     nonmutating set {

@@ -1,19 +1,19 @@
 /// The requests of a service or a method, as bytes of a state.
 @frozen @usableFromInline
 package struct RequestList {
-  /// Offsets in the state.
+  /// The byte offsets in the state of the first request, the request count and the transport.
   @usableFromInline package let first: Int
   @usableFromInline package let countOffset: Int
   @usableFromInline package let transport: Int
   @usableFromInline package let stride: Int
-  /// A request has its body, then its connection, and then a byte of marks.
+  /// The size of a request's body. The body is followed by the connection, and then by one byte of marks.
   @usableFromInline package let bodySize: Int
   @usableFromInline package let marks: Int
 
   @inlinable package static var lateMark: UInt8 { 1 }
   @inlinable package static var endMark: UInt8 { 2 }
 
-  /// Nil for a service that nothing uses.
+  /// Returns nil if the service is unused, and so has no request list.
   package init?(_ service: Layout.Site) {
     guard case .hidden(let transport, let messages) = service.layout.storedFields[0].layout.kind,
       case .list(let list) = messages.layout.kind, case .packet(let caller, _, let body) = list.element.kind

@@ -2,7 +2,8 @@ internal import CDistCheckEngine
 import DistCheckRuntime
 import DistCheckSystem
 
-/// Limits the time that a search spends on probes, which run a handler to see whether a dropped request changes anything.
+/// Limits the time that a search spends on probes, which run a handler to see whether a dropped request changes
+/// anything.
 ///
 /// Probes run in every state, including states that no request reaches. A correct handler may loop forever there, or be
 /// very slow. The search must then keep the late requests instead of waiting for it.
@@ -43,7 +44,8 @@ package struct RequestProbeLimit {
       if .nanoseconds(used) > threshold { _ = ce_add(spentNanoseconds, 2 * used) }
     }
 
-    // The caller's evaluation continues. An error happens again here, where the search can see it and learn from it.
+    // Resume the caller's evaluation. If a probe failed, run it again so that the search sees the error and learns from
+    // it.
     ce_enter()
     if outcome != CE_OK && outcome != CE_ENDLESS { probes(context) }
     return outcome != CE_ENDLESS
@@ -71,7 +73,8 @@ package struct RequestProbeLimit {
 
   /// The processor time of this thread in nanoseconds, once any signal from the watchdog has arrived.
   private func processorTimeAfterSignals() -> UInt64 {
-    // No thread works for this identity. The call only waits for the lock under which the watchdog sends its signals.
+    // This identity matches no thread, so nothing is interrupted. The call only waits for the lock that the watchdog
+    // holds while it sends signals.
     ce_free_endless(.max, .max)
 
     var time = timespec()

@@ -43,7 +43,7 @@ package struct Draws {
       specificationFailure("the draws of one step have too many outcomes; spread them over several steps")
     }
     var option = own.pointee.wanted &>> left & (1 &<< bits &- 1)
-    // No outcome has this number. Run the last outcome before it, which determines where to continue.
+    // This outcome number is out of range. Run the last valid outcome before it instead, to find out where to continue.
     if option >= count {
       option = Int64(count &- 1)
       own.pointee.wanted = -1

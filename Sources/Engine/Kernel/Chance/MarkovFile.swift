@@ -33,13 +33,13 @@ package enum MarkovFile {
     package init(rawValue: UInt8) { self.rawValue = rawValue }
 
     package static let stopped = Marks(rawValue: 1)
-    /// Outside the state constraint.
+    /// The state is outside the state constraint.
     package static let outside = Marks(rawValue: 2)
     /// A limit ended the search before the state was explored.
     package static let unexplored = Marks(rawValue: 4)
     /// In continuous time, the state's steps have no rates and take no time.
     package static let instantaneous = Marks(rawValue: 8)
-    /// Only faults are enabled, and none has to happen. So the state's last choice is to stay.
+    /// Only faults are enabled, and none of them has to happen. So the state's last choice is a self-loop.
     package static let idle = Marks(rawValue: 16)
   }
 }

@@ -4,12 +4,13 @@ package struct Question: Codable, Equatable, Sendable {
     /// The probability of reaching the goal: ever, within the bound, or given the condition.
     case probability
     case almostSurely = "almost-surely"
-    /// The expected sum of the reward: until the goal, within the bound, or else until the system stops.
+    /// The expected total reward until the goal or the bound is reached. With neither, the sum runs until the system
+    /// stops.
     case sum
-    /// The expected value in the first state of the goal, or at the bound.
+    /// The expected value in the first goal state that a run reaches, or in the state at the bound.
     case value
     case longRun = "long-run"
-    /// The least time within which the goal has the probability `bound`.
+    /// The shortest time within which the goal is reached with a probability of at least `bound`.
     case quantile
     /// The probability of the goal within each time up to the bound.
     case distribution
@@ -80,7 +81,7 @@ package struct RewardTable {
 
   /// For each action, how often `actions` names it.
   package func counts(of all: [ActionTable]) -> [Int] {
-    // A reward that names a thread's action and the shared name still counts the step once.
+    // A step counts only once, even if the reward lists its action under two different names.
     all.map { action in
       let names = action.names + [action.crashName].compactMap(\.self)
       return names.map { name in actions.count { $0 == name } }.max() ?? 0

@@ -6,7 +6,7 @@ public struct FaultKind: Hashable, Sendable {
 
   public init(_ name: String) { self.name = name }
 
-  // Networks.
+  // Network faults.
   /// A message that was sent does not arrive.
   public static let loss = FaultKind("loss")
   /// A message is received again.
@@ -24,7 +24,7 @@ public struct FaultKind: Hashable, Sendable {
   /// An attacker sends a message in another node's name.
   public static let forgery = FaultKind("forgery")
 
-  // Nodes.
+  // Node faults.
   /// A node stops, and loses what was only in its memory.
   public static let crash = FaultKind("crash")
   /// A node does nothing for a while, without noticing.
@@ -32,19 +32,19 @@ public struct FaultKind: Hashable, Sendable {
   /// A node does what the protocol forbids.
   public static let byzantine = FaultKind("byzantine")
 
-  // Disks.
+  // Disk faults.
   /// A write that was acknowledged is gone after a crash.
   public static let lostWrite = FaultKind("lost-write")
   /// Only part of a write survives a crash.
   public static let tornWrite = FaultKind("torn-write")
 
-  // Clocks.
+  // Clock faults.
   /// A clock is faster or slower than another.
   public static let drift = FaultKind("drift")
   /// A clock is set forward or back.
   public static let clockJump = FaultKind("clock-jump")
 
-  // Administration.
+  // Administration faults.
   /// Nodes join, leave, or change their addresses.
   public static let reconfiguration = FaultKind("reconfiguration")
   /// A node runs a different version of the protocol.

@@ -144,7 +144,7 @@ public final class FaultLimits: @unchecked Sendable {
     let allowance = Allowance(
       isAny: budget.limit(of: fault) > 0, own: counterOffsets[kind].map { (offset + $0, counters[$0]) },
       total: totalOffset.map { (offset + $0, counters[$0]) })
-    // The second fault needs room that is left after the first.
+    // The second fault must fit into the budget that remains after the first.
     let second = action.secondFault.flatMap(kinds.firstIndex).map { other in
       Allowance(
         isAny: budget.limit(of: kinds[other]) > 0,

@@ -21,7 +21,7 @@ struct CaseConditions {
     }
   }
 
-  /// The byte that identifies the most of the cases that matter.
+  /// The byte that identifies the largest number of the cases that `matters` selects.
   func best(where matters: (Int) -> Bool) -> (byte: Int, mask: UInt8, values: [Int: UInt8])? {
     bytes.max { $0.values.keys.count(where: matters) < $1.values.keys.count(where: matters) }
   }
@@ -39,8 +39,7 @@ private struct CaseSamples {
   private var samples: [(bytes: [UInt8], tag: Int)] = []
   /// For each case, its value with a payload of zeros.
   let images: [[UInt8]]
-  /// The number of samples per case. The probability that a byte identifies a case by mere chance is 2 to the power of
-  /// minus this number.
+  /// The number of samples per case. A byte appears to identify a case by coincidence with probability 2^-count.
   private static let count = 64
 
   init(_ enumeration: Layout.Enumeration, size: Int) {
@@ -84,7 +83,8 @@ private struct CaseSamples {
     }
   }
 
-  /// Whether a masked byte has the value that it has in a given case exactly when the sample has that case.
+  /// Whether a masked byte identifies a case: it has the case's value in all samples of that case, and in no other
+  /// sample.
   func tells(_ byte: Int, mask: UInt8, _ tag: Int) -> Bool {
     samples.allSatisfy { ($0.tag == tag) == ($0.bytes[byte] & mask == images[tag][byte]) }
   }

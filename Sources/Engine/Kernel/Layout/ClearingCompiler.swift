@@ -291,7 +291,7 @@ extension ce_blank {
     return moved
   }
 
-  /// A `CE_KEEP` under a condition.
+  /// Turns a `CE_KEEP` instruction into a conditional one, which applies only if a masked byte has the given value.
   fileprivate func when(_ test: Int32, _ mask: UInt8, _ value: UInt8) -> ce_blank {
     var keep = self
     keep.code = CE_KEEP_WHEN

@@ -1,8 +1,8 @@
 extension Layout {
   /// Rewrites the value at an address with its canonical bytes, in which padding and unused payload bytes are zero.
   ///
-  /// This goes part by part through the Swift runtime, which is slow. A search uses `Blanks` instead, and compares a sample
-  /// of its states with the result of this function.
+  /// This goes part by part through the Swift runtime, which is slow. A search uses `Blanks` instead, and compares a
+  /// sample of its states with the result of this function.
   func canonicalize(_ address: UnsafeMutableRawPointer) {
     switch kind {
     case .integer, .ordinal, .subset: break

@@ -11,7 +11,7 @@ extension Layout {
 
     /// A transport bit that no real state sets. While it is set, any access to the network fails; see `Transport`.
     package static var seal: UInt8 { 16 }
-    /// The message of that failure.
+    /// The error message for an access to a sealed network.
     package static var brokenSeal: StaticString { "the messages of a sealed network are read" }
 
     /// Whether a message can stay in flight when it is received, instead of always or never doing so.
@@ -27,7 +27,7 @@ extension Layout {
       state.storeBytes(of: kept | Self.duplicating, toByteOffset: transport, as: UInt8.self)
     }
 
-    // The encoding is that of `Transport`.
+    // These bits must match the encoding of `Transport`.
     private static var duplicating: UInt8 { 2 }
     private static var unorderedAndLosing: UInt8 { 5 }
   }

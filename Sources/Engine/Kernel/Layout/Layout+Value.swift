@@ -2,6 +2,7 @@ extension Layout {
   /// Reads the value at an address.
   public func value(at address: UnsafeRawPointer) -> Value {
     if let pooled { return pooled.value(at: address) }
+
     return switch kind {
     case .integer where feature == .floatingPoint:
       size == 4 ? .double(address.loadUnaligned(as: Float.self)) : .double(address.loadUnaligned(as: Double.self))
@@ -108,7 +109,7 @@ extension Layout.Enumeration {
     guard cases.indices.contains(tag) else { return .name("invalid(\(tag))") }
     guard let payload = cases[tag].payload else { return .name(isOptional ? "nil" : cases[tag].name) }
     let value = withPayload(at: address, size: size) { payload.value(at: $0) }
-    // An optional within an optional can be nil while the outer one is not.
+    // Show `.some(nil)` with its case name, so that it can be told apart from `nil`.
     return isOptional && value != .absent ? value : .variant(cases[tag].name, value)
   }
 }

@@ -127,7 +127,7 @@ public struct Layout {
   /// The number of 64-bit words that hold a value.
   @inlinable public var words: Int { max(1, (size + 7) / 8) }
 
-  /// The fields of a record or a packet, or a hidden part and the shown one. Other kinds have none.
+  /// The fields of a record or a packet, or both fields of a `hidden` layout. Empty for all other kinds.
   package var storedFields: [Field] {
     switch kind {
     case .record(let fields): fields

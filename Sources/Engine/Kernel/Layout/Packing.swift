@@ -3,8 +3,8 @@ public import CDistCheckEngine
 /// Converts between a state as the specification sees it, which is a Swift struct, and a state as the engine stores it,
 /// which has only the bits that can differ.
 ///
-/// Once their unused payload bytes are cleared, two states are equal exactly when their packed words are. The packed words
-/// leave out padding and impossible bits. Two-phase commit with eight resource managers takes 36 bits of a struct
+/// Once their unused payload bytes are cleared, two states are equal exactly when their packed words are. The packed
+/// words leave out padding and impossible bits. Two-phase commit with eight resource managers takes 36 bits of a struct
 /// of 32 bytes.
 @usableFromInline
 package struct Packing {
@@ -27,7 +27,8 @@ package struct Packing {
     width = max(1, (bits + 63) / 64)
   }
 
-  /// The fields with which `ce_pack` keeps the bits of a mask. Each word has one, even if it has no bits.
+  /// The field descriptors that tell `ce_pack` to keep the bits of a mask. There is one for each word, even if its mask
+  /// is 0.
   package static func fields(keeping mask: [UInt64]) -> [ce_field] {
     var bits = 0
     return mask.map { word in

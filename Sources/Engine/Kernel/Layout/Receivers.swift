@@ -1,4 +1,5 @@
-/// The nodes to which messages are addressed, and the bits of a core that make up the *local state* of each.
+/// The nodes to which messages are addressed, each with the bits that make up its *local state*. These bits are part of
+/// the *core*, which is a state without its messages.
 ///
 /// The division only decides how many messages are found to be equivalent, never whether the result is correct. A
 /// message without a recognisable address goes to a receiver whose local state is the whole core.
@@ -17,7 +18,7 @@ package struct Receivers {
   }
 
   private static let fieldNames: [String] = ["to", "receiver", "recipient", "destination"]
-  /// Every core stores a number for each receiver.
+  /// The maximum number of nodes of one kind. It is limited because every core stores a number for each receiver.
   private static let nodeLimit: Int = 64
 
   package private(set) var all: [Receiver] = []

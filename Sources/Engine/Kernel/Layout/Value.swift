@@ -119,8 +119,9 @@ extension Value {
     changes(from: before, to: after, path: path, isInCollection: false)
   }
 
-  /// - Parameter isInCollection: Whether the values are inside an array or a dictionary. There, and wherever a payload
-  ///   has one of those, an enum that has kept its case shows only what has changed in its payload.
+  /// - Parameter isInCollection: Whether the values are inside an array or a dictionary. If so, an enum whose case is
+  ///   unchanged shows only the changes in its payload. The same applies to an enum whose payload contains an array or
+  ///   a dictionary.
   static func changes(from before: Value, to after: Value, path: String, isInCollection: Bool) -> [Change] {
     guard before != after else { return [] }
     if let old = before.asArray, let new = after.asArray { return changes(from: old, to: new, path: path) }
@@ -143,7 +144,7 @@ extension Value {
     case (.set(let old), .set(let new)):
       let removed = difference(old, new).map(\.description)
       let added = difference(new, old).map(\.description)
-      // Hidden marks can change the order of a set.
+      // Two sets can differ only in their order, because hidden marks affect sorting. Do not report that as a change.
       return added.isEmpty && removed.isEmpty
         ? [] : [Change(path: path, kind: .membership(added: added, removed: removed))]
     case (.links(let old), .links(let new))

@@ -92,7 +92,8 @@ public struct SearchOptions: Equatable, Sendable {
   /// Whether to treat the networks as sets that only grow, so that any number of messages can be in flight.
   package var anyMessages: Bool = false
 
-  /// Whether the search may drop late requests that change nothing. That changes its counts, so only the command asks for it.
+  /// Whether the search may drop late requests that change nothing. Dropping them changes the state counts, so it is
+  /// off unless the command turns it on.
   package var dropsLateRequests: Bool = false
   /// Whether a program with calls takes its private steps together with the step before them.
   package var mergesCalls: Bool = false
@@ -101,7 +102,7 @@ public struct SearchOptions: Equatable, Sendable {
   package var sieve: ShortcutUse = .auto
   /// The file that holds the system's guard filter (`Sieve`), or will hold it once another process has built it.
   package var sieveFile: String?
-  /// Whether only violations of temporal properties matter, so that a property without one gets no verdict.
+  /// Whether to look only for violations of temporal properties. A property that is not violated then gets no verdict.
   package var seeksLassosOnly = false
 
   package var searchThresholds = SearchThresholds()

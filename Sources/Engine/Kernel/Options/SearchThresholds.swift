@@ -37,7 +37,7 @@ package struct SearchThresholds: Equatable, Sendable {
 
   /// The number of states that a worker takes at a time.
   package var saturationChunk: Int = 32
-  /// For each expanded state, this many messages may be received to learn which messages are equivalent.
+  /// The budget for learning which messages are equivalent, in trial receipts per expanded state.
   package var learningEffort: Int = 8
 
   // MARK: Distributed searches

@@ -22,7 +22,7 @@ package struct TableThresholds: Equatable, Sendable {
   package var comparisonInterval = 4096
   /// Every n-th action is left to the compiled code from the start.
   package var directInterval: Int = .max
-  /// Whether all rows are checked whenever the tables are maintained.
+  /// Whether all rows are checked whenever the cache is maintained.
   package var checksInvariants: Bool = false
   /// Whether the system's closures call `ce_touch` themselves, and so need no instrumented copies. In-process tests can
   /// only trace closures in this way.

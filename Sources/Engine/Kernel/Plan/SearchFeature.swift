@@ -2,7 +2,7 @@
 ///
 /// The order of the cases is the order in which a plan decides. A feature can only be turned off by earlier ones.
 package enum SearchFeature: Int, CaseIterable, Sendable {
-  // These come with the model, and are never turned off.
+  // Features that the model determines. They are never turned off.
   case faultBudget, chance, laterStart, symmetry, erasure, pooledValues
 
   // How states are explored and stored.

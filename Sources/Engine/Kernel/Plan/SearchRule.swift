@@ -1,12 +1,12 @@
 /// A reason why some features cannot be used together with others.
 ///
-/// `SearchRule.all` is the only place that says which features combine. Plans, the refusals of the command, `--verbose` and
-/// Documentation/Combinations.md all come from it.
+/// `SearchRule.all` is the only place that says which features combine. Plans, the refusals of the command, `--verbose`
+/// and Documentation/Combinations.md all come from it.
 package struct SearchRule: Sendable {
   package enum Effect: Sendable {
-    /// The search goes without the features.
+    /// The features are turned off.
     case turnsOff
-    /// The same, but if both sides were asked for explicitly, the command refuses to search.
+    /// Like `turnsOff`, but the command refuses to search if both conflicting features were requested explicitly.
     case refuses
     /// Only an explicit request for a cause turns the features off. Two explicit requests are refused.
     case refusesExplicitRequests
@@ -14,7 +14,7 @@ package struct SearchRule: Sendable {
     case limits
   }
 
-  /// The features that give way.
+  /// The features that the rule turns off or limits.
   package let features: [SearchFeature]
   /// The rule applies if any of these features is on, or if its circumstance holds.
   package private(set) var causes: [SearchFeature] = []
@@ -104,14 +104,15 @@ package struct SearchRule: Sendable {
       SearchFeature.reductions, with: [.spilling, .checkpoints], .refuses,
       "a reduced search keeps all states in memory"),
     SearchRule(SearchFeature.reductions, with: [.selfCheck], .refuses, "the self-check compares all steps"),
-    // The relation holds for the values that can follow the start. The representative of an orbit can have others.
+    // The step relation is valid only for values that are reachable from the start state. The representative of an
+    // orbit can contain other values.
     SearchRule(
       [.partialOrder], with: [.symmetry], if: .laterStart, .turnsOff,
       "symmetry and --from can lead to states that the analysis has not covered"),
     // If one instance of a field is reset and another is not, the states of an orbit get different successors.
     SearchRule(
       [.deadFields, .deadMessages], with: [.symmetry], .turnsOff, "removing dead values could break the symmetry"),
-    // Losing a dead message uses up the budget, and that can be what leads to a deadlock.
+    // Losing a dead message uses up part of the fault budget, which can lead to a deadlock.
     SearchRule(
       [.deadMessages], with: [.faultBudget], .turnsOff, "losing a dead message can still use up the fault budget"),
     SearchRule(

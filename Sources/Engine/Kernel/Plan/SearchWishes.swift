@@ -60,7 +60,7 @@ package struct SearchWishes: Equatable, Sendable {
     prefer(.covering, if: options.coversStates && hasCalls)
     if system.properties.contains(where: { $0.kind == .possible }) { circumstances.insert(.possibility) }
 
-    // Compression gains nothing for a state that just fits one word, but tables need the compact store.
+    // Compression gains nothing for a state that just fits one word, but the transition cache needs the compact store.
     let fillsOneWord = system.packing.width == 1 && system.packing.bits > SearchOptions.Storage.compactKeyBits
     prefer(.fullStorage, if: options.storage == .automatic && fillsOneWord && options.tables.use != .always)
   }

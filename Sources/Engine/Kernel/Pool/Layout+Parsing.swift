@@ -1,4 +1,4 @@
-// Writes the images of values that a log or a driver gives as text.
+// Converts text from a log or a driver into the bytes of a value.
 extension Layout {
   /// Whether the type is a `Double`, a `Float` or a `Duration`.
   package var isReal: Bool { feature == .floatingPoint || feature == .duration }
@@ -25,7 +25,7 @@ extension Layout {
     return true
   }
 
-  /// The bytes that a body writes into zeroed memory for one value.
+  /// Calls `write` with zeroed memory for one value, and returns the resulting bytes.
   package func image<Failure>(_ write: (UnsafeMutableRawPointer) throws(Failure) -> Void) throws(Failure) -> [UInt8] {
     let memory = UnsafeMutableRawBufferPointer.allocate(byteCount: max(8, size), alignment: 16)
     defer { memory.deallocate() }

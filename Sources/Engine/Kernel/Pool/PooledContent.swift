@@ -18,7 +18,7 @@ package struct PooledContent {
 
   package var text: String { String(decoding: UnsafeRawBufferPointer(start: bytes, count: size), as: UTF8.self) }
 
-  /// Finds a content in the pool, or adds it.
+  /// Interns the given bytes: finds them in the pool, or adds them.
   @inlinable
   package init(tag: UInt64 = 0, bytes: UnsafeRawPointer?, size: Int) {
     guard let header = ce_intern(ce_shared_pool(), tag, bytes, size) else {

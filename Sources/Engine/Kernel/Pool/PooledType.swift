@@ -22,7 +22,7 @@ package final class PooledType: Equatable {
     case object
     /// The tag is the number of a type's name, and the only element has that type.
     case existential
-    /// The content only tells values apart, and shows nothing.
+    /// The content distinguishes values, but cannot be displayed.
     case opaque
     /// The value is not part of the state, and has no number.
     case ignored
@@ -129,7 +129,7 @@ extension Layout {
         found.append((field, site.layout, type))
 
         for element in type.tags.compactMap(type.element) {
-          // Nobody has declared the fields `key` and `value`, so paths leave them out.
+          // Paths omit the fields `key` and `value`, because they do not appear in the specification.
           for part in type.form == .dictionary ? element.storedFields.map(\.layout) : [element] { visit(part, field) }
         }
       }

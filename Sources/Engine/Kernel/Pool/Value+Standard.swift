@@ -1,5 +1,5 @@
-// Strings, arrays, dictionaries and floating-point numbers are variants with names that no enum case can have. New cases
-// of `Value` would break the exhaustive switches of released programs.
+// Strings, arrays, dictionaries and floating-point numbers are variants with names that no enum case can have. New
+// cases of `Value` would break the exhaustive switches of released programs.
 extension Value {
   private static let stringName: String = "Swift.String"
   private static let arrayName: String = "Swift.Array"
@@ -11,7 +11,7 @@ extension Value {
   /// Unlike a sequence, which may be a `Log`, an array is known to be indexed from 0.
   package static func array(_ elements: [Value]) -> Value { .variant(arrayName, .sequence(elements)) }
 
-  /// Unlike the keys of a map, the keys of a dictionary come and go.
+  /// A dictionary. Its keys can be added and removed, whereas a map has fixed keys.
   package static func dictionary(_ entries: [Entry]) -> Value { .variant(dictionaryName, .map(entries)) }
 
   package static func double(_ number: some BinaryFloatingPoint) -> Value { .variant(doubleName, .name("\(number)")) }
@@ -53,14 +53,14 @@ extension Value {
     }
   }
 
-  /// The changes of an array: those inside its elements if it has kept its length, and otherwise the elements that it
-  /// has lost and those that were appended. Any other change replaces the whole array.
+  /// The differences between two arrays. Arrays of equal length are compared element by element. Otherwise the result
+  /// lists the removed and the appended elements or, if they do not describe the change, replaces the whole array.
   static func changes(from old: [Value], to new: [Value], path: String) -> [Change] {
     if old.count == new.count {
       return old.indices.flatMap { changes(from: old[$0], to: new[$0], path: "\(path)[\($0)]", isInCollection: true) }
     }
 
-    // The longest beginning of the new array that remains if elements are removed from the old one.
+    // Find the longest prefix of the new array that is a subsequence of the old one.
     var kept = 0
     var removed: [String] = []
     for element in old {

@@ -1,4 +1,5 @@
-/// The remark about a state that may not stop, and whose enabled steps all change nothing.
+/// The remark that reports a hidden deadlock: a state in which the system is not allowed to stop, and no enabled step
+/// changes anything.
 ///
 /// Reports and shards store remarks as text, so the title is how a summary recognises this one.
 package enum HiddenDeadlock {

@@ -1,8 +1,8 @@
 /// The number of messages that it takes to reach a goal.
 public struct MessageCost: Equatable, Sendable {
-  /// The number on the path with the fewest messages.
+  /// The minimum number of messages on any path to the goal.
   public var least: Int
-  /// The number on the path with the most messages, or nil if there is no maximum.
+  /// The maximum number of messages on any path to the goal, or nil if the number is unbounded.
   public var greatest: Int?
 
   public init(least: Int, greatest: Int?) {

@@ -1,5 +1,5 @@
-/// Which of several goals can still be reached from each state: what Fischer, Lynch and Paterson (1985) call the valence of a
-/// configuration, for any number of outcomes.
+/// Which of several goals can still be reached from each state: what Fischer, Lynch and Paterson (1985) call the
+/// valence of a configuration, for any number of outcomes.
 ///
 /// A choice is *open* in a state from which at least two of the goals can be reached.
 public struct Outcomes {

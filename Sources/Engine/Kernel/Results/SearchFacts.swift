@@ -1,39 +1,41 @@
-/// The results that a `Report` takes over from a `CheckResult` as they are. A new result belongs here.
+/// The results that a `Report` copies unchanged from a `CheckResult`. Add new results here.
 ///
-/// The released members stay stored in both types. If they were forwarded, a program could no longer read one while it changes another.
+/// The released members stay stored in both types. If they were forwarded, a program could no longer read one while it
+/// changes another.
 package struct SearchFacts: Equatable, Sendable {
   /// The decisions of the search's `SearchPlan`.
   package var plan: [PlanEntry] = []
   package var statistics: SearchStatistics = SearchStatistics()
   /// Whether `mayStop` was true in every explored state, so that the deadlock check could not have failed.
   package var mayStopEverywhere: Bool = false
-  /// Nil if the search has not tried tables of transitions.
+  /// The statistics of the transition cache, or nil if the search did not try to use it.
   package var tables: TableStatistics?
-  /// After a search with any number of messages, the number of states that differ in more than their messages.
+  /// The number of distinct states if messages are ignored. Set only by a search with any number of messages.
   package var coreCount: Int?
   /// The fields that the search has reset where they were dead.
   package var deadFields: [String] = []
-  /// The networks whose dead messages it has received at once.
+  /// The networks whose dead messages the search received immediately.
   package var deadMessages: [String] = []
-  /// The services and methods of which it has dropped late requests.
+  /// The services and methods whose late requests the search dropped.
   package var droppedRequests: [String] = []
-  /// The actions that it has taken together with the step before them.
+  /// The actions that the search merged into the preceding step.
   package var mergedSteps: [String] = []
-  /// The services and methods by whose late requests it has covered states, and "fault budget" if that was used too.
+  /// The services and methods whose late requests were used for `Covering`. Includes "fault budget" if unused faults
+  /// were used too.
   package var coveredFields: [String] = []
-  /// Sentences that say why it has given up merging or covering.
+  /// Explanations of why the search gave up merging steps or covering states.
   package var callNotes: [String] = []
   package var ghosts: [GhostField] = []
   package var lemmas: [String] = []
   /// The properties that the specification declares, and the model does not check.
   package var unselected: [String] = []
-  /// Whether draws were treated as choices, or rates left out.
+  /// Whether the search treated random draws as nondeterministic choices, or ignored rates.
   package var hasChance: Bool = false
-  /// The view on which the verdict rests.
+  /// The name of the view that the verdict depends on, if any.
   package var view: String?
-  /// The scenario or the token at whose end the search began.
+  /// The scenario or replay token whose last state the search started from, if any.
   package var start: String?
-  /// The fields that make the state space large, if that was looked into.
+  /// The fields that make the state space large, or nil if they were not analysed.
   package var size: SizeAnalysis?
 
   package init() {}

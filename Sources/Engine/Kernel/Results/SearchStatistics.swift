@@ -1,10 +1,11 @@
 import DistCheckSystem
 
-/// Counters that each worker keeps. They are added up over workers and ranks, and the JSON report has each under its name.
+/// Counters that each worker keeps. They are added up over workers and ranks, and the JSON report has each under its
+/// name.
 ///
 /// Every property must be an `Int`. A resumed search counts from 0.
 package struct SearchStatistics: BitwiseCopyable, Equatable, Sendable {
-  /// Explored states for which a sieve chose the instances to run.
+  /// The number of explored states for which the guard filter chose the instances to run.
   package var sievedStates: Int = 0
 
   package init() {}

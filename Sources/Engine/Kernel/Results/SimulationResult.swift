@@ -2,7 +2,7 @@
 public struct SimulationResult {
   public struct Property {
     public var name: String
-    /// Nil for the deadlock check, which has no declaration.
+    /// Where the property is declared. Nil for the deadlock check, which has no declaration.
     public var location: SourceLocation?
     public var kind: CheckResult.Property.Kind
     /// `violated` if a violation was found, `holds` for a `sometimes` that was reached, and otherwise `inconclusive`.
@@ -67,9 +67,9 @@ public struct SimulationResult {
     }
   }
 
-  /// `violated`, `specificationError` or `inconclusive`.
+  /// The overall verdict: `violated`, `specificationError` or `inconclusive`.
   public var verdict: CheckResult.Verdict = .inconclusive
-  /// `timeout` or `interrupt`. Nil if something was found or all walks were completed.
+  /// Why the simulation stopped early: `timeout` or `interrupt`. Nil if it had a finding or completed all walks.
   public var stopReason: StopReason?
   public var options: SimulationOptions
   public var walks: Int = 0

@@ -19,7 +19,7 @@ package struct SizeAnalysis: Equatable, Sendable {
 
   /// The number of states that were examined.
   package var states: Int
-  /// The field with the most values comes first.
+  /// The fields, sorted by their number of values in descending order.
   package var fields: [Field]
   package var advice: [String]
   package var suggestions: [Suggestion] = []

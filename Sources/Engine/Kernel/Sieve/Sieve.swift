@@ -8,12 +8,12 @@ import DistCheckSystem
 /// constraint and violates nothing, and only counts them. The compiled code runs all other instances, so it produces
 /// every stored state and every finding.
 ///
-/// The circuit is bit-sliced: a wire has one bit for each state (Biham, "A Fast New DES Implementation in Software", 1997).
-/// Wire 0 is false. The bits of the packed state follow it.
+/// The circuit is bit-sliced: a wire has one bit for each state (Biham, "A Fast New DES Implementation in Software",
+/// 1997). Wire 0 is false. The bits of the packed state follow it.
 package struct Sieve: Sendable {
   /// The number of states that are filtered at once.
   package static var capacity: Int { 64 * CE_WIRE_WORDS }
-  /// A gate has 15 bits for the number of a wire.
+  /// The maximum number of wires. A gate has 15 bits for the number of a wire.
   package static var mostWires: Int { 1 << 15 }
 
   /// The output wires for one action.

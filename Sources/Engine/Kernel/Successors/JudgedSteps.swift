@@ -79,7 +79,7 @@ package struct JudgedSteps {
 }
 
 extension TransitionSystem {
-  /// Whether each step is its `unnumbered` form followed by `renumber`, and nothing else.
+  /// Whether renumbering counters is the only change that is made to a successor after the action has run.
   package var renumbersLast: Bool {
     renumber != nil && abstractView == nil && flawOfView == nil && deadValues.isEmpty
       && actions.allSatisfy { $0.unnumbered != nil && $0.bare != nil }

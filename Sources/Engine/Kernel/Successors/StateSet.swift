@@ -8,7 +8,7 @@ import DistCheckRuntime
 package final class StateSet {
   @usableFromInline package let words: Int
   @usableFromInline let keyWords: Int
-  // Read from other modules, where Swift would otherwise check each access for exclusivity at run time.
+  // Exclusivity checks are off, because Swift would otherwise make one at run time for each access from another module.
   @usableFromInline @exclusivity(unchecked) package private(set) var count = 0
   private var capacity = 0
   @usableFromInline @exclusivity(unchecked) var states: UnsafeMutablePointer<UInt64>
@@ -103,7 +103,7 @@ package final class StateSet {
 
   /// The index of a state, or nil if it is absent. The set must not have separate keys.
   package func index(of state: UnsafePointer<UInt64>) -> Int? {
-    // A single state has no hash yet.
+    // A set with only one state has not hashed it yet, so compare directly.
     if count == 1 { return equal(self[0], state, width: words) ? 0 : nil }
     return find(state, words, hash(state, width: words))
   }

@@ -16,7 +16,7 @@ public struct Fairness: Equatable, Sendable {
     case each([Int])
   }
 
-  /// Nil if no fairness is assumed.
+  /// Whether the fairness is weak or strong, or nil if no fairness is assumed.
   public var strength: Strength?
   public var scope: Scope
   /// Actions of the same group count as one action: if one of them is taken, that is enough for all.

@@ -61,7 +61,7 @@ extension Refinement {
     /// The name of the abstract specification.
     public var name: String
     public var state: Value
-    /// Nil for an initial state.
+    /// The changes to the abstract state, or nil for an initial state.
     public var changes: [Change]?
   }
 

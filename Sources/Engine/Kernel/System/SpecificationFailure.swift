@@ -59,7 +59,8 @@ package func catchingTraps(wantsFrames: Bool = true, _ body: @escaping () -> Voi
   if fault.kind != CE_OK { throw EvaluationError(fault) }
 }
 
-/// Runs code of the engine that calls the specification. A trap in the engine's own code is not thrown, but ends the process.
+/// Runs code of the engine that calls the specification. A trap in the engine's own code is not thrown, but ends the
+/// process.
 package func catchingEvaluationErrors(_ body: @escaping () -> Void) throws(EvaluationError) {
   let fault = guarded(body, wantsFrames: true)
   guard fault.kind != CE_OK else { return }

@@ -83,11 +83,13 @@ public struct StepRelation: Sendable {
   /// For each step, the steps that can enable it.
   public var enablers: [Steps]
   public var conditions: [Condition]
-  /// For each step, the conditions without which none of its instances is enabled or fails.
+  /// For each step, the indices of its necessary conditions. If any of them is false, all instances of the step are
+  /// disabled and raise no evaluation error.
   public var guards: [[Int]]
   /// The steps that consist of several instances.
   public var groups: Steps
-  /// The bytes that are read, according to the formulas. Without them, a reduced search erases nothing.
+  /// The bytes that each part of the specification reads, according to its formulas. If this is nil, a reduced search
+  /// erases nothing.
   package var accesses: StateAccesses?
 
   public init(actions: [Action], count: Int) {

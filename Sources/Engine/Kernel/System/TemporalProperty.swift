@@ -30,7 +30,7 @@ public struct TemporalProperty {
     self.triggers = triggers
   }
 
-  /// Whether the property depends on more of a behaviour than its states.
+  /// Whether the property has an atom about steps, and not only atoms about states.
   package var hasSteps: Bool {
     atoms.contains { if case .step = $0 { true } else { false } }
   }

@@ -68,7 +68,7 @@ public struct TransitionSystem {
   package var callReduction: (any CallReducing)?
   /// Set if the search may skip the states that an earlier state covers.
   package var covering: Covering?
-  /// Nil if the system's states have no pooled values.
+  /// Tracks the memory of pooled values. Nil if the system's states have no pooled values.
   package var poolUsage: PoolUsage?
   /// The view that a search should apply.
   package var abstractView: AbstractView?
@@ -211,7 +211,8 @@ public struct ActionTable {
   /// Selects the instances that `fairness` applies to, by state and ordinal. Nil selects all. It is called only for
   /// enabled instances.
   public var isFair: ((UnsafeRawPointer, Int) -> Bool)?
-  /// Whether the action is the timeout of a call, and no model has asked for its fairness by name.
+  /// Whether fairness applies only to the instances that inject no fault. This is true of a call's timeout, unless a
+  /// model names that action when it sets fairness.
   package var isFairOnlyWithoutFault = false
   /// The kind of fault that the action injects; nil for a step of the protocol.
   public var fault: FaultKind?
@@ -258,7 +259,7 @@ public struct ActionTable {
   package var alias: String?
   /// The fairness that release aa9174d5 gave the action, if a model has changed its fairness through `alias`.
   package var fairnessWithoutAlias: Fairness?
-  /// For the expiry of leases, the fairness that release c4f61c70 gave all instances.
+  /// The fairness that release c4f61c70 gave all instances of this action. Set only for the expiry of leases.
   package var releasedFairness: Fairness?
   /// Whether the action only lets time pass.
   package var isTick = false

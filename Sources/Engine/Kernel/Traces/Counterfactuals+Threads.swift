@@ -12,7 +12,7 @@ extension Counterfactuals {
     let idle = daemons.filter { !awaited.isEmpty && bytes(of: $0, in: own) == bytes(of: $0, in: initial) }.map(\.offset)
     let threads = awaited + daemons
 
-    // Pairs of parts can use up the time, so single parts are tried for all threads first.
+    // Try single parts for all threads first, because trying pairs of parts can use up the time limit.
     let simple = threads.map {
       condition(for: $0, by: idle.contains($0.offset) ? plainParts : parts, triesPairs: false)
     }
@@ -30,7 +30,8 @@ extension Counterfactuals {
   func position(of thread: Part, assertion: String? = nil) -> String {
     let line = line(of: thread)
     if ["done", "crashed"].contains(line) { return "\(thread.threadName) has \(line == "done" ? "finished" : line)" }
-    // The label of an assertion's line has its name, after the enclosing procedures and before any repetition number.
+    // An assertion's label consists of the enclosing procedures, the assertion's name, and an optional repetition
+    // number.
     let unnumbered = String(line.reversed().drop(while: \.isNumber).drop { $0 == " " }.reversed())
     let isAssertion = assertion.map { name in [line, unnumbered].contains { ".\($0)".hasSuffix(".\(name)") } } ?? false
     return "\(thread.threadName) \(isAssertion ? "has reached the assertion" : "is at \"\(line)\"")"

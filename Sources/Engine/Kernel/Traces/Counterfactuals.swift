@@ -4,7 +4,7 @@ final class Counterfactuals {
     var path: String
     var offset: Int
     var layout: Layout
-    /// The parts of a group, such as the entries of one map, are tried with each other's values.
+    /// Parts in the same group, such as the entries of one map, supply alternative values for each other.
     var group: Int
   }
 
@@ -171,7 +171,7 @@ final class Counterfactuals {
 
   // MARK: Deadlocks
 
-  /// For each action, what would let it happen. Roles and servers are explained by `waitingThreads` instead.
+  /// Describes the values that would enable each action. Roles and servers are explained by `waitingThreads` instead.
   func wouldHappen() -> [String] {
     let threads = parts.contains(where: \.isProgramCounter) ? waitingThreads() : []
     var reasons: [String] = []

@@ -94,7 +94,7 @@ public struct GuidedExecution {
 
   package typealias Successor = (choice: Path.Choice, state: [UInt64]?, failure: String?)
 
-  /// - Parameter usesAliases: Whether the text can also mean an action of which it is only the second name.
+  /// - Parameter usesAliases: Whether the text can also match an action by its `alias`.
   package func successors(matching text: String, usesAliases: Bool = true) -> [Successor] {
     let pattern = TitlePattern(text)
     let shown = shownState
@@ -141,7 +141,7 @@ public struct GuidedExecution {
     return found
   }
 
-  /// Why no step fits the text of a step in a scenario.
+  /// Explains why no enabled step matches a step of a scenario.
   package func reasons(against text: String) -> [String] {
     let pattern = TitlePattern(text)
     let actions = system.actions.indices.filter { system.actions[$0].names.contains(where: pattern.concerns) }

@@ -23,7 +23,8 @@ public struct Interaction: Equatable, Sendable {
   public var sent: [Message] = []
   /// The messages that the step takes from a network, or reads there.
   public var received: [Message] = []
-  /// Messages that nobody will read, because the step has ended their call, withdraws them, or is a crash or a partition.
+  /// Messages that nobody will read, because the step has ended their call, withdraws them, or is a crash or a
+  /// partition.
   package var dropped: [Message] = []
 
   public init() {}
@@ -98,8 +99,8 @@ private struct Conversation {
     interactions.append(interaction)
   }
 
-  /// The process that takes a step. A step that changes only the entry of the client whose request it takes belongs to
-  /// the server.
+  /// The process that takes a step. If a step receives a client's request and changes only that client's entry, it is
+  /// attributed to the server.
   private func process(of exchange: InteractionFinder.Exchange, isFault: Bool) -> String? {
     if exchange.isNamed { return exchange.process }
     guard let letter = exchange.received.first, letter.isUnaddressed else {
@@ -139,7 +140,7 @@ private struct Conversation {
     var flight = letter.stays ? inFlight[index] : inFlight.remove(at: index)
     if letter.isPutBack { inFlight.append(inFlight.remove(at: index)) }
 
-    // The message of a service has its label only where it is sent.
+    // Take the text from the sending step, because a service's message is labelled only there.
     if let receiver { receivers[flight.letter.kind, default: []].insert(receiver) }
     found.sender = message(flight).sender
     found.text = message(flight).text

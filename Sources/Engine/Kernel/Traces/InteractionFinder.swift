@@ -45,7 +45,8 @@ package struct InteractionFinder {
   /// The process and the messages of one step, as far as they are known without the rest of the trace.
   struct Exchange {
     var process: String?
-    /// Whether the specification or the arguments name the process. Otherwise it is the one whose entry has changed.
+    /// Whether the specification or the arguments name the process. If not, the process is inferred from the map entry
+    /// that changed.
     var isNamed = false
     var sent: [Letter] = []
     var received: [Letter] = []

@@ -15,7 +15,7 @@ extension Trace {
   package mutating func addReasons(against names: [String], of system: TransitionSystem) {
     guard !names.isEmpty, steps.last?.state != nil else { return }
     var states: [[UInt64]] = []
-    // A ghost field that the search has left out can overflow on the way.
+    // The replay can trap, because a ghost field that the search erased can overflow.
     ignoringTraps { [path] in states = system.growingStates(path) ?? (try? path.states(in: system)) ?? [] }
     guard !states.isEmpty else { return }
     irrelevantFields = fields(irrelevantTo: names, of: system, states)
@@ -41,7 +41,7 @@ extension Trace {
     }
   }
 
-  /// The reasons against a step property, from the states before and after the last step.
+  /// Explains why the last step violates a step property, using the states before and after that step.
   private func reasons(
     against holds: @escaping (UnsafeRawPointer, UnsafeRawPointer) -> Bool, _ states: [[UInt64]],
     _ system: TransitionSystem
@@ -59,7 +59,7 @@ extension Trace {
     return because(parts.map { later.text(of: $0, since: before) }, isOver: earlier.isOver || later.isOver)
   }
 
-  /// A reason with more parts is too long to help, and is left out.
+  /// The maximum number of state parts in a reason. A reason with more is too long to help, and is left out.
   private static let mostParts = 6
 
   private func because(_ texts: [String], isOver: Bool) -> [String] {

@@ -44,7 +44,7 @@ extension Trace {
 
   private static let longestTriedLasso: Int = 64
 
-  /// A property as predicates of the state after a step.
+  /// Converts a property's atoms into predicates on the state after the given step.
   private static func tests(of property: PropertyTable, _ before: [UInt64], _ after: [UInt64])
     -> [(UnsafeRawPointer) -> Bool]
   {
@@ -54,7 +54,7 @@ extension Trace {
       switch atom {
       case .state(let holds): return holds
       case .step(let holds):
-        // The field does not change in the step, so the earlier state gets the other value too.
+        // The step does not change the field that is being varied, so vary it in the earlier state too.
         return { state in
           let words = state.assumingMemoryBound(to: UInt64.self)
           let earlier: [UInt64] = before.indices.map { before[$0] ^ after[$0] ^ words[$0] }

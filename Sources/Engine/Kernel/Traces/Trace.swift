@@ -118,7 +118,7 @@ extension Trace {
     for index in steps.indices { trace.steps[index].fairness = steps[index].fairness }
     trace.loop = loop
     trace.simplicity = simplicity
-    // A loop closes only among the states that were searched.
+    // Keep the original token of a lasso, because its loop may close only in the abstract system.
     if token.loop != nil { trace.token = token.forSystem(system) }
     return trace
   }
@@ -159,7 +159,7 @@ extension TransitionSystem {
   }
 
   package static func title(_ action: String, _ arguments: [Value]) -> String {
-    // "Too late" would suggest that the request has no effect.
+    // Replace the text "too late", which would suggest that the request has no effect.
     verbatimTitle(action, arguments.map { $0 == .lateRequest ? .name(lateRequestTitle) : $0 })
   }
 

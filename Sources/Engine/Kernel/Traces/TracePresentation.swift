@@ -9,8 +9,8 @@ package struct TracePresentation: Equatable, Sendable {
   package var networks: [String] = []
   /// Pairs of a process and one of its roles.
   package var roles: [[String]] = []
-  /// For each step, the steps that sent the messages that it receives, followed by those that sent the messages that it
-  /// drops.
+  /// For each step, the index of the step that sent each of its messages. Received messages come first, and then
+  /// dropped messages.
   package var origins: [[Int?]] = []
   /// The message fields that carry no information, such as `leased: false`.
   package var defaults: [String] = []

@@ -76,7 +76,8 @@ struct Block<Number: Weight> {
     return equation
   }
 
-  /// Returns the policy, changed in the states from which it reaches neither an exit nor a goal.
+  /// Returns a policy under which every state can reach an exit or a goal. Choices change only in states that could
+  /// reach neither.
   ///
   /// - Parameter policy: The choice for each state.
   func repaired(_ policy: [Int], toReach goals: [Int] = []) -> [Int] {

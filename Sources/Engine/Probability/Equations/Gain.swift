@@ -56,8 +56,9 @@ struct Gain {
   }
 }
 
-/// For any values h, the gain lies between the least and the greatest rate at which a state earns beyond its h (Odoni 1969).
-/// Iteration makes these rates equal. It takes steps so small that no cycle can make it oscillate (Schweitzer 1971).
+/// Relative value iteration. For any bias values h, the gain lies between the minimum and the maximum of the states'
+/// reward rates, adjusted by the expected change in h (Odoni 1969). Iteration makes these rates converge. Its steps are
+/// damped, so that it does not oscillate on periodic chains (Schweitzer 1971).
 private struct RelativeValueIteration {
   let block: Block<Double>
   let earned: [Double]
@@ -69,7 +70,7 @@ private struct RelativeValueIteration {
   var bounds: Enclosure = Enclosure(lower: 0, upper: .infinity)
 
   mutating func narrow(to precision: Double, _ budget: inout Budget) throws(Budget.Spent) {
-    // A choice that takes no time has no rate.
+    // Give up if a choice takes no time, because its reward rate is undefined.
     if per.contains(0) { throw Budget.Spent() }
     let step = min(0x1p100, 0.9 * per.indices.map { per[$0] / block.total(of: $0) }.min()!)
     var bias = self.bias

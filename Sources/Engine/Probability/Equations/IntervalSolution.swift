@@ -83,7 +83,7 @@ struct IntervalSolution {
     let block = components.block(component, numbers: problem.model.numbers.approximate)
     let rounding = Rounding(count: roundings)
     let low = block.origins.map { rounding.down(constant(of: Int($0), in: component, lower)) }
-    // Upper bounds are never tiny, so a constant is only computed as 0 if it really is 0.
+    // Upper bounds are never small enough to underflow, so a computed constant of 0 is exact.
     let high = block.origins.map { constant(of: Int($0), in: component, upper) }.map { $0 == 0 ? 0 : rounding.up($0) }
 
     var found = solve(block, constants: low)

@@ -2,13 +2,13 @@ internal import CDistCheckEngine
 import DistCheckRuntime
 import DistCheckSystem
 
-/// The transition probabilities of a chain in continuous time, by scaling and squaring. The work grows with the cube of the
-/// number of states, but only with the logarithm of the time.
+/// The transition probabilities of a chain in continuous time, by scaling and squaring. The work grows with the cube of
+/// the number of states, but only with the logarithm of the time.
 ///
-/// Nothing is subtracted, and each square is made stochastic again. So rounding only changes the chain into another one, whose
-/// steps have likelihood ratios within a factor e^w of each other. Over n steps, the Rényi divergence of order α of the two is at
-/// most αnw²/8 (Cesar and Rogers 2021). By Hölder's inequality, √(−ln p) then differs by at most w√(n/8) for every probability p.
-/// That is why the error grows only with the square root of the time.
+/// Nothing is subtracted, and each square is made stochastic again. So rounding only changes the chain into another
+/// one, whose steps have likelihood ratios within a factor e^w of each other. Over n steps, the Rényi divergence of
+/// order α of the two is at most αnw²/8 (Cesar and Rogers 2021). By Hölder's inequality, √(−ln p) then differs by at
+/// most w√(n/8) for every probability p. That is why the error grows only with the square root of the time.
 final class MatrixExponential {
   typealias Row = [(target: Int, rate: Rational)]
 
@@ -26,7 +26,7 @@ final class MatrixExponential {
       func moved(_ p: Double, by shift: Double) -> Double {
         exp(-pow(max(0, (-log(min(1, p))).squareRoot() + shift), 2))
       }
-      // The exponential multiplies the few roundings of its argument by up to 750.
+      // The exponential function amplifies the rounding error of its argument by a factor of up to 750.
       let slack = Rounding(count: 8192)
       return Enclosure(
         lower: max(0, slack.down(moved(max(0, rounding.down(values[state]) - loss), by: drift)) - loss),

@@ -1,5 +1,5 @@
-/// The numerical part of a question: the best expected reward until one of two final states,
-/// of which one is worth 1. This is a stochastic shortest path problem (Bertsekas and Tsitsiklis 1991).
+/// The numerical part of a question: the optimal expected reward until a final state is reached. There are two final
+/// states, with the values 0 and 1. This is a stochastic shortest path problem (Bertsekas and Tsitsiklis 1991).
 ///
 /// Its equations have one solution, provided that every end component in which a scheduler would like to stay is
 /// collapsed into one state (Haddad and Monmege 2014).

@@ -1,7 +1,7 @@
 // Howard: Dynamic Programming and Markov Processes, 1960. A policy has one choice for each state. We solve its chain
 // exactly, change it where another choice is strictly better, and repeat.
 extension Block<Rational> {
-  /// The best values until the component is left.
+  /// For each state, the optimal expected value that a run accumulates until it leaves the component.
   ///
   /// - Parameters:
   ///   - constants: The constant of each choice.
@@ -21,7 +21,7 @@ extension Block<Rational> {
 
   /// The best long-run ratio of two rewards, if the block is an end component.
   ///
-  /// - Precondition: No end component within it has only zeros in `per`.
+  /// - Precondition: Every end component within the block has a choice whose `per` is nonzero.
   func gain(_ optimum: Optimum, of earned: [Rational], per: [Rational], _ budget: inout Budget) throws(Budget.Spent)
     -> Rational
   {
@@ -42,8 +42,8 @@ extension Block<Rational> {
       let (gain, members) = best!
       if isChain { return gain }
 
-      // With a single recurrent class, a state's bias is what it earns beyond the gain until it reaches a fixed state
-      // of that class.
+      // With a single recurrent class, a state's bias is its expected reward in excess of the gain until it reaches a
+      // fixed state of that class.
       policy = repaired(policy, toReach: members)
       let equations = policy.map { equation(of: $0, constants: (earned[$0], per[$0])) }
       var elimination = try Elimination(equations, last: members[0], &budget)

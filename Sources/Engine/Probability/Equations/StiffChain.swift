@@ -7,7 +7,7 @@ import DistCheckSystem
 /// yet absorbed no longer depend on their start. From then on they are absorbed at an almost constant rate, and a
 /// formula gives the value at any later time.
 final class StiffChain {
-  /// Thirty matrices of this size take 1.5 GB.
+  /// The maximum number of states. Thirty matrices of this size take 1.5 GB.
   static let mostStates: Int = 2500
 
   private let exponential: MatrixExponential
@@ -19,14 +19,14 @@ final class StiffChain {
   private let numbers: [Int]
   /// The number of products with the last matrix that have been computed instead of squaring it again.
   private var repetitions = 0.0
-  /// The tails for the last matrix, keyed by whether the complement is requested.
+  /// The cached tail bounds for the last matrix, keyed by whether they are for the complement.
   private var tails: [Bool: Tail] = [:]
 
   /// Bounds for times beyond the period that the last matrix covers.
   private struct Tail {
     /// For each start, the probability of not having been absorbed yet.
     var alive: MatrixExponential.Column
-    /// For each start, the value that has been absorbed.
+    /// For each start state, the expected value contributed by runs that have already been absorbed.
     var absorbed: MatrixExponential.Column
     /// The mean value of the runs that have not been absorbed.
     var value: Enclosure
@@ -41,7 +41,8 @@ final class StiffChain {
   /// - Parameters:
   ///   - transient: The non-absorbing states that are reachable from the starts.
   ///   - given: The value of each state, from 0 to 1.
-  ///   - leak: If given, each state leaks into a new one at this rate times its value, and only that one has a value.
+  ///   - leak: If given, each state gets a transition to a new absorbing state, at this rate times its value. Only the
+  ///     new state then has a nonzero value.
   init(_ model: MarkovModel, transient: [Int], values given: [Double], leak: Double? = nil, threads: Int) {
     var numbers = [Int](repeating: -1, count: model.stateCount)
     var values = transient.map { leak == nil ? given[$0] : 0 }

@@ -27,7 +27,7 @@ package struct NumberTable: Sendable {
     if let known = indices[number] { return known }
     indices[number] = Index(exact.count)
     exact.append(number)
-    // Only 0 is approximated by 0.
+    // Round away from zero, so that a nonzero number never becomes 0.
     approximate.append(number < 0 ? number.bounds.lower : number.bounds.upper)
     return Index(exact.count - 1)
   }

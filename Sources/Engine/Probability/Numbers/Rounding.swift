@@ -11,7 +11,7 @@ struct Rounding {
   private let above: Double
 
   init(count: Int) {
-    // Twice the first-order error covers the higher orders, and the roundings here.
+    // Doubling the first-order error covers the higher-order terms, and the rounding in this calculation.
     let error = Double(count + 4) * 0x1p-52
     below = error < 1 ? 1 - error : 0
     above = error < 1 ? 1 + error : .infinity

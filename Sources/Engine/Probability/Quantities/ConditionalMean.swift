@@ -1,4 +1,4 @@
-/// The mean reward that runs earn until a goal, among the runs that reach a condition before or after the goal.
+/// The conditional expectation of the reward until a goal, given that a condition is reached before or after the goal.
 ///
 /// Each reward is weighted by the probability that the condition follows it. The mean is the sum of these terms,
 /// divided by the probability of the condition. If schedulers can change that probability, the best scheduler has to
@@ -6,7 +6,8 @@
 /// greatest probability then give bounds.
 package struct ConditionalMean {
   package enum Earning {
-    /// The reward for time, indexed by choice, and the reward for a step times its weight, indexed by branch.
+    /// A sum of rewards. Time rewards are indexed by choice. Step rewards are indexed by branch, and multiplied by the
+    /// branch's weight.
     case sum(Rewards, steps: Rewards?)
     /// For each state, the value that counts if it is the first goal state of a run.
     case value(Rewards)

@@ -1,6 +1,6 @@
 extension Solver {
-  /// The probability of reaching the goal, among the runs that reach the condition, in either order. Only schedulers
-  /// that can reach the condition count.
+  /// The conditional probability of reaching the goal, given that the condition is reached before or after it. Only
+  /// schedulers that reach the condition with positive probability count.
   ///
   /// A run that will never reach the condition starts again, which makes this a plain probability (Baier, Klein,
   /// Klüppelholz, Märcker 2014).

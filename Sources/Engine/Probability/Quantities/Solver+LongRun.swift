@@ -35,7 +35,7 @@ extension Solver {
     }.value
   }
 
-  /// The best expected gain of the end component in which a run stays.
+  /// The optimal expected gain, where each run gets the gain of the end component that it ends up in.
   private func mixture(of gains: [Enclosure], _ components: EndComponents, _ isReached: [Bool], _ optimum: Optimum)
     -> Enclosure
   {

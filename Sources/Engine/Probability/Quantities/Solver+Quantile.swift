@@ -9,9 +9,9 @@ extension Solver {
     let ever = probability(of: goal, likeliest).value
     if ever.isBelow(level) { return .infinite }
 
-    // If the level equals the limit of the probability and is not attained within as many steps as there are states, it
-    // is never attained. That does not hold for the worst of several schedulers, since one that ends with a higher
-    // probability can be slower.
+    // If `level` equals the probability of ever reaching the goal, it is attained within `stateCount` steps or never.
+    // This does not hold for the minimum over schedulers, because a scheduler with a higher final probability can be
+    // slower.
     let isDecidedSoon = ever.exact == level && (model.isChain || likeliest == .greatest)
     let most = isDecidedSoon ? model.stateCount : 1 << 24
 
@@ -65,7 +65,7 @@ extension Solver {
       upper *= 2
     }
 
-    // If the midpoint is too close to the quantile to decide, a point to one side of it is not.
+    // If the midpoint is too close to the quantile to tell which side it is on, try the quarter points.
     search: while upper - lower > effort.precision * lower && !effort.isStopped() {
       for share in [0.5, 0.25, 0.75] {
         let middle = lower + share * (upper - lower)

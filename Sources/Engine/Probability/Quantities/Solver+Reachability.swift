@@ -54,7 +54,7 @@ extension Solver {
     return (solution(of: problem, .least, ceiling: 1, attractors, components, elsewhere: sure.choices), traps)
   }
 
-  /// For each state, whether the scheduler never reaches the goal from it. An empty array stands for all schedulers.
+  /// For each state, whether the goal is unreachable under the scheduler. An empty `scheduler` allows every choice.
   package func isLost(_ goal: [Bool], under scheduler: [Int32]) -> [Bool] {
     let attractors = attractors
     return attractors.canReach(goal) { scheduler.isEmpty || scheduler[Int(attractors.owners[$0])] == $0 }.contains.map {
@@ -91,7 +91,7 @@ extension Solver {
       fairness: fairness.map { FairChoices(conditions: $0.conditions + [-1], isStrong: $0.isStrong) })
   }
 
-  /// The states in which some fair scheduler has a chance to miss the goal.
+  /// The states from which some fair scheduler misses the goal with positive probability.
   ///
   /// - Parameter delays: Further states that count as missing it.
   private func canMiss(_ goal: [Bool], _ fairness: FairChoices?, or delays: [Bool]? = nil) -> Attractors.Region {
@@ -108,7 +108,8 @@ extension Solver {
     return !starts.contains { canMiss[$0] }
   }
 
-  /// The expected sum of rewards until the goal. It is infinite under a scheduler that may miss the goal.
+  /// The expected sum of rewards until the goal. It is infinite under a scheduler that misses the goal with positive
+  /// probability.
   ///
   /// A fair scheduler has to leave an unfair end component, but may stay in it for any finite time. So the greatest sum
   /// is unbounded if such a component earns a reward. Fairness never changes the least sum.
@@ -116,7 +117,7 @@ extension Solver {
     throws(Refusal) -> Solution
   {
     let attractors = attractors
-    // Losses are solved as gains, so an infinite result would get the wrong sign.
+    // Negative rewards are negated before solving, so an infinite result would get the wrong sign.
     if rewards.hasLosses, case let canMiss = canMiss(goal, fairness).contains,
       starts.contains(where: { canMiss[$0] })
     {

@@ -4,7 +4,7 @@ import DistCheckGraphs
 ///
 /// Baier, Katoen: Principles of Model Checking, 2008.
 struct Attractors: @unchecked Sendable {
-  /// A set of states, each with a choice that shows why the state is in the set.
+  /// A set of states, each with a witness: the choice that a scheduler makes there to achieve the set's property.
   struct Region {
     var contains: [Bool]
     /// The choice for each state, or -1 if any choice will do.
@@ -42,7 +42,8 @@ struct Attractors: @unchecked Sendable {
     return Region(contains: contains, choices: choices)
   }
 
-  /// The states in which a scheduler can stay away from the goal forever by allowed choices, each with such a choice.
+  /// The states from which some scheduler avoids the goal forever, using only allowed choices. The result includes that
+  /// scheduler's choices.
   func canAvoid(_ goal: [Bool], by isAllowed: (Int) -> Bool = { _ in true }) -> Region {
     var isSafe = (0..<model.choiceCount).map(isAllowed)
     var safeCounts = (0..<model.stateCount).map { Int32(model.choices(of: $0).count { isSafe[$0] }) }
@@ -63,7 +64,8 @@ struct Attractors: @unchecked Sendable {
     return Region(contains: grow(goal) { _, _ in true }.map { !$0 }, choices: Array(repeating: -1, count: goal.count))
   }
 
-  /// The states in which some scheduler has a chance to miss the goal, with such a scheduler.
+  /// The states from which some scheduler misses the goal with positive probability. The result includes that
+  /// scheduler's choices.
   ///
   /// - Parameter known: The result of `canAlwaysAvoid`, if the caller already has it.
   func canMiss(_ goal: [Bool], avoiding known: Region? = nil) -> Region {
@@ -73,7 +75,8 @@ struct Attractors: @unchecked Sendable {
     return region
   }
 
-  /// The states in which some scheduler reaches the goal with probability 1, with such a scheduler.
+  /// The states from which some scheduler reaches the goal with probability 1. The result includes that scheduler's
+  /// choices.
   func canAlmostSurelyReach(_ goal: [Bool], avoiding: [Bool]? = nil) -> Region {
     var region = canReach(goal) { avoiding?[Int(owners[$0])] != true }
     while region.contains.contains(false) {

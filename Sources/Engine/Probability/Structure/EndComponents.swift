@@ -2,7 +2,8 @@ import DistCheckGraphs
 
 /// The maximal end components: the largest sets of states in which a scheduler can stay forever, and visit them all.
 ///
-/// In a chain they are the bottom strongly connected components. De Alfaro: Formal Verification of Probabilistic Systems, 1997.
+/// In a chain they are the bottom strongly connected components. De Alfaro: Formal Verification of Probabilistic
+/// Systems, 1997.
 struct EndComponents {
   /// The end component of each state, or -1 if it is in none.
   private(set) var ofState: [Int32]

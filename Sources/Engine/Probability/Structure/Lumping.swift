@@ -29,7 +29,8 @@ struct Lumping {
     }
   }
 
-  /// Each class that a choice leads to, followed by the sum of its weights.
+  /// A flat list of pairs: each class that the choice leads to, and the index of the total weight of its branches into
+  /// that class.
   private func weights(of choice: Int, _ model: MarkovModel, _ numbers: inout NumberTable) -> [UInt32] {
     var pairs = model.branches[model.branchIndices(of: choice)].map {
       UInt64(classes[Int($0.target)]) << 32 | UInt64($0.weight)

@@ -236,7 +236,7 @@ struct ConditionCompiler {
     }
   }
 
-  /// A `UInt64` can be too large for `Value.integer`, and is then a name.
+  /// Compiles an integer operand. A `UInt64` that is too large for `Value.integer` is parsed from its text.
   private func number(_ number: Expression, _ syntax: ConditionSyntax, isCounter: Bool = false) throws(Mistake) -> (
     Scopes
   ) -> Int128? {

@@ -1,7 +1,8 @@
 /// Optimisations for deep and narrow state graphs. The bookkeeping between two levels takes as long as exploring dozens
 /// of states, and waking the other workers takes as long as exploring hundreds.
 extension BreadthFirstSearch {
-  /// Each multiple of this depth, and so each power of two, is explored in the ordinary way, which checks the bounds.
+  /// Levels at multiples of this depth are explored in the ordinary way, which checks the bounds. That includes every
+  /// larger power of two.
   private static var levelsAtOnce: Int { DepthLabel.exact + 1 }
 
   /// Lets the first worker explore consecutive narrow levels, as long as there is no other work to do between them.

@@ -24,11 +24,11 @@ final class BreadthFirstSearch<Store: StateStore> {
   let workerStates: [UnsafeMutablePointer<WorkerState>]
   let control: UnsafeMutablePointer<SearchControl>
   let bounds: Bounds
-  /// Nil if the search stops when memory is full, instead of spilling to disk.
+  /// Moves states to disk. Nil if the search stops when memory is full.
   let spiller: Spiller?
-  /// Nil if no checkpoints are written.
+  /// Writes the checkpoints, or is nil if they are turned off.
   let checkpointer: Checkpointer?
-  /// Nil if the store does not adapt to its states.
+  /// Adapts the store to its states. Nil if the store cannot adapt.
   let rebuilder: Rebuilder?
   private let start: ContinuousClock.Instant
   let thresholds: SearchThresholds
@@ -46,11 +46,11 @@ final class BreadthFirstSearch<Store: StateStore> {
   let liveness: Liveness?
   /// The file to check for a guard filter. Nil once the filter is loaded, or if none is wanted.
   var sieveFile: (path: String, behaviour: () -> UInt64)?
-  /// Nil unless the plan uses the transition cache. Only the initialiser sets it.
+  /// Turns the transition cache on and off. Nil unless the plan uses the cache. Only the initialiser sets it.
   private(set) var tableSupervisor: TableSupervisor?
-  /// Whether verdicts follow the search, so that a complete one needs a checkpoint too.
+  /// Whether further checks run after the search. If so, even a complete search needs a checkpoint.
   let isFollowedByChecks: Bool
-  /// Nil unless the search is distributed.
+  /// The connection to the other ranks, or nil unless the search is distributed.
   let peers: (any SearchPeers)?
 
   /// `frontier` holds the states to explore next, and `next` holds the states found for the level after that. `kept`
@@ -216,8 +216,8 @@ final class BreadthFirstSearch<Store: StateStore> {
   func exploreLevels() {
     setGoals()
     control.pointee.takenStates = UInt64(storedStates)
-    // A search that was stopped at the very end of a level has only the next level left. A search that was taken over
-    // at that point may have only the last blocks of its workers left.
+    // An empty frontier does not mean that the search is done. After a stop at the very end of a level, `next` still
+    // has states. After a migration at that point, workers may still have unfinished blocks.
     while !isOver && !(frontier.isEmpty && next.isEmpty && !isAnyWorkerBusy) {
       if depth >= bounds.maxDepth ?? Int.max {
         control.pointee.request(.maxDepth)
@@ -236,7 +236,8 @@ final class BreadthFirstSearch<Store: StateStore> {
     isExplored = !isStopped
     if isStopped { endEarly() }
 
-    // Safety comes first. Liveness is checked under a bound too, since the stored states may hold a lasso.
+    // Skip liveness after a safety violation. Do check it after reaching a bound, because the stored states may contain
+    // a lasso.
     if hasFinalFinding || liveness?.isViolated ?? false || stopReason == .disk { return }
     checkLiveness(isFinal: isExplored)
     guard isExplored, checkpointer != nil, !(liveness?.isViolated ?? false) else { return }
@@ -315,7 +316,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   private func loadSegment() -> [FrontierRun]? {
     let found = next.runs + writtenRuns
     defer { spiller?.noteNextLevel(found) }
-    // Workers that were taken over may have the last blocks of the level.
+    // After a migration to another store, workers may still hold the last blocks of the level.
     if !frontier.runs.isEmpty || isAnyWorkerBusy {
       frontier.segment = frontier.runs
       frontier.runs = []
@@ -413,7 +414,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   /// Checks the temporal properties on the stored states.
   func checkLiveness(isFinal: Bool, mostVisits: Int? = nil) {
     guard let liveness, liveness.isWanted else { return }
-    // The stores are named so that the whole check is specialised for each.
+    // Switch on the concrete store type, so that the compiler specialises the whole check for each.
     switch self {
     case let search as BreadthFirstSearch<CompactStore>: LivenessRound.check(search, liveness, isFinal, mostVisits)
     case let search as BreadthFirstSearch<FullStore>: LivenessRound.check(search, liveness, isFinal, mostVisits)

@@ -8,7 +8,7 @@ final class LivenessRound<Store: NumberedStore> {
   private let search: BreadthFirstSearch<Store>
   private let liveness: Liveness
   private let isFinal: Bool
-  /// Whether no step leads out of the stored states.
+  /// Whether every successor of a stored state is also stored.
   private let isClosed: Bool
   private let excludesMany: Bool
   private let shortcuts: CycleShortcuts

@@ -6,7 +6,7 @@ final class Rebuilder {
   /// Whether a store of uncompressed states should replace this one.
   var needsMigration = false
 
-  /// Nil for a store that does not adapt.
+  /// Returns nil unless the store is an `AdaptableStore`.
   init?(_ store: some StateStore, spill: Spill?) {
     guard let store = store as? any AdaptableStore else { return nil }
     self.store = store

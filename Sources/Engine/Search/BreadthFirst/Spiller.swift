@@ -12,14 +12,15 @@ final class Spiller {
   private(set) var duplicates = 0
   /// The number of bytes in the arena that do not belong to the next level.
   private var otherFrontierBytes = 0
-  /// Where the next copy of a kept level goes, and how many frontier entries these copies have in memory.
+  /// The write position for copies of kept levels, and the number of copied frontier entries in memory.
   var copies: (cursor: FrontierCursor, count: Int)
   /// The first disk error, after which the search stopped using the disk.
   private(set) var failure: FileError?
-  /// Protected by a mutex, because several threads read states back while they look for paths.
+  /// The first read error. It is protected by a mutex, because several threads read states back while they look for
+  /// paths.
   private let firstReadFailure = Mutex<FileError?>(nil)
 
-  /// Nil without a spill.
+  /// Returns nil if there are no spill files, or if the store cannot spill.
   init?(_ store: some StateStore, _ spill: Spill?, _ arena: FrontierArena, memory: Int) {
     guard let spill, let store = store as? any SpillableStore else { return nil }
     self.spill = spill
@@ -54,8 +55,8 @@ final class Spiller {
 
   // MARK: The current level and the next
 
-  /// Notes which entries in the arena belong to the next level. Whatever the arena gains from now on belongs to it,
-  /// too.
+  /// Records which entries in the arena belong to the next level. Entries that are added later count as part of that
+  /// level too.
   func noteNextLevel(_ runs: [FrontierRun]) {
     otherFrontierBytes = arena.byteCount - runs.reduce(0) { $0 + $1.count * arena.entryWords * 8 }
   }

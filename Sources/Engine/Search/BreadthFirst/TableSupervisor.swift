@@ -6,7 +6,7 @@ import DistCheckTables
 /// Decides when a search turns the transition cache on and off. Such changes happen while all workers are idle.
 final class TableSupervisor {
   let trial: TableTrial
-  /// The statistics of tables that the search has given up or replaced.
+  /// The statistics of transition caches that the search has abandoned or replaced.
   private(set) var earlierStatistics: TableStatistics?
   private var nextReview: ContinuousClock.Instant?
   private unowned let search: BreadthFirstSearch<CompactStore>
@@ -76,7 +76,7 @@ final class TableSupervisor {
     earlierStatistics?.givenUp = nil
     trial.skipTime()
     scheduleReview()
-    // Tables do not tell how a step changes the bits of a packed state. `PartComponents` takes their place.
+    // The transition cache does not report which bits a step changes, so `PartComponents` replaces `BitChanges`.
     for worker in search.workers { worker.cycleHints.pointee.changes = nil }
   }
 
@@ -109,8 +109,8 @@ final class TableSupervisor {
     return sample
   }
 
-  /// Re-keys all states for the given tables, or for their replacement if the states have elements that the tables do
-  /// not know.
+  /// Converts all stored keys for the given transition cache. If the states contain list elements that the cache does
+  /// not know, tries again with its replacement.
   private func adopt(_ tables: TransitionTables?) -> Bool {
     guard let tables else { return false }
     guard changeKeys(to: tables) else { return tables.isExhausted && adopt(tables.replacement()) }
@@ -119,7 +119,7 @@ final class TableSupervisor {
     return true
   }
 
-  /// Enlarges, replaces or gives up the tables. The search calls this at a rendezvous, and between levels.
+  /// Enlarges, replaces or abandons the transition cache. The search calls this at a rendezvous, and between levels.
   func maintain() {
     guard let tables else { return }
     let claims = search.workers.map(\.tabled.wantedClaim)
@@ -166,7 +166,8 @@ final class TableSupervisor {
     }
   }
 
-  /// Takes memory from the tables, or gives them up, after the store could not grow.
+  /// Frees memory after the store has failed to grow. Shrinks the transition cache, and turns it off if that is not
+  /// enough.
   func makeRoom() -> Bool {
     guard let tables, !search.isStopped else { return false }
     tables.shrink()
@@ -188,7 +189,8 @@ final class TableSupervisor {
     return true
   }
 
-  /// Gives the states the keys of a search without tables while the body runs, because a checkpoint holds no tables.
+  /// Converts the states to their ordinary keys while the body runs, because a checkpoint does not include the
+  /// transition cache.
   func withPlainKeys(for checkpoint: CheckpointOptions, _ body: () throws(FileError) -> Void) throws(FileError) {
     guard tables != nil else { return try body() }
     defer { trial.skipTime() }

@@ -8,7 +8,7 @@ final class CheckpointLoader<Store: SavedStore> {
   private let store: Store
   private let arena: FrontierArena
   private let spill: Spill?
-  /// Where the kept levels that were loaded end, and how many frontier entries they have in memory.
+  /// The write position after the loaded kept levels, and the number of their frontier entries in memory.
   private(set) var copies: (cursor: FrontierCursor, count: Int)
 
   /// - Parameter store: An empty store.

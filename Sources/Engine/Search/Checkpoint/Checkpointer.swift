@@ -43,7 +43,7 @@ final class Checkpointer {
       try writer.put(depth)
       try put(kept[depth], to: &writer)
     }
-    // The level that is being explored is kept as a whole, too.
+    // Also write the complete current level, including the part that has been explored.
     try put(kept[depth], to: &writer)
     try writer.finish { () throws(FileError) in try spill?.claim() }
   }

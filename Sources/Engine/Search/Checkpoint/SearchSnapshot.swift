@@ -7,7 +7,7 @@ struct SearchSnapshot {
   let witnesses: [Position?]
   /// The threshold for the next periodic liveness check, or 0 if there are no temporal properties.
   let nextPeriodicCheck: Int
-  /// The unexplored part of the current level, and what was found of the next.
+  /// The unexplored part of the current level. `next` has the states found so far for the next level.
   let frontier: Frontier
   let next: Frontier
   let kept: KeptLevels

@@ -47,7 +47,7 @@ final class DepthFirstSearch {
   private let emptyCursor: FrontierCursor
   /// The properties whose violation ends the search.
   private let violable: [Int]
-  /// The `sometimes` properties that have no witness yet, and the states that lead to the witnesses of the others.
+  /// The `sometimes` properties that have no witness yet. `witnesses` has the paths that were found for the others.
   private var goals: [PropertyChecks.StateCheck] = []
   private var witnesses: [(position: Position, chain: [[UInt64]])] = []
 

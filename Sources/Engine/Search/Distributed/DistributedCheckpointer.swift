@@ -12,7 +12,7 @@ final class DistributedCheckpointer {
   private let world: Communicator
   private let identity: [UInt64]
   private let width: Int
-  /// Only rank 0 has a schedule.
+  /// The checkpoint schedule. Only rank 0 has one.
   let schedule: CheckpointSchedule?
   private let run: UInt64
   private let file: WordFile

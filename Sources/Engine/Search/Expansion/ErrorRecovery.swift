@@ -48,7 +48,8 @@ struct ErrorRecovery: WorkerFeature {
           part: .mayStop, at: workspace.position(ofSource: workerState.pointee.source), fault: fault))
       workerState.pointee.source += 1
     case .surveying:
-      // No verdict needs `mayStop` in a state that has steps, so this is no finding. But `mayStop` is not true everywhere.
+      // An error in `mayStop` is not reported for a state that has steps, because no verdict depends on it. Just record
+      // that `mayStop` is not true everywhere.
       workerState.pointee.stopping.isRestricted = true
       workerState.pointee.source += 1
     }

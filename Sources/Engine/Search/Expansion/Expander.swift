@@ -20,7 +20,7 @@ final class Expander<Store: StateStore> {
   let worker: SearchWorker
   let store: Store
   let arena: FrontierArena
-  /// Valid until the store grows.
+  /// This worker's access to the store. It is valid until the store grows.
   let probe: UnsafeMutablePointer<Store.Probe>
   let recent = RecentKeys()
   private let workspace: WorkerBlock
@@ -101,7 +101,8 @@ final class Expander<Store: StateStore> {
 
     for source in 0..<count where check.isCovered(block.sources + source &* packing.stateWords, depth: depth) {
       block.isSettled[source] = true
-      // The state must not look like a deadlock. `CallReducing` tests the covering state for that.
+      // Count one successor, so that the skipped state is not reported as a deadlock. `CallReducing` checks the
+      // covering state for deadlock instead.
       block.successorCounts[source] = 1
       worker.stopping.ignore(source)
     }
@@ -204,7 +205,8 @@ final class Expander<Store: StateStore> {
     workerState.pointee.sourceCount = 0
   }
 
-  /// Looks for deadlocks among the sources of the block, all of whose successors are known, and gathers the `StoppingFacts`.
+  /// Checks the block's source states for deadlocks, and gathers the `StoppingFacts`. All their successors must have
+  /// been generated.
   private func checkStopping(sourceCount: Int) {
     while workerState.pointee.source < sourceCount {
       let source = workerState.pointee.source
@@ -217,7 +219,7 @@ final class Expander<Store: StateStore> {
     workerState.pointee.site = .none
   }
 
-  /// - Parameter isIdle: Whether the source has no step, or none that seems to change it.
+  /// - Parameter isIdle: Whether no enabled step appears to change the source state.
   private func evaluateMayStop(in source: Int, isIdle: Bool) {
     let isStuck = isIdle && block.successorCounts[source] == 0
     workerState.pointee.site = isStuck ? .stopping : .surveying

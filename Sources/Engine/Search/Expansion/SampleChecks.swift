@@ -8,7 +8,7 @@ final class SampleChecks: WorkerFeature {
   let determinism: DeterminismCheck
   let sums: EvaluationSums?
   private let symmetryCheck: SymmetryCheck?
-  /// The number of permutations, up to 120.
+  /// The number of permutations in the symmetry group, capped at 120.
   private let orbitSize: Int
   private let reductionCheck: ReductionCheck?
   private let canonicalSamples: UnsafeMutablePointer<Int> = .filled(with: 0)
@@ -72,7 +72,7 @@ final class SampleChecks: WorkerFeature {
     guard symmetryCheck != nil else { return }
     let isThorough = workerState.pointee.storedBefore < 10_000 || sums != nil
     let rate: UInt64 = isSample ? 1 : samplesSymmetryOften ? 64 : 1024
-    // A small model has too few states for one random image each to reach all parts of their orbits.
+    // Try extra permutations in a small model, where one random permutation per state would test too little.
     let further = min(orbitSize - 1, max(sums == nil ? 0 : 5, 600 / max(1, workerState.pointee.storedBefore)))
 
     for source in 0..<workerState.pointee.sourceCount where !control.pointee.isLeft {
@@ -93,7 +93,7 @@ final class SampleChecks: WorkerFeature {
   }
 
   func checkInitialSymmetry() {
-    // A search from one given state needs no symmetric set of initial states.
+    // The initial states need not be symmetric if the search starts from one given state.
     if workspace.system.start == nil, let asymmetry = symmetryCheck?.asymmetryOfInitialStates() {
       let first = workspace.packing.pack(workspace.system.initialStates[0])
       workerState.pointee.findings.flaw = (asymmetry, .state(first, depth: 1, nil))

@@ -11,13 +11,13 @@ final class SearchWorker {
   let stepScreen: StepScreen?
   let tabled: TabledExpansion
   let cycleHints: UnsafeMutablePointer<CycleHints> = .filled(with: CycleHints())
-  /// Nil unless the search is reduced.
+  /// Chooses the steps to explore. Nil unless the search uses partial-order reduction.
   let selection: StepSelection?
-  /// Nil unless the search skips covered states.
+  /// Finds states that an earlier state covers. Nil unless the search skips covered states.
   let coverCheck: CoverCheck?
-  /// Nil until the search has a guard filter.
+  /// Applies the guard filter. Nil until the search has loaded one.
   @exclusivity(unchecked) var sieve: SourceSieve?
-  /// Nil unless the search is distributed.
+  /// Exchanges states with other ranks. Nil unless the search is distributed.
   @exclusivity(unchecked) var courier: Courier?
 
   init(number: Int, _ workspace: WorkerBlock, _ setup: SearchSetup) {

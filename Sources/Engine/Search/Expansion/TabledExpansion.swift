@@ -32,7 +32,7 @@ final class TabledExpansion: WorkerFeature {
   }
 
   func takeUp(_ entries: UnsafePointer<UInt64>, count: Int, depth: Int, _ expander: Expander<some StateStore>) {
-    // The self-checks need the same sample as without tables.
+    // The self-checks must see the same sample as they would without the transition cache.
     if samples.determinism.wantsNext(depth: depth) || samples.samplesSymmetryOften || samples.wantsAllCanonical {
       expander.begin(entries, count: count, depth: depth)
       samples.checkSymmetry()

@@ -7,7 +7,7 @@ struct CycleShortcuts {
   var isAcyclic: Bool = false
   /// No step clears a rising bit, or sets a falling one.
   var oneWayBits: [(rising: UInt64, falling: UInt64)] = []
-  /// No step takes a part back to an earlier component.
+  /// No step moves a part of the state to an earlier strongly connected component of that part's values.
   var partComponents: PartComponents?
 
   /// Tests the facts on the steps that the compiled code takes from a sample of the stored states.

@@ -3,7 +3,7 @@ import DistCheckKernel
 /// Looks for states in which a behaviour may stop and thereby violate a property.
 ///
 /// In an acyclic state graph every behaviour stops, so there is no other way to violate a property. The search ignores
-/// how a state was reached. So a property without such a state holds, but a property with such a state may hold too.
+/// how a state was reached. So finding no such state proves the property, but finding one does not refute it.
 struct EndSearch<Store: NumberedStore> {
   let expansion: NumberedExpansion<Store>
   let frontierRuns: [FrontierRun]
@@ -92,7 +92,7 @@ private final class EndSearchWorker<Store: NumberedStore> {
   }
 }
 
-/// The states in which a behaviour that stops may violate a property.
+/// Recognises the states in which stopping may violate a property.
 private final class BadEnds {
   private let automaton: ProductAutomaton
   /// Cached answers, keyed by the true atoms. `last` is a shortcut, because the next state usually has the same atoms.

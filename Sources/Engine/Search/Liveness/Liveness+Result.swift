@@ -56,7 +56,8 @@ extension Trace {
       check.lasso.path, failing: nil, loop: check.lasso.loop, fingerprint: check.system.fingerprint)
     for (position, texts) in check.satisfied.enumerated() where !check.lasso.stops {
       steps[check.lasso.loop + position + 1].fairness += texts.step
-      // The loop's first state is also its last one, which is shown on the loop.
+      // The loop starts and ends in the same state. Attach that state's notes to the last step, so that they appear
+      // inside the loop.
       steps[position == 0 ? steps.count - 1 : check.lasso.loop + position].fairness += texts.state
     }
     steps[steps.count - 1].fairness += check.neverEnabled

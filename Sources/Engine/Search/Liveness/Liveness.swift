@@ -7,19 +7,20 @@ final class Liveness {
     /// The property's index in `TransitionSystem.properties`.
     var index: Int
     var automaton: ProductAutomaton
-    /// The automaton of the recurring part of violations; nil if violations may end in any way.
+    /// The automaton for the part of a violation that repeats forever, or nil if it would accept every behaviour.
     var ending: ProductAutomaton?
     /// Whether the automaton has a transient part that violations leave before they reach the recurring part.
     var hasBeginning: Bool { ending.map { $0.stateCount < automaton.stateCount } ?? false }
-    /// Each property has its own numbering, because conditions are discovered during its check.
+    /// The fairness conditions. Each property has its own numbering, because conditions are discovered during its
+    /// check.
     var conditions: FairnessConditions
     /// See `SearchThresholds.loopPairs`.
     var loopPairs = 0
 
-    /// Whether it pays to look for the end of a violation before the whole product is searched.
+    /// Whether it pays to search with the `ending` automaton before searching the whole product.
     ///
-    /// - Parameter isClosed: Whether no step leads out of the stored states. Otherwise the report has to say whether
-    ///   the product has such a step, which is known without a search only if every state is in the product.
+    /// - Parameter isClosed: Whether every successor of a stored state is also stored. If not, the report has to say
+    ///   whether the product leaves the stored states. That takes a full search, unless every state is in the product.
     func beginsWithEnding(isClosed: Bool) -> Bool {
       let whole = automaton.automaton
       // If only some states can begin a violation, the whole product is usually the smaller one to search.
@@ -45,7 +46,7 @@ final class Liveness {
   var entersCycles: Bool { properties.contains { $0.beginsWithEnding(isClosed: true) } }
   /// Whether to report the fairness assumptions that each property needs, regardless of the cost.
   let explains: Bool
-  /// Whether only violations matter, so that a property without one gets no verdict.
+  /// Whether to look only for violations. A property that is not violated then gets no verdict.
   let seeksLassosOnly: Bool
 
   /// Returns nil if there are no temporal properties.

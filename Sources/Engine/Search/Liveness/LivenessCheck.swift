@@ -13,7 +13,7 @@ struct LivenessCheck<Store: NumberedStore> {
   let ends: EndSearch<Store>?
   let holdsByEnds: Bool
   let stateCount: Int
-  /// Whether no step leads out of the stored states.
+  /// Whether every successor of a stored state is also stored.
   let isClosed: Bool
   /// The numbers of the initial states. `frontierRuns` is needed to enumerate all states.
   let initial: [Int]
@@ -144,8 +144,8 @@ struct LivenessCheck<Store: NumberedStore> {
 
   // MARK: On states
 
-  /// Tries to prove the property by showing that no behaviour can end in the way that a violation ends. The test
-  /// ignores how behaviours begin, so it can be inconclusive.
+  /// Tries to prove the property by showing that no fair behaviour has a suffix that the `ending` automaton accepts.
+  /// The test ignores how behaviours begin, so it can be inconclusive.
   ///
   /// - Returns: False if some behaviour may violate the property, if time ran out, or if the full search would cost no
   ///   more.

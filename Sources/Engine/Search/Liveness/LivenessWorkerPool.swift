@@ -18,7 +18,8 @@ final class LivenessWorkerPool<Store: NumberedStore> {
 
   struct Member {
     let expansion: NumberedExpansion<Store>
-    /// All members have the same conditions, but each discovers and numbers them separately.
+    /// This member's fairness conditions. All members have the same conditions, but each discovers and numbers them
+    /// separately.
     let conditions: FairnessConditions
     /// Called periodically with the bytes in use. Returns true if the worker should give up.
     let shouldStop: (Int) -> Bool

@@ -12,7 +12,7 @@ import DistCheckRuntime
 ///
 /// Combining two sets takes the union of `seen`, the intersection of `always`, and the union of `ever`.
 final class MarkSets {
-  /// The set of an empty part, which is neutral for `union`.
+  /// The mark set of an empty path, which is the identity element of `union`.
   static let identity: UInt32 = 0
 
   /// The number of marks that are not fairness conditions: the mark of every step, followed by the automaton's marks.
@@ -197,8 +197,8 @@ final class MarkSets {
     return (0..<width).allSatisfy { (set[width + $0] | set[2 * width + $0]) & ~set[$0] == 0 }
   }
 
-  /// Whether no cycle within a component with this set can be fair and accepting. That is so if the component misses an
-  /// acceptance mark, or never takes a condition that is enabled throughout.
+  /// Whether this mark set rules out any fair and accepting cycle in its component. That is so if the component misses
+  /// an acceptance mark, or never takes a condition that is enabled throughout.
   func isHopeless(_ set: UInt32) -> Bool {
     let set = words + Int(set) * 3 * width
     return (0..<width).contains { set[width + $0] & ~set[$0] != 0 }

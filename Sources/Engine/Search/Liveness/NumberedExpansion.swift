@@ -70,7 +70,7 @@ final class NumberedExpansion<Store: NumberedStore> {
 
   /// - Parameters:
   ///   - excludesMany: Whether it pays to evaluate the state constraint before packing and looking up successors.
-  ///   - usesTables: Whether to take steps from the transition tables, if the store has any.
+  ///   - usesTables: Whether to take steps from the transition cache, if it is on.
   init(
     _ system: TransitionSystem, _ packing: Packing, _ store: Store, worker: Int = 0, excludesMany: Bool = false,
     shortcuts: CycleShortcuts = CycleShortcuts(), usesTables: Bool = true
@@ -191,7 +191,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     return UnsafePointer(successors + Int(origins[k]) &* words)
   }
 
-  /// Runs the action for a successor of which the transition tables gave only the number.
+  /// Runs the action for a successor for which the transition cache gave only the number.
   private func writeSuccessor(_ k: Int) {
     let successor = successors + k &* words
     let ordinal = Int(ordinals[k])

@@ -23,9 +23,11 @@ final class ProductAutomaton {
   private let ofState: (UnsafeRawPointer) -> UInt64
   private let ofStep: (UnsafeRawPointer, UnsafeRawPointer) -> UInt64
   let hasSteps: Bool
-  /// Whether every accepting cycle has an entry, so that steps on no cycle need not be followed.
+  /// Whether every accepting cycle passes through an entry. If so, the search only has to follow steps that can be on a
+  /// cycle.
   let entersCycles: Bool
-  /// Whether some combination of atoms admits no transition.
+  /// Whether the automaton may have no transition for some combination of atoms, so that successors can be discarded
+  /// early.
   let dismissesMany: Bool
   private let memory: ScratchMemory = ScratchMemory()
 

@@ -45,7 +45,7 @@ final class ProductSearch<Store: NumberedStore> {
   /// The cached mark sets of steps, for automata with few marks. Exclusivity is unchecked, as in `MarkSets`.
   @exclusivity(unchecked) private var stepSets: [UInt32] = []
   private let markSpan: Int
-  /// Whether it pays to test each new successor for admitting any transition.
+  /// Whether it pays to discard new successors early if the automaton has no transition for them.
   private let dismissesMany: Bool
   /// Whether the automaton accepts stopping, keyed by the true atoms and the automaton state.
   private var stops: [[UInt64]: Bool] = [:]

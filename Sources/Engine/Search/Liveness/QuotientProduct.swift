@@ -7,7 +7,7 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   let expansion: NumberedExpansion<Store>
   private let conditions: FairnessConditions
   private let limit: Int
-  /// For each automaton state and orbit, the node plus 1. The last automaton state means "not entered yet".
+  /// For each automaton state and orbit, the node's number plus 1. The last automaton state means "not entered yet".
   private let memory: PagedMemory
   private var numbers: UnsafeMutablePointer<UInt32> { memory.base.assumingMemoryBound(to: UInt32.self) }
   /// For each node, its index in `numbers`, and the node from which it was first reached.
@@ -54,7 +54,7 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   func explore(from initial: [Int], shouldStop: (Int) -> Bool) -> Bool {
     for orbit in initial { discover(orbit, in: waiting, from: -1) }
     var acceptsStop: [[UInt64]: Bool] = [:]
-    // Among the stops that the same assumptions forbid, only the first can matter.
+    // Keep only the first stopping node for each set of assumptions that forbid stopping.
     var knownStops: Set<Set<Int>> = []
 
     while marks.count < places.count {

@@ -12,7 +12,7 @@ final class EdgeSearch {
     var choice: Path.Choice
     var target: [UInt64]
 
-    /// An order that depends on neither workers nor storage.
+    /// Orders edges by source state and then by instance, so that the order depends on neither workers nor storage.
     func precedes(_ other: Edge) -> Bool {
       if source != other.source { return source.lexicographicallyPrecedes(other.source) }
       return (choice.action, choice.ordinal) < (other.choice.action, other.choice.ordinal)

@@ -231,7 +231,7 @@ struct StepChooser {
       done[step / 64] |= 1 << UInt64(step % 64)
       if Self.contains(enabled, step) {
         add(conflicts + step * words)
-        // Other instances of the action may be disabled.
+        // A step that groups several instances may include disabled ones, so add its enablers too.
         if Self.contains(groups, step) { add(enablers + step * words) }
       } else {
         add(reason(for: step))
@@ -243,7 +243,8 @@ struct StepChooser {
         count += (set[word] & enabled[word]).nonzeroBitCount
         if set[word] & tried[word] != 0 { isTried = true }
       }
-      // A step that was tried before brings in its own set, which is no smaller than the best one.
+      // Give up if the set contains a step that was already tried. It would include that step's stubborn set, which is
+      // no smaller than the best so far.
       if count >= limit || isTried { return nil }
     }
     return count

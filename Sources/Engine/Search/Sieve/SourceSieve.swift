@@ -61,7 +61,7 @@ final class SourceSieve: WorkerFeature {
     guard let sieved else { return }
     let words = workspace.packing.stateWords
     let state = block.sources + source * words
-    // No successor is gathered yet.
+    // The block has no successors yet, so its buffers can serve as scratch space.
     let successor = block.successors
     let ordinals = block.ordinals
 

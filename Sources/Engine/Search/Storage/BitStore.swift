@@ -126,7 +126,8 @@ struct BitProbe: LossyProbe {
 
   func weigh(key: UInt64) { entries.tally.pointee.expectedOmissions += odds }
 
-  /// (1 − s) / s, where 1 − s = fill³ is the probability that all bits of a new state are set.
+  /// The odds p / (1 − p) that a new state is mistaken for a visited one, where p = fill³ is the probability that all
+  /// three of its bits are set.
   private var odds: Double {
     let fill = Double(entries.tally.pointee.knownBits &+ entries.tally.pointee.setBits) / Double(bitCount)
     let omitted = fill * fill * fill

@@ -66,7 +66,8 @@ extension CompactStore: SavedStore {
   }
 }
 
-/// Validates the keys in a checkpoint: all nodes of a key's tree must exist, and have no bits that a state lacks.
+/// Validates the keys in a checkpoint: all nodes of a key's tree must exist, and may set only bits that belong to a
+/// state.
 private struct TreeCheck {
   let shape: TreeShape
   let nodes: NodeTable.Probe

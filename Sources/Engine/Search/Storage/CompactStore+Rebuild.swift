@@ -108,7 +108,7 @@ extension CompactStore: AdaptableStore {
     let count = max(1, thresholds.sampleBits / bits)
     let states = max(1, shared.pointee.claims.count)
     let slotCount = table.count
-    // The sample consists of runs of slots. The more states there are to leave out, the further apart the runs are.
+    // Sample runs of consecutive slots. The more states the table holds, the further apart the runs are.
     let runSlots = 64
     let stride = max(runSlots, slotCount / states * runSlots, runSlots * (states / count))
     let samples = pool.map { worker in

@@ -38,7 +38,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     var choice: TreeChoice
     /// The review that decides when to switch to uncompressed states, or nil if the store never switches.
     var review: TreeReview?
-    /// Tables that give states their keys in place of `shape`. `nodes` then belongs to `PartKeys`.
+    /// The transition cache, if it provides the keys instead of `shape`. `PartKeys` then uses `nodes`.
     var tables: TransitionTables?
     /// The most states that a worker has claimed at once.
     var largestClaim = SuccessorBlock.capacity
@@ -107,7 +107,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   // MARK: Growth
 
   func claim(_ states: Int) -> Bool {
-    // If the transition tables are exhausted, some of the states may have no key.
+    // If the transition cache has run out of numbers, some of the states may have no key.
     if shared.pointee.tables?.isExhausted ?? false { return false }
     guard shared.pointee.claims.claim(states, limit: table.size.capacity) else { return false }
     if shared.pointee.nodes?.claim(states * nodesPerState) ?? true { return true }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// The expanded states of a search, arranged so that it can find one that covers a given state; see `Covering`.
+/// An index of the expanded states, for finding one that covers a given state; see `Covering`.
 ///
 /// A state is split into its *options*, which are its late requests and unused faults, and its *core*, which is
 /// everything else. Only a state of an earlier level counts as covering. So the result does not depend on the order in

@@ -24,7 +24,7 @@ struct KeptLevels: RandomAccessCollection, MutableCollection {
   /// The locations at which some of the short runs begin. Every other short run directly follows the previous one.
   private var anchors: [(depth: Int, location: Location)] = []
   private var end: Location?
-  /// The other levels, and those that were replaced.
+  /// The levels that are not a single short run, or that were replaced after being appended.
   private var others: [Int: Frontier] = [:]
   private static var levelsPerAnchor: Int { 64 }
 

@@ -4,7 +4,7 @@ import DistCheckRuntime
 import DistCheckTables
 
 /// Computes new keys for all states of a store, and for all frontier entries that are still needed. The new keys come
-/// from a different tree shape or from transition tables.
+/// from a different tree shape or from the transition cache.
 ///
 /// The store's table, its nodes and the frontier entries do not change until `exchange` is called.
 final class KeyConversion {

@@ -165,7 +165,7 @@ struct NodeTable {
   func restore(_ id: Int, _ value: UInt64) {
     shared.pointee.values.base.assumingMemoryBound(to: UInt64.self)[id] = value
     shared.pointee.nextChunk = max(shared.pointee.nextChunk, UInt64(id / chunk + 1))
-    // The unused numbers of chunks count too, because there are no numbers beyond the limit.
+    // Count whole chunks, because their unused numbers also count towards the limit.
     shared.pointee.claims = Claims(max(count, Int(shared.pointee.nextChunk) * chunk))
     probe(worker: 0).enter(id)
   }

@@ -3,10 +3,12 @@ import DistCheckGraphs
 import DistCheckRuntime
 import DistCheckTables
 
-/// For each part of a state, the strongly connected components of the graph in which steps lead from value to value.
+/// For each part of a state, the strongly connected components of its value graph. That graph has an edge wherever a
+/// step changes the part from one value to another.
 ///
 /// A cycle of states brings each part back to its value. So a step that takes a part to another component lies on no
-/// cycle. A search without tables has `BitChanges` for the same purpose. `CycleShortcuts` tests that no step is missing here.
+/// cycle. A search without the transition cache uses `BitChanges` for the same purpose. `CycleShortcuts` tests that no
+/// step is missing here.
 final class PartComponents {
   private typealias Part = (bits: ce_numbers, components: UnsafeMutableBufferPointer<Int>)
 

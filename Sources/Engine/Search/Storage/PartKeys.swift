@@ -106,7 +106,7 @@ struct PartKeys {
   private func left(of key: UInt64) -> UInt64 { (key & ~Self.halvedFlag) &>> Self.nodeBits }
   private func right(of key: UInt64) -> UInt64 { key & (1 << Self.nodeBits - 1) }
 
-  /// Makes some states the sources of the worker's descent.
+  /// Loads the states with these keys as the source states of the worker's next cache lookup (its descent).
   func load(_ keys: UnsafePointer<UInt64>, count: Int) {
     guard worker.load(keys, count: count) & Self.halvedFlag != 0 else { return }
     if let nodes {

@@ -7,7 +7,7 @@ import DistCheckRuntime
 /// The table of a compact store records depths up to `DepthLabel.exact`. Deeper levels come from the frontier entries
 /// that the search keeps. The compact store is not changed.
 struct StateMove {
-  /// The new runs of the levels, of the states still to be explored, and of those found for the next level.
+  /// The locations of the copied states: the levels, the unexplored rest of the current level, and the next level.
   struct Moved {
     var levels: [[FrontierRun]]
     var rest: [FrontierRun]

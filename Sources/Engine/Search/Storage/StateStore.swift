@@ -69,7 +69,8 @@ protocol StateProbe {
     _ frontierEntry: UnsafePointer<UInt64>, into packed: UnsafeMutablePointer<UInt64>,
     memo: UnsafeMutablePointer<UInt32>)
 
-  /// Makes adjacent frontier entries the sources of a block. Returns false if that has to be done by `load`.
+  /// Loads adjacent frontier entries as the source states of a block. Returns false if the caller has to `load` them
+  /// one by one.
   func loadTogether(_ frontierEntries: UnsafePointer<UInt64>, count: Int, into block: SuccessorBlock) -> Bool
 
   /// Computes the keys of packed states, by which they are looked up.
@@ -96,7 +97,7 @@ protocol StateProbe {
     key: UInt64, _ packed: UnsafePointer<UInt64>, label: UInt64, frontierEntry: UnsafeMutablePointer<UInt64>
   ) -> UInt64
 
-  // These are called for each new state, but only a lossy store does anything in them.
+  // The following methods are called for each new state, but do nothing unless the store is lossy.
 
   /// Accounts for the risk that a new state, which is not being inserted, might have been mistaken for a visited one.
   func weigh(key: UInt64)

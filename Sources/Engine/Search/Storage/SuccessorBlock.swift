@@ -21,7 +21,7 @@ struct SuccessorBlock {
   /// In a reduced search: whether enough steps of a source were taken, and whether one led to the next level.
   let isSettled: UnsafeMutablePointer<Bool>
   let reachesNextLevel: UnsafeMutablePointer<Bool>
-  /// The successors.
+  /// The unpacked successors.
   let successors: UnsafeMutablePointer<UInt64>
   let ordinals: UnsafeMutablePointer<UInt32>
   let packed: UnsafeMutablePointer<UInt64>
@@ -89,7 +89,7 @@ struct SuccessorBlock {
     isOutside = memory.allocate(capacity)
   }
 
-  /// Whether the runs are not empty, and cover the successors exactly.
+  /// Whether every run is non-empty, and the runs together cover exactly `count` successors.
   func hasRuns(_ runCount: Int, successors count: Int) -> Bool {
     var run = 0
     var end = 0

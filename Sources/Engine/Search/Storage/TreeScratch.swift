@@ -7,7 +7,7 @@ struct TreeScratch {
 
   struct State {
     var packed: UnsafePointer<UInt64>
-    /// A state that differs from this one in few nodes. `memo` has the node numbers of that state.
+    /// A similar state, which shares most tree nodes with this one. `memo` has its node numbers.
     var source: UnsafePointer<UInt64>
     var memo: UnsafePointer<UInt32>
     var key: UnsafeMutablePointer<UInt64>

@@ -69,7 +69,8 @@ final class TreeSample {
     let points = stride(from: range.lowerBound + step, through: range.upperBound - step, by: step)
     for point in inLowerHalf ? points.reversed().filter({ $0 < middle }) : points.filter({ $0 >= middle }) {
       var split = Split(range: range, point: point)
-      // The larger side only gains nodes as the split point moves outwards, so it can rule out all further candidates.
+      // Moving the split point outwards only adds nodes to the larger side. So stop once that side alone is no better
+      // than the best split.
       guard mostNodes(split.sides[inLowerHalf ? 1 : 0]) < best.nodes else { break }
       split.nodes = split.sides.reduce(0) { $0 + mostNodes($1) }
       if split.nodes < best.nodes { best = split }

@@ -12,9 +12,9 @@ struct SearchSetup {
   let writtenActions: [ActionTable]
   /// Computes the fingerprint of the system that the guard filter must match.
   let sieveBehaviour: () -> UInt64
-  /// Whether more verdicts follow the search, so that even a complete search has to leave a checkpoint.
+  /// Whether further checks run after the search. If so, even a complete search has to leave a checkpoint.
   let isFollowedByChecks: Bool
   let onProgress: ((Progress) -> Void)?
-  /// Nil unless the search skips covered states.
+  /// The index of states that can cover later ones. Nil unless the search skips covered states.
   let coverIndex: CoverIndex?
 }

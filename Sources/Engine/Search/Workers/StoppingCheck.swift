@@ -3,8 +3,8 @@ import DistCheckRuntime
 
 /// Gathers the `StoppingFacts` of one worker's states.
 ///
-/// The search already evaluates `mayStop` where no step is enabled. This check also evaluates it in other states, until one
-/// of them may not stop, and in every state that no step seems to change.
+/// The search already evaluates `mayStop` where no step is enabled. This check also evaluates it in other states, until
+/// it first returns false, and in every state that no step seems to change.
 struct StoppingCheck: WorkerFeature {
   let workspace: WorkerBlock
   /// The actions before a view or another abstraction has changed their successors.
@@ -29,7 +29,8 @@ struct StoppingCheck: WorkerFeature {
   /// Leaves out a source state whose successors the search does not generate.
   func ignore(_ source: Int) { leadsElsewhere[source] = true }
 
-  /// Notes the sources that the gathered successors lead away from. This takes about one comparison for each source.
+  /// Marks the source states that have a successor different from themselves. This takes about one comparison per
+  /// source state.
   ///
   /// - Parameter omitted: Marks the successors that were not packed, because they lie outside the state constraint.
   @inline(__always)

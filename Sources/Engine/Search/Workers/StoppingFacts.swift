@@ -13,7 +13,7 @@ struct StoppingFacts: Equatable {
     static func < (left: Stall, right: Stall) -> Bool { (left.depth, left.action) < (right.depth, right.action) }
   }
 
-  /// Whether some explored state may not stop. If there is none, the deadlock check could not have failed.
+  /// Whether `mayStop` was false in some explored state. If not, the deadlock check could not have failed.
   var isRestricted: Bool = false
   /// The smallest stall found. Keeping the smallest makes the report independent of which worker was faster.
   var stall: Stall?

@@ -24,7 +24,7 @@ struct WorkerState {
   /// The number of successors outside the constraint that the guard filter or the transition cache counted without
   /// generating them.
   var skippedStates = 0
-  /// Summed over all workers and ranks for the result. A checkpoint does not hold them.
+  /// This worker's statistics. The result sums them over all workers and ranks. Checkpoints do not save them.
   var statistics: SearchStatistics = SearchStatistics()
   /// The number of states that this worker has inserted, and the number whose successors it has generated.
   var storedStates = 0
@@ -34,7 +34,7 @@ struct WorkerState {
   /// The number of states that all workers had stored when the level began.
   var storedBefore = 0
 
-  // The current block.
+  // The following fields describe the current block.
   var site = Site.none
   /// The depth of the block's source states, or 0 while the initial states are being added.
   var depth = 0

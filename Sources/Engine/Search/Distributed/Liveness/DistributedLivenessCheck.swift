@@ -21,7 +21,7 @@ struct DistributedLivenessCheck {
 
   mutating func run(_ pool: WorkerPool) {
     var searched = system
-    // An orbit does not show which process took a step.
+    // Per-instance fairness rules out symmetry, because an orbit does not show which process took a step.
     if system.hasFairnessWithinOrbits { searched.isSymmetric = false }
 
     // Every behaviour violates the property `false`.

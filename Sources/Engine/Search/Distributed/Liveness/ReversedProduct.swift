@@ -1,11 +1,13 @@
 import DistCheckKernel
 import DistCheckTemporal
 
-/// The product of a `ReversedGraph` with the automaton of one property. It exists only as messages along the edges.
+/// The product of a `ReversedGraph` with the automaton of one property. Its edges are not stored, but computed when
+/// messages are sent along the graph's edges.
 ///
-/// A node is `state × span + automaton state`. The last automaton state only waits for the automaton to be entered.
+/// A node is `state × span + automaton state`. The last automaton state means that the automaton has not been entered
+/// yet.
 final class ReversedProduct {
-  /// An edge of the product, at its source.
+  /// An edge of the product, as seen by the rank that owns its source node.
   struct Step {
     var node: Int
     var label: Int

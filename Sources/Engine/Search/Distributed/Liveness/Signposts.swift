@@ -31,7 +31,8 @@ final class Signposts {
   @exclusivity(unchecked) private var posts: [Post]
   @exclusivity(unchecked) private var steps: [(target: UInt64, label: UInt32)]
   private let queue = ReversedProduct.Queue()
-  /// The waiting node of an initial state on this rank from which the goal can be reached.
+  /// The node of an initial state on this rank that can reach the goal. In this node, the automaton has not been
+  /// entered yet.
   @exclusivity(unchecked) private var start: Int?
 
   init(_ product: ReversedProduct) {
