@@ -55,7 +55,7 @@ package func writeOutput(_ data: Data, to path: String, of option: String) throw
   }
 }
 
-/// Why a file could not be read or written, in the words of the operating system.
+/// The operating system's error message for a file that could not be read or written.
 package func systemReason(_ error: any Error) -> String {
   let chain = sequence(first: error as NSError) { $0.userInfo[NSUnderlyingErrorKey] as? NSError }
   if let code = chain.first(where: { $0.domain == NSPOSIXErrorDomain })?.code {

@@ -31,10 +31,11 @@ package enum Installation {
     return Duration(status.modificationTime)
   }
 
-  /// A build folder can be anywhere, so only the path of this file leads to the checkout.
+  /// The root of the source checkout. It is derived from this file's path, because the build folder can be anywhere.
   static let checkout = URL(fileURLWithPath: #filePath).appending(path: "../../../..").standardized
 
-  /// A part of the checkout that is installed too: `Documentation`, `Specs` or `README.md`.
+  /// Locates a file or folder that exists both in the checkout and in an installation: `Documentation`, `Specs` or
+  /// `README.md`.
   package static func shared(_ name: String) throws(CommandError) -> URL {
     let installed = folder?.appending(path: "../../share/distcheck").standardized
     let candidates = [installed, checkout].compactMap { $0?.appending(path: name) }

@@ -11,7 +11,7 @@ package enum Terminal {
     return (environment["NO_COLOR"] ?? "").isEmpty && environment["TERM"] != "dumb"
   }
 
-  /// Whether nothing is printed, because another rank speaks for this one.
+  /// Whether all output is suppressed, because another rank of a distributed search prints the results.
   nonisolated(unsafe) package static var isMuted = false
   /// The first error message, which a muted rank passes to the others.
   nonisolated(unsafe) private(set) static var firstComplaint: String?

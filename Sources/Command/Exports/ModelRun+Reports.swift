@@ -202,7 +202,7 @@ extension ModelRun {
     headline.hasPrefix("\(model): ") ? String(headline.dropFirst(model.count + 2)) : headline
   }
 
-  /// The verdict in the words of an expectation.
+  /// A violation, worded as a model's expectation would be.
   private static func violation(_ kind: CheckResult.Property.Kind, _ name: String) -> String {
     kind == .deadlock ? "deadlocks" : "violates \"\(name)\""
   }

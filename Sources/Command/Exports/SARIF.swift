@@ -95,7 +95,7 @@ private struct SARIFWriter {
     return .object(["text": .string(scalars.count > limits.text ? result + "…" : result)])
   }
 
-  /// GitHub requires all three descriptions.
+  /// Describes one kind of finding as a SARIF rule. GitHub requires all three descriptions.
   func rule(_ name: String) -> JSON {
     let description = message(Finding.explanation(of: name))
     return .object([

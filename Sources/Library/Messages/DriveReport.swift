@@ -72,7 +72,7 @@ public struct DriveReport: ReflectedCodable, Sendable {
   package var actions: [Action] = []
   package var fieldsCompared: [String] = []
   package var fieldsNotCompared: [String] = []
-  /// The leaves of the state are its parts that are neither structs nor maps.
+  /// The number of leaves in the state. A leaf is a part that is neither a struct nor a map.
   package var leaves: Int = 0
   package var leavesCompared: Int = 0
   /// The largest parts in which no leaf was compared, such as `node[*].vote`.

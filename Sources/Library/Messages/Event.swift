@@ -62,7 +62,7 @@ public enum Event: ReflectedCodable, Sendable {
     /// Whether the model is a scenario, which needs no search.
     package var isScenario: Bool?
     package var isOnlyProved: Bool?
-    /// False for a model that another specification lists.
+    /// Whether `-D` can change the model's sizes. False for a model that is listed by another specification.
     package var isResizable: Bool?
     package var traits: ModelTraits?
     /// The failure that prevented the model's constants from being read.
@@ -182,7 +182,10 @@ public enum Event: ReflectedCodable, Sendable {
   }
 
   public enum Comparison: ReflectedCodable, Sendable {
-    /// - Parameter endless: The part of the specification that did not terminate in the state after the last one.
+    /// The hashes of a build's first states, one for each block of states.
+    ///
+    /// - Parameter endless: The part of the specification that did not terminate in the first state that was not
+    ///   hashed.
     case blocks(states: Int, hashes: [UInt64], endless: Int?)
     case state(hashes: [UInt64])
     case details(Details)
@@ -191,7 +194,7 @@ public enum Event: ReflectedCodable, Sendable {
       public var place: String
       public var depth: Int
       public var state: String
-      /// The results of that part, each with a title.
+      /// The results of the requested part of the specification, each with a title.
       public var results: [Result]
       /// The time that the evaluation took, or nil if it does not terminate.
       public var seconds: Double?

@@ -1,7 +1,7 @@
 /// The summary of the analysis for a reduced search, for the command. It is the first line of the analysis's file.
 package struct ReductionSummary: ReflectedCodable, Sendable {
-  /// Whether a trial has shown that it pays to postpone steps. `leavesOutValues` says the same about clearing dead
-  /// fields and messages.
+  /// Whether a trial has shown that partial-order reduction is worthwhile. `leavesOutValues` says the same about
+  /// clearing dead fields and messages.
   package var leavesOutSteps: Bool
   package var leavesOutValues: Bool
   /// The parts that the analysis gave up on, each as a sentence for the report.

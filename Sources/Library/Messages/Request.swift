@@ -5,8 +5,8 @@ import DistCheckReporting
 /// A request from the command to a compiled specification. Each process gets one request, as a frame on its standard
 /// input.
 ///
-/// Both sides come from one build, because the cache key of a program includes the build of distcheck. The version
-/// detects the case that they do not.
+/// Both sides should come from the same build of distcheck, because a program's cache key includes that build. The
+/// version number detects a mismatch.
 public struct Request: ReflectedCodable, Sendable {
   public static let currentVersion = 1
 
@@ -39,9 +39,9 @@ public struct Request: ReflectedCodable, Sendable {
     case write(Subject, LogWriting)
     /// Finds out which of these goals each state can reach. An empty list means all goals.
     case outcomes(Subject, goals: [String], maxStates: Int?, timeoutMilliseconds: Int?)
-    /// Proofs of invariants, from a file with the LLVM IR of the specification.
+    /// Proves invariants, using the LLVM IR of the specification.
     case prove(Subject, Proving)
-    /// Why an action is not enabled, or a property is false.
+    /// Explains why an action is not enabled, or why a property is false.
     case explain(Subject, Explaining)
     /// The current state of an execution that the user builds step by step, and the steps that can follow.
     case explore(Subject, Exploring)
@@ -134,7 +134,8 @@ public struct Request: ReflectedCodable, Sendable {
     public var titles: [String] = []
     /// The number of uniformly random steps to take first.
     public var randomSteps = 0
-    /// A property to search for from there: its violation, or the goal of a `Sometimes`.
+    /// A property to search for, starting from the current state. The search looks for a violation or, for `Sometimes`,
+    /// for the goal.
     public var property: String?
     /// A condition to search for, in the syntax of `FieldCondition`.
     public var condition: String?
@@ -158,7 +159,8 @@ public struct Request: ReflectedCodable, Sendable {
   }
 
   public struct Drawing: ReflectedCodable, Sendable {
-    /// States that agree in these fields are merged. If there are none, no states are merged.
+    /// The fields to project onto: states that agree on them are drawn as one node. If the list is empty, no states are
+    /// merged.
     public var fields: [String] = []
     /// Whether actions are drawn, and not states.
     public var showsActions: Bool
@@ -169,7 +171,7 @@ public struct Request: ReflectedCodable, Sendable {
   }
 
   public struct Driving: ReflectedCodable, Sendable {
-    /// Without a command, the answer has only examples of requests.
+    /// The command line that starts the driver. If it is empty, the answer has only examples of requests.
     package var command: [String]
     package var options: DriveOptions
     package var drivers: Int = 1
@@ -208,7 +210,7 @@ public struct Request: ReflectedCodable, Sendable {
     public var firstLine: String?
     /// For each path that is a pipe, a spool file with the data that has been read from it.
     package var spools: [String: String] = [:]
-    /// Whether files are different logs even if their names say that one log was rotated.
+    /// Whether to treat each file as a separate log, even if the file names suggest log rotation.
     package var separatesFiles = false
 
     public init(
@@ -234,10 +236,11 @@ public struct Request: ReflectedCodable, Sendable {
     public var timeoutMilliseconds: Int?
     public var countsCoverage = false
     public var explains = false
-    /// Whether the report has the whole of the longest behaviour that fits, instead of only its last step and its
-    /// token.
+    /// Whether the report includes every step of the longest matching behaviour, instead of only its last step and its
+    /// replay token.
     public var wantsTrace = false
-    /// Whether to also try orders that differ only by swapping events which commuted in trials.
+    /// Whether to try every order of the events. By default, orders are skipped if they only swap events that commuted
+    /// in trials.
     package var triesAllOrders = false
     package var wantsTimeline = false
     package var memory: Int?
@@ -252,7 +255,7 @@ public struct Request: ReflectedCodable, Sendable {
       case unusedOrder = "unused-order"
       case unmappedLines = "unmapped-lines"
 
-      /// The beginning of the note that lists the options which allow all gaps of a log.
+      /// The prefix of the note that tells the user which options would accept a log despite its gaps.
       package static let advice: String = "to accept the log anyway, pass "
     }
 
@@ -291,7 +294,7 @@ public struct Request: ReflectedCodable, Sendable {
     public var isChanged: Bool
     /// The active mutant among those that `distcheck mutate` has written into the specification; 0 for none.
     public var mutant = 0
-    /// The scenario or the token at whose end the model is to begin.
+    /// The scenario or replay token whose last state the model starts from (`--from`).
     package var start: String?
 
     public init(
@@ -333,14 +336,14 @@ public struct Request: ReflectedCodable, Sendable {
     /// The cache file of the analysis for the reduction. If `reductionCode` is nil, the search is not reduced, but
     /// still rejects the options that a reduced search would.
     package var reductionFile: String?
-    /// Whether to use a reduction only if a trial has shown that it pays.
+    /// Whether to use a reduction only if a trial has shown that it is worthwhile.
     package var reducesOnlyForGain: Bool = false
     /// The file with the LLVM IR of the specification, if the conditions of guards and properties are to be measured.
     public var coverageCode: String?
-    /// The most faults to try, in a search for the fewest faults that violate a property.
+    /// The maximum number of faults to try with `--fewest-faults`.
     public var fewestFaults: Int?
-    /// Whether the budget of a search for the fewest faults may name kinds that the specification does not have, as the
-    /// budget of a fallacy can.
+    /// Whether the fault budget may name kinds of fault that the specification does not have. `distcheck fallacies`
+    /// needs this when it searches for the fewest faults.
     package var allowsUnknownFaults = false
     /// The `Sometimes` properties for which a witness path is wanted.
     public var witnesses: [String] = []
@@ -358,7 +361,8 @@ public struct Request: ReflectedCodable, Sendable {
     /// and steps.
     package var schedules: Schedules?
 
-    // Released spellings of `options`, which `Check.normalized` translates. The command sets none of them.
+    // This field and the following ones exist for compatibility with earlier releases. `Check.normalized` merges them
+    // into `options`, and the command never sets them.
     public var strategy: String?
     public var storage: String?
     public var threads: Int?
@@ -422,7 +426,7 @@ public struct Request: ReflectedCodable, Sendable {
     public var threads: Int
     public var walks: Int?
     public var timeoutMilliseconds: Int?
-    /// The most steps of a run that estimates a quantity; nil for the default.
+    /// The maximum number of steps in a run that estimates a quantity; nil for the default.
     package var runDepth: Int?
     package var checksLiveness: Bool?
     package var restarts: Bool?

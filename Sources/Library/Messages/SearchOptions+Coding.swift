@@ -14,7 +14,7 @@ extension TableThresholds: ReflectedCodable {}
 extension ShortcutUse: Codable {}
 
 extension Request.Check {
-  /// A copy of the request in which the released spellings of its options are merged into `options`.
+  /// A copy of the request in which the option fields of earlier releases are merged into `options`.
   package var normalized: Self {
     var check = self
     check.options.strategy = strategy.flatMap { .init(rawValue: $0) } ?? options.strategy

@@ -43,7 +43,7 @@ public struct ExplanationReport: Sendable {
   public var reasons: [Reason]
   /// Whether any state enables the action, reachable or not; nil if that is unknown.
   public var isPossible: Bool?
-  /// For an action that is never enabled, the fewest conditions of its guard that are never true together.
+  /// For an action that is never enabled, a minimal set of guard conditions that are never true together.
   public var conflict: [String] = []
   /// Why satisfiability is unknown: a part of the code has no translation.
   public var refusal: String?

@@ -59,7 +59,7 @@ public struct ExplorationReport: Sendable {
       case violated = "violated"
       case reached = "reached here"
       case notReached = "not reached here"
-      /// The property is about steps or behaviours, or the specification fails.
+      /// A single state cannot decide the property, or the specification has an evaluation error.
       case open = "not decided here"
     }
 

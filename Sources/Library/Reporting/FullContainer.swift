@@ -58,7 +58,8 @@ extension CheckResult.Fault {
     defer { scan.deallocate() }
     func succeeds(from state: [UInt64]) -> Bool { unlessFailing { scan.successor(of: state, choice) } != nil }
     let culprits = found.filter { succeeds(from: trace.lastState.changed(by: $0.empty)) }
-    // One step can fill a list by itself. The successor is then left as it was at the error.
+    // A single step can fill a list. So run the step again, and inspect the partial successor that it leaves behind at
+    // the error.
     _ = succeeds(from: trace.lastState)
     let full = (culprits.isEmpty ? found : culprits).filter { $0.count(in: scan.successors) == $0.list.capacity }
     found = full.isEmpty ? culprits : full

@@ -11,7 +11,7 @@ public struct OutcomesReport: @unchecked Sendable {
   public var model: String
   public var constants: [JSON.Member]
   public var outcomes: Outcomes
-  /// A fair behaviour in which a choice stays open forever.
+  /// A fair behaviour in which the outcome is never decided.
   public var undecided: Report.Trace?
 
   public init(

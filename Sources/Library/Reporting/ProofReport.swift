@@ -47,11 +47,11 @@ public struct ProofReport: Sendable {
   public var properties: [Property]
   /// The assumptions of the specification about its constants. All of them are true.
   public var assumptions: [String] = []
-  /// `stopped by --timeout`, if the proof is incomplete for that reason.
+  /// Why the proof was stopped early, such as `stopped by --timeout`.
   public var stopReason: String?
   /// Invariants that the proof needs and the specification lacks, as Swift source.
   public var found: [String] = []
-  /// If a proof with other constants has already found the invariants in `found`, the constants of that proof.
+  /// The constants of the earlier proof that inferred the invariants in `found`, if this proof has reused them.
   public var foundAt: String?
   /// Further assumptions and bounds of the verdict.
   public var notes: [String] = []
@@ -170,7 +170,7 @@ extension ProofReport {
       + zip(found, names).map { "  Inductive(\"\($1)\") { s in \($0) }" }
   }
 
-  /// The progress on the open properties.
+  /// Lines that say how far the proof got with the undecided properties.
   private var progress: [String] {
     let open = properties.filter { $0.verdict == .open }
     return Set(open.map { $0.shownSteps ?? 0 }).sorted(by: >).map { shown in

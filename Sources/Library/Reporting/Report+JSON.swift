@@ -178,7 +178,8 @@ extension Report.Trace: JSONRecord {
     return copy
   }
 
-  /// The trace without presentation hints. Programs may compare titles, so these name late requests as arguments do.
+  /// The trace without presentation hints. In its step titles, a late request is spelt as it is in the step's
+  /// arguments, because scripts may compare titles.
   var withoutPresentation: Report.Trace {
     var copy = self
     copy.presentation = .blank

@@ -134,7 +134,7 @@ extension Report {
     specificationRemarks.filter { $0.remedy == nil }.map { "\($0.text) (\($0.file ?? specification):\($0.line))" }
   }
 
-  /// The behaviours that the model leaves out, each with the way to add it. They matter only if the model holds.
+  /// The behaviours that the model leaves out, each with advice on how to add it. They matter only if the model holds.
   package var omissions: [String] {
     guard verdict == .holds, scenario == nil else { return [] }
     return specificationRemarks.compactMap { remark in remark.remedy.map { "\(remark.text) (use \($0))" } }

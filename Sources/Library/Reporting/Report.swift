@@ -43,7 +43,8 @@ public struct Report: Equatable, Sendable {
   }
   /// The reductions that were applied: `symmetry`, `partial-order`, `dead-fields`, `dead-messages`.
   public var reductions: [String] = []
-  /// In a reduced search, the parts that have a branch whose formula was not compared with the compiled code.
+  /// In a reduced search, the actions and properties whose formulas were not checked against the compiled code on every
+  /// branch.
   public var unvalidatedParts: [String] = []
   /// Sentences that say which parts `--reduce` gave up on, or why it removed nothing.
   package var reductionNotes: [String] = []
@@ -154,7 +155,8 @@ public struct Report: Equatable, Sendable {
     /// there.
     public var loop: Int?
     public var steps: [Step] = []
-    /// Lines that say which parts of the last state make it a counterexample, if single parts decide.
+    /// Lines that name the values in the last state that cause the violation. Empty if no individual values can be
+    /// blamed.
     public var reasons: [String] = []
     /// The complexity of the trace, if it was chosen as the simplest of its length.
     public var simplicity: Simplicity?

@@ -84,7 +84,7 @@ extension Report.Line {
     }
   }
 
-  /// The number of characters that fit in a line in every view.
+  /// Text of up to this many characters fits on a line in every view, so it is never split into elements.
   private static let alwaysFits = 20
 
   public static func text(of lines: [Report.Line], width: Int) -> [String] {

@@ -50,7 +50,7 @@ private struct TraceFormatter {
     if isWhole { return Report.Line.text(of: isFull ? step.lines : trace.openingLines, width: width) }
     if step.changes.isEmpty && step.notes.isEmpty { return [style.dim("nothing changes")] }
     return step.changes.flatMap { change -> [String] in
-      // Each added or removed element gets a line if one line is too short.
+      // If the change does not fit on one line, each added or removed element gets its own line.
       let parts = change.parts(style)
       if parts.count < 2 || change.text(.plain).count <= width { return [change.text(style)] }
       return ["\(change.path):"] + parts.map { "  \($0)" }
@@ -148,7 +148,7 @@ extension TracePresentation {
 }
 
 extension Simplicity {
-  /// `simplest of this length: 2 processes, 3 switches, 9 changes`
+  /// A description such as `simplest of this length: 2 processes, 3 switches, 9 changes`.
   var text: String {
     let counts = [
       (processes, "process", "processes"), (switches, "switch", "switches"), (faults, "fault", "faults"),

@@ -6,7 +6,8 @@ struct TraceHint: Equatable {
   /// Swift code to paste, which is printed on its own line and never wrapped.
   var code: String?
 
-  /// The checker cannot tell a normal end from a bug, so these hints leave the decision to the user.
+  /// The hints for a deadlock. The checker cannot tell normal termination from a bug, so they leave that decision to
+  /// the user.
   static let deadlock: [TraceHint] = [
     TraceHint(
       text: "if this state is a normal end, make the specification's mayStop return true for it:",

@@ -62,7 +62,7 @@ extension VerificationReport {
     /// The steps that match the event, if they are known.
     package var title: String?
     package var kind: Kind
-    /// The indices of the moments from which this event received something.
+    /// The indices of the timeline events from which this event received something.
     package var causes: [Int]
 
     package init(process: String, place: Place, title: String?, kind: Kind, causes: [Int] = []) {

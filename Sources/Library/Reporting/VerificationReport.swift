@@ -43,7 +43,8 @@ public struct VerificationReport: Codable, Equatable, Sendable {
   /// for, but that no line has.
   public var fieldsNotRead: [String] = []
   public var fieldsNotFound: [String] = []
-  /// A property that some behaviours that fit the log violate, while other such behaviours satisfy all properties.
+  /// A property that may have been violated: some behaviours that match the log violate it, but others satisfy all
+  /// properties.
   public var possiblyBroken: Broken?
   public var broken: Broken?
   public var rejection: Rejection?

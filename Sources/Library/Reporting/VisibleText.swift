@@ -34,7 +34,7 @@ extension Unicode.Scalar {
   fileprivate var isControl: Bool {
     switch properties.generalCategory {
     case .control, .lineSeparator, .paragraphSeparator: true
-    // Among format characters, only those that change the writing direction.
+    // Escape a format character only if it changes the writing direction.
     case .format: properties.isBidiControl
     default: false
     }

@@ -64,7 +64,7 @@ extension Explainer {
         if states % 16 == 0, here.constants(unlike: anywhere, of: part).isEmpty { return }
       }
 
-      // Too few states allow no conclusion.
+      // Report nothing if the sample is too small to be meaningful.
       guard states >= min(100, reached.count) else { return }
       let constants = here.constants(unlike: anywhere, of: part).filter(Tally.isWorthReporting)
       if !constants.isEmpty { result.states = min(result.states, states) }

@@ -72,7 +72,7 @@ public final class Explainer {
     -> Reason?
   {
     if try isEnabled(action, ordinal, in: words) { return nil }
-    // A guard that only reads a Boolean computes none, so the interpreter records no condition for it.
+    // The interpreter records only computed Booleans, so it misses a guard that just reads a stored Boolean.
     let condition = lastCondition ?? source.guardCondition(after: action.location.line)
     guard let condition else {
       return Reason(line: action.location.line, column: 1, condition: "the action's implicit condition")
@@ -117,7 +117,7 @@ public final class Explainer {
 
   /// - Parameter arguments: The arguments of the instance, which select the relevant entries of maps.
   private func reason(of condition: Conjunct, arguments: [String]) -> Reason {
-    // The compiler reads early and copies whole maps, so keep only the parts that the condition names.
+    // Compiled code hoists loads and copies whole maps, so keep only the parts that the condition mentions.
     let names = Set(condition.text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init))
     let hasNoClosure = !condition.text.contains("{")
     var values: [String] = []
@@ -135,7 +135,7 @@ public final class Explainer {
     return Reason(line: condition.line, column: condition.column, condition: condition.text, values: values)
   }
 
-  /// The smallest part that a byte belongs to, with its value: `phase[0]: working`.
+  /// Describes the innermost part of the state that contains a byte, with its value: `phase[0]: working`.
   private func describe(byte: Int, of layout: Layout, at address: UnsafeRawPointer, _ path: String = "") -> String {
     func inner(_ part: Layout, at offset: Int, _ path: String) -> String {
       describe(byte: max(0, byte - offset), of: part, at: address + offset, path)
@@ -202,7 +202,7 @@ public final class Explainer {
       evaluated.removeAll { $0 == condition }
       evaluated.append(condition)
     }
-    // A guard that only reads a Boolean computes none, so the interpreter records no condition for it.
+    // The interpreter records only computed Booleans, so it misses a guard that just reads a stored Boolean.
     if isEnabled || evaluated.isEmpty, let first = firstCondition(of: action), !evaluated.contains(first) {
       evaluated.insert(first, at: 0)
     }

@@ -45,7 +45,8 @@ struct GuardTally: OutcomeTally {
     }
   }
 
-  /// A condition that is never evaluated follows one that is never true, and that one is reported.
+  /// Whether to report a constant condition. A condition that is never evaluated is not reported, because the cause is
+  /// an earlier condition that is never true.
   static func isWorthReporting(_ constant: Explainer.Constant) -> Bool { constant.outcome != .neverEvaluated }
 }
 

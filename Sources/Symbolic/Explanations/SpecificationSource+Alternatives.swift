@@ -1,7 +1,7 @@
 import DistCheckFormulas
 
 extension SpecificationSource {
-  /// The text between two `||`. If it is true, later alternatives are not evaluated.
+  /// One operand of `||` in the source. If it is true, later alternatives are not evaluated.
   struct Alternative: Hashable {
     var range: Range<Int>
     /// The offset at which the next alternative begins, or nil for the last one.

@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// A condition: the text between two `&&` of a closure or function, or all of it.
+/// A condition in the source: one operand of `&&`, or the whole expression if there is no `&&`.
 struct Conjunct: Hashable {
   var range: Range<Int>
   var line: Int
@@ -73,7 +73,7 @@ struct SpecificationSource {
     return min(text.count - 1, lineStarts[position.line - 1] + max(0, position.column - 1))
   }
 
-  /// Lines count from 1.
+  /// The number of the line that contains an offset, starting at 1.
   func line(of position: Int) -> Int { lineStarts.lastIndex { $0 <= position }! + 1 }
 
   /// A part of the text, joined into one line.

@@ -16,7 +16,8 @@ final class Proof {
   private let ghostSteps: GhostSteps
   /// True in every state in which a ghost field can make a step fail.
   private let ghostMayOverflow: Term
-  /// A snapshot of the ghost-field erasure's knowledge, taken before the first search. Nil without ghost fields.
+  /// A snapshot of what the system has learnt about erasing ghost fields, taken before the first search. Nil if there
+  /// are no ghost fields.
   private let initialKnowledge: [UInt64]?
   /// The invariants and step properties that could be translated. A claim's number is the index of its property.
   private(set) var claims: [Induction.Claim] = []
@@ -160,7 +161,8 @@ final class Proof {
     invariants = claims.filter { outcomes[$0.number]!.isProved }.map(\.value)
   }
 
-  /// The base of a k-induction is explored with whole states, so it would miss the steps in which a ghost overflows.
+  /// Throws if a ghost field can overflow in the base case of a k-induction. The base case is explored without erasing
+  /// ghosts, so it would miss those steps.
   private func refuseGhostOverflowInBase() throws(Prover.Stop) {
     guard options.bound > 1, ghostMayOverflow != terms.isFalse else { return }
 
@@ -284,7 +286,8 @@ final class Proof {
     let path = replayed == nil ? found.shortened(violating: index, of: system) ?? found : found
     func replay(in system: TransitionSystem) -> [[UInt64]]? { unlessFailing { try? path.states(in: system) } }
 
-    // A search can take steps in which a ghost overflows. Only the system of its trace can repeat them.
+    // A search with erased ghosts can take steps in which a ghost would overflow. Such steps can be replayed only in
+    // `trace.system`.
     let wholeStates = replay(in: system)
     guard let trace = replayed ?? unlessFailing({ [system] in try? Trace(path, of: system) }),
       let states = wholeStates ?? trace.system.flatMap(replay)

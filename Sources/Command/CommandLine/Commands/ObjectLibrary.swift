@@ -26,7 +26,7 @@ final class ObjectLibrary: ExternalObject {
   nonisolated(unsafe) private var lines: [Int] = []
   nonisolated(unsafe) private var history = ""
   nonisolated(unsafe) private static var current: ObjectLibrary?
-  /// The operation that the user's code is running, or -1 if there is none, and the number of calls so far.
+  /// The operation that the user's code is running, or -1 if there is none. `calls` counts the calls so far.
   private let running = Atomic(-1)
   private let calls = Atomic(0)
   private let deadline = Mutex<ContinuousClock.Instant?>(nil)

@@ -2,7 +2,8 @@ import DistCheckDriver
 import DistCheckReporting
 import Foundation
 
-/// The comparisons of builds that a command has started. They run one at a time, in the background of the searches.
+/// The comparisons between optimised and unoptimised builds that a command has started. They run one at a time, in the
+/// background, while the searches continue.
 final class Comparisons: @unchecked Sendable {
   /// One comparison and its outcome.
   final class Entry: @unchecked Sendable {
@@ -19,7 +20,7 @@ final class Comparisons: @unchecked Sendable {
     /// The report that was shown before the outcome was known.
     var shown: (report: Report, context: RunEvent.Context)?
 
-    /// Nil until the comparison has finished.
+    /// The result of the comparison, or nil until it has finished.
     var outcome: Outcome? { lock.withLock { done } }
 
     /// Whether the comparison was completed, and has neither failed nor been interrupted.
@@ -48,8 +49,8 @@ final class Comparisons: @unchecked Sendable {
   }
 
   private var subjects: Set<String> = []
-  /// The error for each file whose comparison has failed, because the next one would fail too. Only the running
-  /// comparison accesses it.
+  /// The error of each file whose comparison has failed. It is kept because further comparisons of that file would fail
+  /// too. Only the running comparison accesses this property.
   private var failures: [String: CommandError] = [:]
   private(set) var entries: [Entry] = []
 

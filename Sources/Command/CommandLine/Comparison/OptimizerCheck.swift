@@ -43,7 +43,7 @@ struct OptimizerCheck: Sendable {
     var found = compiled.values.isEmpty ? compiled.runner.builds[earlyBlocksOf: compiled.model.index] : nil
     if found == nil { found = try await blocks(other, .timed(milliseconds: Self.milliseconds)) }
     guard let right = found else {
-      // The search reports a model that fails in both builds.
+      // If the model fails in both builds, they do not differ, and the search will report the failure.
       guard try await blocks(program, .blocks(states: 0)) == nil else { return failsBeforeFirstStep("an unoptimised") }
       return nil
     }
@@ -160,7 +160,8 @@ struct OptimizerCheck: Sendable {
     return nil
   }
 
-  /// The answers of a build; empty if the model fails before its first step.
+  /// Sends a comparison request to one build, and returns its answers. There are none if the model fails before its
+  /// first step.
   private func ask(_ program: URL, _ wanted: Request.Comparison) async throws -> [Event.Comparison] {
     let process = SpecificationProcess(program: program, subject: compiled.title, role: .background)
     let answer = try await process.run(

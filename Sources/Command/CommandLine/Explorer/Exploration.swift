@@ -17,7 +17,7 @@ struct Exploration: Sendable {
     (chosen, allModels) = try await choice.compile(for: "explore", faults: faults, start: start)
   }
 
-  /// The model that an execution belongs to.
+  /// Returns the name of the model that a replay token belongs to.
   func model(of token: String) async throws -> String {
     guard let name = await chosen.runner.model(of: token, among: allModels, chosen.values) else {
       throw CommandError(

@@ -15,7 +15,7 @@ struct ExplorerServer: Sendable {
     var model: ModelChoice
     var faults: String?
 
-    /// Changes when one of the files is saved.
+    /// The modification times of the specification's files. The value changes whenever one of them is saved.
     var savedFiles: SavedFiles { SavedFiles(at: [model.path], with: model.compilation.companions) }
   }
 

@@ -7,7 +7,7 @@ import DistCheckReporting
 /// the original source.
 struct NamedParameters {
   private let source: [UInt8]
-  /// The texts that replace single bytes, by offset.
+  /// Maps a byte offset in the source to the text that replaces that byte.
   private var replacements: [Int: String] = [:]
 
   private static let name = "__shorthand"
@@ -45,7 +45,7 @@ struct NamedParameters {
   /// - Parameter brace: The offset of the closure's opening brace.
   private mutating func declare(_ count: Int, at brace: Int) {
     let names = (0..<count).map { "\(Self.name)\($0)" }.joined(separator: ", ")
-    // A closure with a capture list or an attribute has its `in` already.
+    // A closure with a capture list or an attribute already has the keyword `in`.
     let text = String(decoding: source[brace...].prefix(1_000), as: UTF8.self)
     if let head = text.prefixMatch(of: /(\{\s*(?:@\w+\s+)*(?:\[[^\]]*\]\s*)?)in\s/) {
       replacements[brace + head.output.1.utf8.count] = " \(names) i"

@@ -1,5 +1,5 @@
-/// The options that lists in the code refer to, as an enum so that the compiler checks those lists. Each case is the
-/// name of its option in camel case.
+/// The names of command-line options. They form an enum so that the compiler checks every list of options in the code.
+/// Each case is the name of its option in camel case.
 enum OptionName: String, CaseIterable, CustomStringConvertible {
   case analyzeFirst, anyMessages
   case changePoints, checkpoint, checkpointEvery, codeQuality, constants, `continue`, coverage, depth

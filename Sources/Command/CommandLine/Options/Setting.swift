@@ -18,7 +18,8 @@ struct Setting {
 
   let option: OptionName
   let isFlag: Bool
-  /// Empty if the option is not given. A flag that is set has one empty value.
+  /// The option's values. The list is empty if the option is not given, and has one empty string for a flag that is
+  /// set.
   let values: [String]
   let traits: [Trait]
 

@@ -39,7 +39,8 @@ final class EarlyVerdicts: Sendable {
   /// How long the unoptimised build has run.
   private let spent = Mutex(Duration.zero)
 
-  /// If a search has run this long by the time the Swift compiler has produced IR, it seldom finishes before LLVM does.
+  /// A search that has already run this long when the Swift compiler emits its IR is unlikely to finish before the
+  /// optimised build is ready.
   private static let hopelessTime = Duration.milliseconds(2_500)
 
   init(_ runner: ModelRunner, patience: Patience, manner: Builds.Manner, solver: QuantitySolver) {
@@ -97,7 +98,10 @@ final class EarlyVerdicts: Sendable {
     return ModelRunner.isFlawless(models) ? models : nil
   }
 
-  /// - Returns: False if the search did not finish, or has anything other than verdicts on properties to report.
+  /// Runs one search in the unoptimised build.
+  ///
+  /// - Returns: False if the search has to be repeated in the optimised build, for example after a timeout or an
+  ///   evaluation error.
   private func finish(_ given: Request.Check, _ compiled: CompiledModel) async -> Bool {
     var printed: String?
     let found = try? await solver.report(on: given) { request in
@@ -116,7 +120,8 @@ final class EarlyVerdicts: Sendable {
     return true
   }
 
-  /// Returns nil if anything goes wrong. The optimised build will then report the problem.
+  /// Sends a task to a program. Returns nil if anything goes wrong, since the optimised build will then report the
+  /// problem.
   private func answer(of program: URL, to task: Request.Task) async -> SpecificationProcess.Answer? {
     let start = ContinuousClock.now
     defer { spent.withLock { $0 += .now - start } }

@@ -6,7 +6,7 @@ import DistCheckReporting
 ///
 /// An error in one model does not keep the other models from being checked.
 final class FileReporter {
-  /// The entry of the file.
+  /// The file's entry in the ledger.
   let entry: Ledger.Entry
   private let ledger: Ledger
   private let recorders: [any Recorder]
@@ -31,7 +31,7 @@ final class FileReporter {
     return PlannedRun(model: model, values: values, entry: opened)
   }
 
-  /// Enters a model that this command does not run.
+  /// Records a model that this command does not run as skipped.
   func skip(_ model: ModelRunner.Model, because reason: Ledger.Reason) {
     specification(of: model).open(.model, model.name).close(as: .skipped(reason))
   }
@@ -77,7 +77,7 @@ final class FileReporter {
   func noteInterruption(before run: PlannedRun? = nil) {
     let error = CommandError(.inconclusive, "\(entry.name)\(run.map { ": \($0.model.name)" } ?? ""): interrupted")
     if !hasReportedInterruption {
-      // The work that the signal stopped reports the interruption itself.
+      // If the signal stopped a search, that search has already reported the interruption.
       let isKnown = (ledger.files + ledger.models).contains { $0.closing?.status == .inconclusive }
       if !isKnown { Terminal.complain(error.message) }
       hasReportedInterruption = true

@@ -144,8 +144,8 @@ struct ModelRunner: Sendable {
     }
   }
 
-  /// Sends a task to a program for which another build is a fallback. Returns its events and output, or nil if anything
-  /// goes wrong.
+  /// Sends a task to a program, and returns its events and output. Returns nil if anything goes wrong, so that the
+  /// caller can fall back on another build.
   func tryAsking(_ program: URL, _ task: Request.Task, within limit: Duration) async -> (
     events: [Event], printed: String
   )? {

@@ -124,7 +124,8 @@ final class RankProcess: @unchecked Sendable {
     let status = await wait()
     if isDone || Interrupts.count > 0 { return CommandError(.inconclusive, "\(runner.file.path): interrupted") }
     if !isJoined && status == .signaled(SIGKILL) {
-      // A launcher may not notice the kill, and the other ranks would keep waiting. The command can join them instead.
+      // The launcher may not notice that the process was killed, and the other ranks would wait forever. So the command
+      // joins them in its place.
       Membership.stage.withLock { $0 = .awaited }
     } else if !isJoined {
       return await lost(

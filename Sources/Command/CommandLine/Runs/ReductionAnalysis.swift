@@ -27,7 +27,8 @@ struct ReductionAnalysis: Sendable {
     return line.flatMap { try? JSON(parsing: String(decoding: $0, as: UTF8.self))?.decoded(as: ReductionSummary.self) }
   }
 
-  /// Either the report of a plain search, including why it was not reduced, or the analysis for a reduced search.
+  /// The result of the race between the plain search and the analysis. It is either the plain search's report, which
+  /// says why the search was not reduced, or the analysis for a reduced search.
   enum Outcome {
     case plain(Report?)
     case worthwhile(ReductionSummary)

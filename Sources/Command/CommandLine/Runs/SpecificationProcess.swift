@@ -141,7 +141,8 @@ private final class Transcript: @unchecked Sendable {
   func kill(_ process: pid_t, after deadline: SpecificationProcess.Deadline?) async throws {
     guard let deadline else { return }
     try await Task.sleep(for: deadline.limit)
-    // Before the search begins there is nothing to report, and so nothing to wait for.
+    // A process that is still starting gets only a short extension. If it is searching, or begins to search during that
+    // extension, it gets the grace period to stop and report.
     if phase != .search { try await Task.sleep(for: SpecificationProcess.Deadline.start) }
     if phase == .search { try await Task.sleep(for: deadline.grace) }
     lock.withLock {

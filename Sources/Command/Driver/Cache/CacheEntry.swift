@@ -31,7 +31,7 @@ package struct CacheEntry {
   /// A program that is in use. No distcheck process removes the program while its lease exists.
   struct Lease: Sendable {
     let program: URL
-    /// Holds a shared lock while it is open.
+    /// The open manifest file, which holds a shared lock on the cache entry.
     let manifest: Descriptor
   }
 

@@ -2,8 +2,8 @@ import DistCheckRuntime
 import DistCheckSystem
 import Foundation
 
-/// A line of text that the cache remembers for as long as some files keep their paths, sizes and timestamps. Only the
-/// most recent lines are kept.
+/// A cached line of text that stays valid for as long as a given set of files is unchanged, judging by their paths,
+/// sizes and timestamps. Only the most recent lines are kept.
 struct CacheMemo {
   static let fileName: String = ".digests"
   private static let mostLines: Int = 16

@@ -9,7 +9,8 @@ enum ModuleCache {
   /// Whether the compiler can write to its default folder. It cannot under `docker run --user`, for example.
   static let isDefaultUsable: Bool = defaultPath.map(canBeWritten) ?? false
 
-  /// Follows the compiler's rules on Linux. Nil if the environment names no absolute path.
+  /// The path of the compiler's default module cache, according to its rules on Linux. Nil if the environment names no
+  /// absolute path.
   private static var defaultPath: String? {
     let environment = ProcessInfo.processInfo.environment
     if let path = environment["CLANG_MODULE_CACHE_PATH"] { return path.hasPrefix("/") ? path : nil }

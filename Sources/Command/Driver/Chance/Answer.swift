@@ -13,7 +13,7 @@ struct Answer: Sendable {
   var isWidened = false
   /// Whether the interval is wide because schedulers can change the probability of the condition.
   var isBoundedByCondition = false
-  /// Nil if the scheduler is not known.
+  /// The solver's solution, which includes the scheduler. Nil if the scheduler is not known.
   var solution: Solver.Solution?
   /// The states in which a fair run can stay without reaching the goal.
   var traps: [Bool]?
@@ -68,14 +68,14 @@ struct Answer: Sendable {
   private var fairness: FairChoices? { loaded.hasChoices ? loaded.fairness : nil }
   /// Whether a sum is infinite only because a fair scheduler may wait as long as it likes.
   var isOnlyDelayed: Bool { question.kind == .sum && fairness.map { solver.isSure(goal, fairness: $0) } == true }
-  /// Whether the model has states whose future is unknown.
+  /// Whether the model has states whose successors were not explored.
   var isCut: Bool { !loaded.allMarks.isDisjoint(with: LoadedModel.unknown) }
 
-  /// The goal; for a sum without one, the states in which the system stops.
+  /// Whether each state is a goal state. For a sum without a goal, these are the states in which the system stops.
   var goal: [Bool] { labels.goal ?? loaded.has(.stopped) }
   private var goalOrUnknown: [Bool] { zip(goal, loaded.has(LoadedModel.unknown)).map { $0 || $1 } }
 
-  /// The times of a distribution.
+  /// The points in time at which a distribution is evaluated.
   var times: [Fraction] {
     let limit = question.bound.flatMap { Fraction(text: $0) } ?? 0
     return Question.times(upTo: loaded.isContinuous ? limit : Fraction(steps), isContinuous: loaded.isContinuous)
@@ -89,7 +89,7 @@ struct Answer: Sendable {
         isCut ? Enclosure(lower: 0, upper: 1) : try solver.probability(of: goal, given: labels.condition ?? [], optimum)
       ]
     case .probability, .almostSurely, .distribution:
-      // The goal alone is solved last, so that its scheduler is the one that is kept.
+      // Compute the upper bound first. Only the last scheduler is kept, and it should be the one for the real goal.
       let upper = isCut ? try probabilities(of: goalOrUnknown) : nil
       values = try probabilities(of: goal)
       if let upper { values = zip(values, upper).map { between($0, $1) } }
@@ -145,7 +145,7 @@ struct Answer: Sendable {
     loaded.reward(labels.reward ?? loaded.time, butIn: LoadedModel.unknown, NumberTable.zero)
   }
 
-  /// The bounds of a sum of rewards, given those of the part that was explored.
+  /// Bounds a sum of rewards over the whole model, given the bounds for its explored part.
   private mutating func atLeast(_ part: Enclosure, of rewards: Rewards) -> Enclosure {
     isWidened = true
     return Enclosure(lower: rewards.hasLosses ? -.infinity : part.lower, upper: .infinity)

@@ -19,11 +19,11 @@ struct LoadedModel: Sendable {
   let starts: [Int]
   let solver: Solver
   let isContinuous: Bool
-  /// Nil if no action is fair.
+  /// The choices that fairness applies to, or nil if no action is fair.
   let fairness: FairChoices?
   private(set) var labels: [Labels] = []
   private let marks: [MarkovFile.Marks]
-  /// All marks that some state has.
+  /// The union of the marks of all states.
   let allMarks: MarkovFile.Marks
   let hasChoices: Bool
   /// Whether a weight is so small or so large that bounds on rounding errors would not hold.
@@ -84,10 +84,10 @@ struct LoadedModel: Sendable {
   /// For each state, whether it has any of the marks.
   func has(_ wanted: MarkovFile.Marks) -> [Bool] { marks.map { !$0.isDisjoint(with: wanted) } }
 
-  /// The marks of the states whose future is not known.
+  /// The marks of states whose successors were not explored.
   static let unknown: MarkovFile.Marks = [.outside, .unexplored]
 
-  /// Returns the reward with the value `other` for all choices of marked states.
+  /// Returns a copy of the rewards in which every choice of a marked state has the reward `other`.
   func reward(_ reward: Rewards, butIn marked: MarkovFile.Marks, _ other: NumberTable.Index) -> Rewards {
     guard !allMarks.isDisjoint(with: marked) else { return reward }
     var reward = reward

@@ -30,7 +30,7 @@ extension Quantity {
       value = ranges[0]
     }
 
-    // Two bounds that meet halfway are each within the precision.
+    // Each bound may be off by the precision, so the interval may be twice that wide.
     let isNarrow = all.allSatisfy { $0.isNarrow(2 * effort.precision) }
     let isWidened = answers.contains(where: \.isWidened)
     if all.contains(where: \.isInfinite), greatest.isOnlyDelayed {

@@ -14,7 +14,8 @@ package struct QuantitySolver: Sendable {
   package var precision: Double?
   /// Whether exact fractions are computed however much work that takes.
   package var isExact = false
-  /// The quantities whose schedulers and paths are shown. Those of violated claims are shown too, unless this is nil.
+  /// The quantities whose schedulers and paths are shown, in addition to quantities that violate a claim. If this is
+  /// nil, none are shown.
   package var shown: [String]? = []
   /// Whether schedulers and paths are also shown for an expected violation.
   package var showsExpected = false
@@ -67,7 +68,7 @@ package struct QuantitySolver: Sendable {
     markov.choices = loaded.model.choiceCount
     markov.branches = loaded.model.branchCount
     report.markov = markov
-    // The command's peak memory may come from an earlier model.
+    // Use the command's peak memory only if it has risen, because an older peak belongs to an earlier model.
     if MachineMemory.peak > peakBefore { report.peakMemory = max(report.peakMemory, MachineMemory.peak) }
 
     if Interrupts.count == 0 { try await addSchedules(to: &quantities, answers, report, given, ask) }
@@ -75,8 +76,8 @@ package struct QuantitySolver: Sendable {
     return report
   }
 
-  /// The report of a distributed search or a search for the fewest faults, neither of which computes quantities. They
-  /// count as inconclusive unless the user has left them out.
+  /// Marks a report's quantities as inconclusive, unless the user has skipped them. This is for distributed searches
+  /// and searches for the fewest faults, which do not compute quantities.
   package func withoutQuantities(_ given: Report) -> Report {
     let decision = given.facts.plan.first { $0.feature == SearchFeature.quantities.title }
     guard let reason = decision?.reason else { return given }

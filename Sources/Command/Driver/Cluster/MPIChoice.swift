@@ -3,7 +3,7 @@ import DistCheckReporting
 import DistCheckSystem
 import Foundation
 
-/// The MPI of this machine, as a library that `MPILibrary` can load.
+/// The MPI implementation on this machine, as a library that `MPILibrary` can load.
 package struct MPIChoice: Sendable {
   package var library: String
   /// The compiler that has built the shim; nil for a library with the standard ABI.

@@ -3,14 +3,14 @@ import DistCheckSystem
 import Foundation
 import Synchronization
 
-/// The command as one of the processes that a launcher has started.
+/// The command's role in a distributed search, where it is one of the processes (ranks) that an MPI launcher has
+/// started.
 ///
-/// Rank 0 speaks for all ranks: it prints the report or the error, and returns the exit code. The others print nothing
-/// and exit with code 0, because any other code would make the launcher kill rank 0, perhaps before its report is
-/// written.
+/// Rank 0 prints the report or the error for all ranks, and returns the exit code. The others print nothing and exit
+/// with code 0, because any other code would make the launcher kill rank 0, perhaps before its report is written.
 package enum Membership {
   package enum Stage {
-    /// The other ranks wait for this one.
+    /// The other ranks are waiting for this rank to join them.
     case awaited
     /// Rank 0 knows everything that this rank could report.
     case represented
@@ -63,7 +63,7 @@ package enum Membership {
   /// this process, and closes the outputs one by one.
   private static func keepOutputOpen() {
     guard let lifeline = try? Descriptor.makePipe() else { return }
-    // This end is never closed, so the shell's input ends when this process does.
+    // Leak the write end of the pipe, so that the shell reaches the end of its input only when this process exits.
     _ = Unmanaged.passRetained(lifeline.write)
     _ = try? SystemProcess(
       "/bin/sh", ["-c", "trap '' INT TERM; read -r _; sleep 0.3; exec 2>&-; sleep 0.3"],

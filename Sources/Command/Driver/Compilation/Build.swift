@@ -33,7 +33,7 @@ package struct Build: Hashable, Sendable {
     case object
   }
 
-  /// Other values for the integer generic parameters of one specification or mapping.
+  /// Overrides the integer generic parameters of one specification or mapping.
   package struct Sizes: Hashable, Sendable {
     var type: String
     var values: [Int]

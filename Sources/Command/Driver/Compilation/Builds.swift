@@ -17,10 +17,11 @@ package final class Builds: Sendable {
   }
 
   private struct State {
-    /// A task returns nil if it is cancelled.
+    /// The compilation task of each build. A task returns nil if it is cancelled.
     var tasks: [Build: Task<SpecificationCompiler.Outcome?, Never>] = [:]
     var printed: Set<String> = []
-    /// The IR of the latest optimised build, so that a sieve or a proof need not wait for Swift again.
+    /// The LLVM IR of the latest optimised build. It is kept so that a guard filter or a proof does not have to run the
+    /// Swift compiler again.
     var lastIR: (build: Build, text: String)?
     /// For each model, the hashes that the unoptimised build computed for a comparison before the optimised build was
     /// ready.
@@ -34,7 +35,7 @@ package final class Builds: Sendable {
 
   package var file: SpecificationFile { compiler.file }
 
-  /// Whether Swift has done its part of the optimised build.
+  /// Whether the Swift compiler has emitted the LLVM IR of the optimised build.
   package var hasIR: Bool { state.withLock { $0.lastIR != nil } }
   package var symbolizer: Symbolizer { Symbolizer(toolchain: compiler.toolchain, modules: compiler.modules) }
 
@@ -90,7 +91,7 @@ package final class Builds: Sendable {
     return Task.isCancelled ? nil : outcome
   }
 
-  /// Two builds of a file have the same warnings, which are printed once.
+  /// Prints the compiler's warnings. All builds of a file have the same warnings, so they are printed only once.
   private func show(_ outcome: SpecificationCompiler.Outcome) {
     func isNew(_ text: String) -> Bool { !text.isEmpty && state.withLock { $0.printed.insert(text).inserted } }
     ProgressLine.clear()

@@ -25,7 +25,8 @@ struct ClosureInlining {
     return result
   }
 
-  /// A quick test that rules out most texts. Forwarders that share a name have a number after it.
+  /// A quick test of whether a text may mention a forwarder. A forwarder's name ends in `TA`, followed by a number if
+  /// several have the same name.
   private static func mayNameForwarder(_ text: Substring) -> Bool { text.has("TA\"") || text.has("TA.") }
 
   /// Finds the places that store functions in a context, and then pass the context together with its forwarder.

@@ -10,7 +10,8 @@ import Foundation
 package struct CompiledLibrary: Sendable {
   private let modules: URL
   private let headers: URL
-  /// Empty if the archive is used. These are paths, because creating a URL for each file would access the disk.
+  /// The library's object files, or none if the archive is used. They are stored as paths, because creating a URL for
+  /// each file would access the disk.
   private let objects: [String]
   private let archive: String
 
@@ -65,7 +66,7 @@ package struct CompiledLibrary: Sendable {
     return beginning.flatMap { Toolchain.version(in: String(decoding: $0, as: UTF8.self)) }
   }
 
-  /// A module is a file, or a folder with a file for each target triple.
+  /// The files of a Swift module, which is either a single file or a folder with a file for each target triple.
   private func moduleFiles(_ target: String) -> [String] {
     let path = "\(modules.path)/\(target).swiftmodule"
     guard let names = try? FileManager.default.contentsOfDirectory(atPath: path) else { return [path] }

@@ -1,4 +1,4 @@
-// Advice for code that someone who does not know the library yet could reasonably expect to compile.
+// Advice for plausible but wrong guesses at the library's API.
 extension CompilerAdvice {
   /// The compiler's message for such code varies with the code around it, so this advice mostly relies on the source.
   static func adviceForGuess(_ error: CompilerMessage) -> Advice? {
@@ -202,7 +202,7 @@ extension SourceTokens {
     return end
   }
 
-  /// The type `Client`, for a field that is declared with `Client.Processes`.
+  /// The identity type of a field that holds processes: `Client` for a field of type `Client.Processes`.
   fileprivate func identity(ofProcesses field: String) -> String? {
     occurrences(of: "var", field).lazy.compactMap { start in
       let declaration = (start + 2..<start + 14).map { self[$0] }.joined()

@@ -4,7 +4,7 @@ import Foundation
 /// A failure of the Swift compiler itself: it crashed instead of reporting an error.
 struct CompilerFailure {
   private var output: String
-  /// For example, `signal 6` or `exit code 1`.
+  /// How the compiler ended, such as `signal 6` or `exit code 1`.
   private var cause: String
 
   /// Returns nil if the compiler succeeded, or reported an error at a source location.
@@ -16,7 +16,7 @@ struct CompilerFailure {
       cause = "signal \(signal)"
       return
     }
-    // SIGKILL comes from outside.
+    // SIGKILL means that something else killed the compiler, so it is not a crash.
     if status == .signaled(SIGKILL) { return nil }
     if case .exited = status, !output.lowercased().contains(/please submit a bug report|stack dump/) { return nil }
     cause = status.text

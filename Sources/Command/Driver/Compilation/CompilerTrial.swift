@@ -4,7 +4,7 @@ import Synchronization
 
 /// A part of the compilation that relies on details of the compiler.
 package enum CompilerStage: String, CaseIterable, Sendable {
-  /// Swift's optimiser, without the passes that are known to be wrong.
+  /// Swift's optimiser, without the passes that are known to miscompile specifications.
   case optimization
   /// `ClosureInlining` and `CopyRemoval`.
   case inlining
@@ -37,7 +37,7 @@ package struct CompilerTrial: Sendable {
   /// The compilers with which all tests have passed.
   package static let testedVersions: [String] = ["Swift version 6.3.1 (swift-6.3.1-RELEASE)"]
 
-  /// The target for which they have passed. The same compiler generates other code for another processor.
+  /// The target triple on which all tests have passed. The same compiler generates different code for other processors.
   package static let testedTarget: String = "x86_64-unknown-linux-gnu"
 
   /// The environment variable that names the stages to leave out. Setting it replaces the trial.
@@ -72,7 +72,8 @@ package struct CompilerTrial: Sendable {
     }
   }
 
-  /// Runs the trial, unless the compiler is tested or has been tried. Tells the user once which stages are left out.
+  /// Runs the trial, unless the compiler is a tested version or the result is cached. Tells the user once which stages
+  /// are turned off.
   func settle() async throws {
     for name in ProcessInfo.processInfo.environment[Self.variable]?.split(separator: ",") ?? []
     where Self.stages(String(name)).isEmpty {
@@ -157,7 +158,8 @@ package struct CompilerTrial: Sendable {
       .internalError, "a small model cannot be checked with \(toolchain.compiler.path)\(cause)\(advice)")
   }
 
-  /// Each node has five states, with one step from each. Swift's optimiser is known to lose the write to `stamp`.
+  /// The specification that the trial checks. Each node has five states, with one step from each. A known bug in
+  /// Swift's optimiser drops the write to `stamp`.
   private static let model: String = """
     import DistCheck
     struct Trial: Specification {

@@ -1,4 +1,4 @@
-/// The jumps of a function in LLVM IR, by the numbers of its lines.
+/// The control flow graph of a function in LLVM IR, in terms of line numbers.
 struct ControlFlow {
   /// For the line of each label, the lines that name it as a target.
   private var jumps: [Int: [Int]] = [:]

@@ -11,12 +11,12 @@ import Foundation
 struct CopyRemoval {
   /// The function's lines, from the head to the closing brace. A removed line is empty.
   private var lines: [Substring]
-  /// The lines that define a value, and those that use it.
+  /// For each LLVM value, the line that defines it. `uses` has the lines that use it.
   private var definitions: [Substring: Int] = [:]
   private var uses: [Substring: [Int]] = [:]
   /// The pointer arguments whose memory is not written while the function runs.
   private var constants: Set<Substring> = []
-  /// The heads of all functions of the module, by name.
+  /// The `define` line of each function in the module, keyed by the function's name.
   private let heads: [Substring: Substring]
   private let patterns: Patterns
   private lazy var flow: ControlFlow = ControlFlow(lines)
@@ -201,11 +201,11 @@ struct CopyRemoval {
     return parameters.contains(load.address)
   }
 
-  /// The `getelementptr`s that lead back from an address, and the pointer with which they begin.
+  /// Follows an address back through its `getelementptr` instructions. Returns those instructions and the base pointer.
   private func path(from address: Substring) -> (steps: [LLVMInstruction], root: Substring) {
     var steps: [LLVMInstruction] = []
     var root = address
-    // In code that is never reached, a value can be defined by itself.
+    // Limit the number of steps, because in unreachable code a value can be defined in terms of itself.
     while steps.count < 100, let step = definitions[root].map({ LLVMInstruction(lines[$0]) }),
       step.opcode == "getelementptr"
     {
@@ -228,7 +228,7 @@ struct CopyRemoval {
           name == pointers[0]
           ? "i8, ptr \(source.base), i64 \(source.offset)" : redirected(LLVMInstruction(lines[definitions[name]!]).text)
         addressCount += 1
-        // The minus sign keeps the name apart from those of the user's fields.
+        // The hyphen prevents a clash with values that are named after the user's fields.
         addresses[reader, default: ""] += "  %c-\(addressCount) = getelementptr \(definition)\n"
         result += text[end..<name.startIndex] + "%c-\(addressCount)"
         end = name.endIndex
@@ -256,7 +256,7 @@ struct CopyRemoval {
     line.firstSyntax(" align ").flatMap { Int(line[$0.upperBound...].prefix(while: \.isNumber)) } ?? 1
   }
 
-  /// Bytes at an offset from a base.
+  /// The memory that a copy reads from, as a base pointer and an offset.
   private struct Source: Equatable {
     var root: Substring
     /// The root, or an address at a non-constant offset from the root.
@@ -299,10 +299,10 @@ struct CopyRemoval {
   }
 }
 
-/// Shared by all functions, because each regular expression is compiled on its first use.
+/// The regular expressions of this pass. All functions share them, because each is compiled on its first use.
 private struct Patterns {
   let offset = /[a-z ]*i8, ptr (?:%"[^"]*"|%[\w.$-]+), i64 (-?\d+)/
-  // These two also match quoted names, which then stay as they are.
+  // These two patterns also match quoted names, so that text inside quotes is skipped instead of rewritten.
   let alignment = /"[^"]*"| align (\d+)/
   let aliasing = /("[^"]*")|, !(?:noalias|alias\.scope|tbaa|tbaa\.struct) !\d+/
 }

@@ -1,6 +1,6 @@
 /// Prepares the compiler's errors and warnings for the user.
 enum Diagnostics {
-  /// A part of the error with which the type checker gives up.
+  /// Text that identifies the type checker's error for an expression that is too complex.
   static let tooComplex = "in reasonable time"
 
   static func hasSyntaxError(_ text: String) -> Bool {

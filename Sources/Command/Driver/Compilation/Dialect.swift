@@ -10,8 +10,8 @@ struct Dialect: OptionSet, Sendable {
   static let swiftValues: Dialect = Dialect(rawValue: 1)
   /// `bounded + 1` is a `Bounded`, as it was in the first release. The library's operators prefer `Int`.
   static let earlierOperators: Dialect = Dialect(rawValue: 2)
-  /// The file's own mentions of `BitwiseCopyable` demand nothing. This serves a state that declares the conformance and
-  /// then gets an array, and generic code that counts on the library's containers to require it.
+  /// `BitwiseCopyable` imposes no requirement where the file itself names it. This is needed if a state declares the
+  /// conformance but contains an array, or if generic code infers the conformance from the library's containers.
   static let noBitwiseCopyable: Dialect = Dialect(rawValue: 4)
   /// `for (key, value) in map` works. The library cannot declare this conformance, because released files have their own.
   static let mapsAsSequences: Dialect = Dialect(rawValue: 8)
@@ -28,7 +28,8 @@ struct Dialect: OptionSet, Sendable {
     // This dialect is the last resort.
     if contains(.releasedConstraints) { return nil }
 
-    // The quotation marks tell a message from a quoted source line.
+    // The patterns include quotation marks, so that they match the compiler's messages and not the source lines that it
+    // quotes.
     let text = output[...]
     let lacksBitwiseCopyable = text.has("BitwiseCopyable'")
     let mapsSwiftValues = text.has(".Spec' ") && text.has("protocol 'Specification'")
@@ -77,7 +78,8 @@ struct Dialect: OptionSet, Sendable {
     ("Volatile", "ValueVolatile"), ("Packet", "ValuePacket"), ("LogMapping", "ValueLogMapping"),
   ]
 
-  /// The pairs have no labels, so that `map.contains { $0.key == k }` still refers to a field of the values.
+  /// The source code of a map type's conformance to `Sequence`. The key-value pairs have no labels, so that
+  /// `map.contains { $0.key == k }` still refers to a field of the values.
   private static func sequenceConformance(of type: String) -> String {
     """
     extension DistCheck.\(type): @retroactive Swift.Sequence {

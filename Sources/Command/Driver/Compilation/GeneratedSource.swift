@@ -122,8 +122,8 @@ enum GeneratedSource {
       """ + (file.companions.contains { $0.source[...].has(".models") } ? "" : models)
   }
 
-  /// A log is verified against the instance that its mapping names, so it needs no models. This shadows the library's
-  /// initialiser, which would compile the specification again for the sizes of each model.
+  /// Source code that shadows the library's `Model` initialiser, which would compile the specification again for the
+  /// sizes of each model. Trace validation needs no models, because it uses the instance that the mapping names.
   private static let noModels = """
     extension Model {
       init<S: ValueSpecification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
@@ -133,10 +133,11 @@ enum GeneratedSource {
 
     """
 
-  /// A program for other sizes never searches the models as they are written. Swift prefers this initialiser to the
-  /// library's because it has fewer parameters, and does not specialise the specification for it.
+  /// Source code for a `Model` initialiser that does not specialise the specification. A build with overridden sizes
+  /// never searches the models at their declared sizes. Swift prefers this initialiser to the library's because it has
+  /// fewer parameters.
   private static func genericModels(of file: SpecificationFile) -> String {
-    // Without the parameter `file`, all models have to be in one file.
+    // The initialiser has no `file` parameter, so it works only if all models are declared in one file.
     let declaring = file.parts.filter { $0.source[...].has("Model(") }
     guard declaring.count == 1 else { return "" }
     return """

@@ -88,7 +88,8 @@ struct IsolatedStatements {
     return (byte.offset, byte.offset - origins[row - 1][0].offset + 1, byte.isWrapper)
   }
 
-  /// How to write the innermost statement, if the error is about its arguments and not about code within them.
+  /// The correct syntax of the innermost statement at an offset. Nil unless the error is about that statement's
+  /// arguments, as opposed to code inside them.
   private func form(for message: String, at offset: Int) -> String? {
     guard let statement = statements.last(where: { $0.range.contains(offset) }),
       message.contains(/^contextual (?:closure type '.*\b(?:Me|Statement)<|type for closure argument list)/)

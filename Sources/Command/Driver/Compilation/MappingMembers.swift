@@ -45,7 +45,8 @@ struct MappingMembers {
     return nil
   }
 
-  /// Whether the source refers to a name, as it does to a helper of its own. The scanner skips interpolations.
+  /// Whether the source refers to a name, which suggests that the member is a helper. The scanner skips string
+  /// interpolations.
   private func isUsed(_ name: String) -> Bool {
     tokens.count { $0 == name } > 1 || source.contains("(\(name))") || source.contains(".\(name))")
   }

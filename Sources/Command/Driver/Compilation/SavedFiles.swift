@@ -1,6 +1,6 @@
 import Foundation
 
-/// The files that specifications are made of, and when each was saved.
+/// The source files of some specifications, with their modification times.
 package struct SavedFiles: Equatable {
   private var times: [String: Date] = [:]
 
@@ -19,7 +19,8 @@ package struct SavedFiles: Equatable {
     }
   }
 
-  /// A text that is equal for equal times. The entries are sorted, because a dictionary's order is arbitrary.
+  /// A string that changes when any modification time changes. The entries are sorted, because a dictionary's order is
+  /// arbitrary.
   package var version: String {
     times.sorted { $0.key < $1.key }.map { "\($0.value.timeIntervalSince1970)" }.joined(separator: " ")
   }

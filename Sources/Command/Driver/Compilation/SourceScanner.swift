@@ -8,7 +8,7 @@ struct SourceScanner {
     case sign(UInt8)
   }
 
-  /// A level of nesting. Within an interpolation, each open parenthesis is one.
+  /// A level of nesting. Inside a string interpolation, each open parenthesis adds a level.
   private enum Context {
     case code
     case string(hashes: Int, isBlock: Bool)

@@ -1,4 +1,4 @@
-/// The words, signs and brackets of a source file, from which hints learn what surrounds a position.
+/// The tokens of a source file. Hints use them to examine the code around an error.
 struct SourceTokens {
   struct Token {
     let text: String

@@ -1,53 +1,54 @@
 import DistCheckReporting
 import Foundation
 
-/// A file with one or more specifications, and others that are compiled with it: types and functions of one's own that
-/// several specifications share.
+/// A source file with one or more specifications, together with its companions. A companion is another file that is
+/// compiled with it, for example to share types and functions between specifications.
 package struct SpecificationFile: Sendable {
   private var file: SourceFile
-  /// The files that are compiled with it: first those that its lines name, then those of the command line.
+  /// The companion files: first those named in `// distcheck:` comments, and then those from the command line.
   private(set) var companions: [SourceFile] = []
-  /// The companions in which the file itself is continued.
+  /// The companions that are named in `// distcheck: continued in` comments. They count as part of the main file.
   private var continuations: [SourceFile] = []
   package var specifications: [Declaration]
   let dialect: KnownDialect = KnownDialect()
   let packageBuild: PackageBuild = PackageBuild()
 
-  /// `struct Raft<let servers: Int>: Specification`.
+  /// The declaration of a struct, such as `struct Raft<let servers: Int>: Specification`.
   package struct Declaration: Equatable, Sendable {
     package var name: String
     /// Names of the integer generic parameters.
     package var sizeNames: [String]
   }
 
-  /// The models of these are not checked, but the file can list instances of them.
+  /// The specifications that companions declare. Their own models are not checked, but the main file's models can use
+  /// them.
   var specificationsOfCompanions: [Declaration] {
     companions.filter { $0.source[...].has("Specification") }
       .flatMap { (try? Self.declarations(of: Self.protocols, in: $0)) ?? [] }
   }
 
-  /// The mapping of a log, if one is compiled with it.
+  /// The log mapping, if one is compiled with the specification.
   package private(set) var mapping: Declaration?
 
-  /// The type against which a history is checked, if the file is compiled for that.
+  /// The type that histories are checked against, if the file is compiled for `distcheck history --object`.
   package private(set) var object: Declaration?
 
-  /// As the user named it.
+  /// The path of the main file, as the user wrote it.
   package var path: String { file.path }
   package var source: String { file.source }
   package var url: URL { file.url }
-  /// All that is compiled.
+  /// The main file and all its companions.
   package var sources: [SourceFile] { [file] + companions }
-  /// The file, and those in which it is continued.
+  /// The main file and its continuations.
   package var parts: [SourceFile] { [file] + continuations }
 
-  /// The parts as the text of a single file.
+  /// The source code of the main file and its continuations, joined as if they were one file.
   package var joinedSource: String {
     let texts = [source] + continuations.map { $0.source.replacing(/(?m)^import DistCheck(?:Swift)?\n+/, with: "") }
     return texts.joined(separator: "\n").replacing(/(?m)^\/\/ distcheck: continued in .*\n/, with: "")
   }
 
-  /// - Parameter others: Files that the command line adds to those that the file names itself.
+  /// - Parameter others: The paths of further companions, from `--with`.
   package init(path: String, with others: [String] = []) throws(CommandError) {
     file = try SourceFile(path: path)
     specifications = try Self.declarations(of: Self.protocols, in: file)
@@ -56,7 +57,7 @@ package struct SpecificationFile: Sendable {
     for other in others { try add(other) }
   }
 
-  /// A file with the type against which histories are checked.
+  /// Reads a file that declares the type for `distcheck history --object`.
   package init(objectAt path: String) throws(CommandError) {
     file = try SourceFile(path: path)
     specifications = []
@@ -71,9 +72,9 @@ package struct SpecificationFile: Sendable {
     continuations = try addFiles(namedIn: file)
   }
 
-  /// Follows the `// distcheck:` lines of a file. Only the first file decides on the others that it is compiled `with`.
+  /// Adds the files that a source names in `// distcheck:` comments. A `with` comment counts only in the main file.
   ///
-  /// - Returns: The files in which it is continued.
+  /// - Returns: The continuations of the source.
   private mutating func addFiles(namedIn source: SourceFile) throws(CommandError) -> [SourceFile] {
     var continuations: [SourceFile] = []
     let folder = source.path.lastIndex(of: "/").map { source.path[...$0] } ?? ""
@@ -109,14 +110,14 @@ package struct SpecificationFile: Sendable {
     return continuations
   }
 
-  /// The specification with another text, and with the same companions.
+  /// Returns a copy with different source code for the main file, and the same companions.
   package func with(source: String) throws(CommandError) -> SpecificationFile {
     var changed = self
     changed.file = try file.with(source: source)
     return changed
   }
 
-  /// Adds the file that relates a log to the specification.
+  /// Adds the file that declares a log mapping.
   package mutating func addMapping(_ path: String) throws(CommandError) {
     let parts = try add(path)
     let found = try Self.declarations(of: ["LogMapping", "ValueLogMapping"], in: parts[0])
@@ -133,13 +134,15 @@ package struct SpecificationFile: Sendable {
     mapping = first
   }
 
-  /// - Returns: The added file, and those in which it is continued.
+  /// Adds a companion.
+  ///
+  /// - Returns: The added file and its continuations.
   @discardableResult private mutating func add(_ path: String) throws(CommandError) -> [SourceFile] {
     let other = try SourceFile(path: path)
     if sources.contains(where: { $0.url.standardizedFileURL.path == other.url.standardizedFileURL.path }) {
       throw CommandError(.usage, "\(path): is already being compiled with the specification; leave it out")
     }
-    // The compiler tells what is private by the name of the file.
+    // Swift distinguishes private declarations by their file's name, so file names must be unique.
     if let same = sources.first(where: { $0.name == other.name }) {
       throw CommandError(
         .usage, "\(path): \(same.path) has the same name, but files that are compiled together need different names")
@@ -148,16 +151,17 @@ package struct SpecificationFile: Sendable {
     return try [other] + addFiles(namedIn: other)
   }
 
-  /// A line such as `// distcheck: with messages.swift`. The path is relative to the folder of the file.
+  /// Matches a comment such as `// distcheck: with messages.swift`. The path is relative to the file's folder.
   ///
-  /// `continued in` may be spaced freely: a specification that loses its properties this way would still compile.
+  /// Any spacing is accepted for `continued in`. If that comment were ignored, the specification could lose its
+  /// properties and still compile.
   package static var directive: Regex<(Substring, kind: Substring, path: Substring)> {
     /(?m)^(?:\/\/ distcheck: +|[\u{FEFF}\h]*\/\/+\h*(?i:distcheck):\h*(?=continued))(?<kind>with|continued in) (?<path>.+?)\h*$/
   }
 
-  /// The files that a path stands for: itself, or the specifications of a folder, by name.
+  /// Reads the specification file at a path. For a folder, reads all its specification files, sorted by name.
   ///
-  /// - Parameter others: Files that are compiled with it, where it is one.
+  /// - Parameter others: The companions from `--with`, which are not allowed for a folder.
   package static func files(at path: String, with others: [String] = []) throws(CommandError) -> [SpecificationFile] {
     var isFolder: ObjCBool = false
     guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
@@ -181,7 +185,7 @@ package struct SpecificationFile: Sendable {
     return files
   }
 
-  /// The one that a path stands for, for a command that takes no folders.
+  /// Reads the specification file at a path, for a command that does not accept folders.
   package static func file(
     at path: String, with others: [String], command: String
   ) throws(CommandError) -> SpecificationFile {
@@ -197,7 +201,7 @@ package struct SpecificationFile: Sendable {
   private static let noSpecification =
     "is not a specification: it does not declare a \"struct Name: Specification\""
 
-  /// The structs of a source that conform to a protocol of the library.
+  /// The structs in a file that conform to one of the given protocols.
   private static func declarations(of kinds: [StaticString], in file: SourceFile) throws(CommandError) -> [Declaration]
   {
     var scanner = SourceScanner(file.source)
@@ -226,13 +230,14 @@ package struct SpecificationFile: Sendable {
     return found
   }
 
-  /// The end of the message about a generic parameter, if its first word is the name of a type.
+  /// Advice to append to the error message for a generic type parameter. Empty for other kinds of parameter.
   private static func adviceForType(_ name: Substring?) -> String {
     guard let name, name != "let", name != "each" else { return "" }
     return " for a size, or remove the parameter and choose a type inside the struct: typealias \(name) = <#type#>"
   }
 
-  /// The generic parameters, each as its words and signs with spaces between them. The token is the one behind them then.
+  /// Reads a list of generic parameters, and returns the tokens of each parameter joined by spaces. Afterwards, `token`
+  /// is the first token after the list.
   private static func parameters(_ scanner: inout SourceScanner, _ token: inout SourceScanner.Token?) -> [String] {
     var words: [String] = []
     token = scanner.next()
@@ -249,7 +254,7 @@ package struct SpecificationFile: Sendable {
     return parameters.map { $0.joined(separator: " ") }
   }
 
-  /// Reads what a struct conforms to, as far as its first brace.
+  /// Reads a struct's conformances up to its opening brace, and returns whether they include one of the protocols.
   private static func conforms(
     to protocols: [StaticString], _ scanner: inout SourceScanner, _ token: inout SourceScanner.Token?
   ) -> Bool {
@@ -260,7 +265,7 @@ package struct SpecificationFile: Sendable {
       token = scanner.next()
       if current == .sign(UInt8(ascii: "{")) { return conforms }
       if protocols.contains(where: { scanner.isWord(current, $0) }) && !isQualified { conforms = true }
-      // Qualified by this module it is the same.
+      // `DistCheck.Specification` is the library's protocol, but `Other.Specification` is not.
       if current == .sign(UInt8(ascii: ".")) { continue }
       let isLibrary = scanner.isWord(current, "DistCheck") || scanner.isWord(current, "DistCheckSwift")
       isQualified = token == .sign(UInt8(ascii: ".")) && !isLibrary
@@ -268,7 +273,7 @@ package struct SpecificationFile: Sendable {
     return false
   }
 
-  /// A hash of all that is compiled. If the file imports modules of a package, this waits until they are built.
+  /// A hash of all source files. If the file imports modules of a package, this waits until they are built.
   package var fingerprint: String {
     let modules = (try? packageBuild.modules(of: SwiftPackage(around: self))) ?? ImportedModules()
     return Checksum.name(of: sources.map(\.source).joined(separator: "\n--\n") + modules.fingerprint)

@@ -1,7 +1,7 @@
 /// A statement of a program, as it appears in a source file. Its ranges are byte offsets.
 struct StatementSyntax {
   let name: String
-  /// From the name to the end of the last trailing closure.
+  /// The whole statement, from its name to the end of its last trailing closure.
   let range: Range<Int>
   /// The text between the braces of each closure.
   let closures: [Range<Int>]
@@ -85,7 +85,7 @@ struct StatementSyntax {
     }
 
     func statement(at first: Int) -> StatementSyntax? {
-      // After these signs, the name is a member, a type or a value.
+      // After any of these tokens, the name is a member, a type or a value, and not a statement.
       guard ![".", "=", ">", ","].contains(texts[..<first].last), var last = closers[first + 1] else { return nil }
       if let closer = closers[last + 1], texts[closer] == "}" { last = closer }
       while let closer = closers[last + 3], texts[last + 2] == ":", texts[closer] == "}" { last = closer }

@@ -6,7 +6,7 @@ import Foundation
 /// A mangled name contains names that the user has chosen, which can look like anything. So a substring test only
 /// serves to rule functions out quickly. The decision comes from the prefix, the suffix or the demangler.
 struct SwiftSymbol {
-  /// Empty if the function is not a Swift function.
+  /// The mangled name, or an empty string if this is not a Swift function.
   private let mangled: Substring
 
   /// - Parameter symbol: The symbol as LLVM writes it: `@"$s…"`.

@@ -1,20 +1,21 @@
 import DistCheckReporting
 import Foundation
 
-/// Finds the line at which a specification or its package's code failed, from code addresses and debug information.
+/// Finds the source line at which a specification or its package's code failed, from code addresses and debug
+/// information.
 ///
-/// Done by the `llvm-symbolizer` that comes with the Swift toolchain; where it is missing the line stays unknown.
+/// It runs `llvm-symbolizer` from the Swift toolchain. If that tool is missing, the line stays unknown.
 package struct Symbolizer {
   var toolchain: Toolchain
   var modules: ImportedModules
 
-  /// Gives an evaluation error its line, and a trap its reason.
+  /// Adds the source line to an evaluation error. For a trap, it also adds the reason.
   package func locate(_ fault: Report.Fault, in program: URL, of file: SpecificationFile) async -> Report.Fault {
     var fault = fault
     let frames = await symbols(of: fault.frames, in: program).flatMap { $0 }
     let inSpecification = frames.firstIndex { isInSpecification($0, file) }
 
-    // A trap in a dependency, such as a collection, is usually the mistake of the package's code that calls it.
+    // A trap in a dependency, such as a collections library, is usually caused by the package's own code that calls it.
     let called = frames[..<(inSpecification ?? frames.count)]
     let inPackage = [modules.ownSources, modules.fetchedSources].compactMap { sources in
       called.firstIndex { Self.path(of: $0).map(sources.contains) ?? false }
@@ -27,7 +28,7 @@ package struct Symbolizer {
     return fault
   }
 
-  /// Gives allocations their lines.
+  /// Adds the source line to each allocation.
   package func locate(
     _ allocations: [Report.Allocation], in program: URL, of file: SpecificationFile
   ) async -> [Report.Allocation] {
@@ -41,7 +42,7 @@ package struct Symbolizer {
     }
   }
 
-  /// By address: the functions that the code there is inlined into, innermost first.
+  /// For each address, its stack of inlined frames, innermost first.
   private func symbols(of addresses: [UInt64], in program: URL) async -> [[JSON]] {
     guard !addresses.isEmpty, let tool = toolchain.companion("llvm-symbolizer") else { return [] }
     let arguments = addresses.map { "0x" + String($0, radix: 16) }
@@ -55,20 +56,22 @@ package struct Symbolizer {
     (frame["Line"].integer ?? 0) > 0 ? frame["FileName"].string : nil
   }
 
-  /// The path from the current folder, if the file is below it. `CompanionPaths` tells a path from a name by its slash.
+  /// Makes a path relative to the working directory, if the file is inside it. The result always has a slash, which is
+  /// how `CompanionPaths` distinguishes a path from a file name.
   private static func shortened(_ path: String) -> String {
     let relative = path.trimmingPrefix(FileManager.default.currentDirectoryPath + "/")
     return relative.contains("/") ? String(relative) : "./\(relative)"
   }
 
-  /// A copy of the specification is compiled, so only the name is the same. A file of the package may have that name too.
+  /// Whether a frame is in the specification. The compiler gets a copy of the file, so only the file name matches, and
+  /// a file in the package may have the same name.
   private func isInSpecification(_ frame: JSON, _ file: SpecificationFile) -> Bool {
     guard let path = Self.path(of: frame), !modules.ownSources.contains(path), !modules.fetchedSources.contains(path)
     else { return false }
     return URL(fileURLWithPath: path).lastPathComponent == file.url.lastPathComponent
   }
 
-  /// The compiler marks its own checks as inlined functions with telling names.
+  /// The reason for a trap. The compiler records it in the debug information as the name of an inlined function.
   private static func reason(in frames: ArraySlice<JSON>) -> String? {
     let marker = "Swift runtime failure: "
     let name = frames.compactMap { $0["FunctionName"].string }.first { $0.hasPrefix(marker) }

@@ -4,12 +4,12 @@ import Foundation
 
 /// The installed Swift compiler, and the parts of distcheck that a specification is compiled against.
 package struct Toolchain: Sendable {
-  /// swiftc, as it is on PATH.
+  /// The location of `swiftc`, as found on PATH.
   package var compiler: URL
   let library: CompiledLibrary
   /// The clang that optimises the LLVM IR of a specification; nil if Swift does all optimisation.
   package var optimizer: URL?
-  /// Whether LLVM's linker is used. The default one takes longer than it takes to compile a small specification.
+  /// Whether to link with LLD. The default linker needs more time than compiling a small specification does.
   var usesLLD = false
 
   package static let shared = Result { () throws(CommandError) in try Toolchain() }
@@ -34,11 +34,13 @@ package struct Toolchain: Sendable {
   /// text, leaves the compiled specifications valid.
   var programInputs: [String] { (Installation.driverObjects ?? [Installation.executable]) + library.files }
 
-  /// The version is implied, because a compiler reads only its own modules. Behind a version manager, this path stays
-  /// the same for all toolchains, so the cache also checks a program's `SwiftRuntime`.
+  /// The compiler's part of the cache key, which is its resolved path. The version is not needed, because only the
+  /// compiler that built the library can import it. With a version manager, all toolchains have the same path, so the
+  /// cache also checks a program's `SwiftRuntime`.
   var compilerIdentity: String { compiler.resolvingSymlinksInPath().path }
 
-  /// `Swift version 6.3.1 (swift-6.3.1-RELEASE)`; nil if the compiler does not say.
+  /// The compiler's version, such as `Swift version 6.3.1 (swift-6.3.1-RELEASE)`. Nil if the compiler does not report
+  /// it.
   package var version: String? { get async { Self.version(in: await versionText) } }
 
   /// What the compiler prints about its version and its target; empty if it cannot be run.
@@ -47,7 +49,7 @@ package struct Toolchain: Sendable {
   }
 
   static func version(in text: String) -> String? {
-    // A module also names the language mode.
+    // In a module file, the version is followed by the language mode (`effective-…`), which is dropped here.
     text.firstMatch(of: /Swift version (\S+)(?: effective-\S+)? (\([^)]*\))/).map { "Swift version \($0.1) \($0.2)" }
   }
 
@@ -77,7 +79,7 @@ package struct Toolchain: Sendable {
       .first { FileManager.default.isExecutableFile(atPath: $0.path) }
   }
 
-  /// A tool that comes with the compiler; nil when it does not.
+  /// Finds a tool in the compiler's toolchain. Returns nil if the toolchain does not include it.
   package func companion(_ name: String) -> URL? {
     let file = compiler.resolvingSymlinksInPath().deletingLastPathComponent().appending(path: name)
     return FileManager.default.isExecutableFile(atPath: file.path) ? file : nil

@@ -9,7 +9,7 @@ struct BuildPlan {
     /// The name for `swift build --target`. Unlike a module's name, it can contain hyphens.
     var target: String
     var objects: [String]
-    /// Nil for a C target.
+    /// The compiled Swift module, or nil for a C target.
     var swiftModule: String?
   }
 

@@ -5,7 +5,7 @@ import Synchronization
 struct ImportedModules: Sendable {
   private(set) var compilerFlags: [String] = []
   private(set) var linkArguments: [String] = []
-  /// The sources that the user edits, and those of the dependencies that SwiftPM has fetched.
+  /// The source files that the user edits. `fetchedSources` has those of the dependencies that SwiftPM has fetched.
   private(set) var ownSources: Set<String> = []
   private(set) var fetchedSources: Set<String> = []
   /// A hash of the sources, which is the same on every machine.
@@ -16,7 +16,7 @@ struct ImportedModules: Sendable {
 
   var isEmpty: Bool { products.isEmpty }
 
-  /// Whether another distcheck process has built a different version of the modules since.
+  /// Whether another distcheck process has rebuilt the modules from different code since this value was created.
   var areOutdated: Bool { !isEmpty && ContentDigest.of(products) != digest }
 
   init() {}
@@ -49,7 +49,7 @@ final class PackageBuild: Sendable {
 
   private let latest: Mutex<Outcome?> = Mutex(nil)
 
-  /// Blocks while SwiftPM runs.
+  /// Returns the built modules. The call blocks while SwiftPM runs.
   func modules(of package: SwiftPackage?) throws(CommandError) -> ImportedModules {
     guard let package else { return ImportedModules() }
 

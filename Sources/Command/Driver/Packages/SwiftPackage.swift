@@ -31,7 +31,8 @@ struct SwiftPackage: Sendable {
     if imports.isEmpty { return nil }
   }
 
-  /// A build folder of its own, because other flags would make the user's next `swift build` start from scratch.
+  /// The build folder. It is separate from the user's, because distcheck's flags would make the next `swift build`
+  /// start from scratch.
   var scratch: String { "\(root)/.build/distcheck" }
 
   // MARK: Sources
@@ -51,7 +52,7 @@ struct SwiftPackage: Sendable {
 
   /// Builds the imported modules and their dependencies, and blocks until that is done.
   func build() throws(CommandError) -> ImportedModules {
-    // A build can take minutes, so a log needs this line as much as a terminal does.
+    // A build can take minutes, so print this line even if the output is not a terminal.
     let activity = "building \(imports.joined(separator: ", ")) …"
     if Terminal.showsProgress { ProgressLine.show(activity) } else { Terminal.inform(activity) }
     defer { ProgressLine.clear() }

@@ -5,14 +5,16 @@ import Foundation
 /// The standard library would print the message to standard error, each time that the engine evaluates the failing step.
 /// So the linker redirects the package's calls of these functions. Without LLVM's linker, the calls stay as they are.
 enum TrapMessages {
-  /// The functions that end a failed check, with the type of their message. They are part of Swift's stable ABI.
+  /// The standard library's functions that report a failed assertion, each with the type of its message. They are part
+  /// of Swift's stable ABI.
   private static let functions: [(symbol: String, message: String)] = [
     ("$ss17_assertionFailure__4file4line5flagss5NeverOs12StaticStringV_SSAHSus6UInt32VtF", "String"),
     ("$ss17_assertionFailure__4file4line5flagss5NeverOs12StaticStringV_A2HSus6UInt32VtF", "StaticString"),
     ("$ss18_fatalErrorMessage__4file4line5flagss5NeverOs12StaticStringV_A2HSus6UInt32VtF", "StaticString"),
   ]
 
-  /// Returns the objects to link instead. They are redirected in a step of their own, so that the library's traps are not.
+  /// Redirects the calls in a package's object files, and returns the object files to link instead. This is a separate
+  /// linker run, so that distcheck's own library is not affected.
   static func redirect(_ objects: [String], of package: SwiftPackage) throws(CommandError) -> [String] {
     let toolchain = try Toolchain.shared.get()
     guard toolchain.usesLLD, let linker = toolchain.companion("ld.lld") else { return objects }
@@ -22,7 +24,8 @@ enum TrapMessages {
     return [joined]
   }
 
-  /// The functions that are called instead. They use the same words as the assertions of a specification.
+  /// The source code of the replacement functions. Their messages are worded like those of assertions in a
+  /// specification.
   static var source: String {
     functions.enumerated().map { index, function in
       """

@@ -22,7 +22,7 @@ package struct ChildProcess: Sendable {
     package var errors: String
 
     package var isSuccess: Bool { status == .exited(0) }
-    /// For example, `signal 11` or `exit code 1`.
+    /// How the process ended, such as `signal 11` or `exit code 1`.
     package var ending: String { status.text }
     package var output: String { String(decoding: bytes, as: UTF8.self) }
   }

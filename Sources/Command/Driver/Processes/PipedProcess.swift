@@ -13,9 +13,10 @@ package final class PipedProcess {
   private(set) var errorBytes: [UInt8] = []
   /// Set if the process was killed for printing too much.
   private(set) var overflow: Overflow?
-  /// Released once all input is written. That closes the pipe, unless the caller has kept a reference.
+  /// The pipe to the process's standard input. It is released once all input is written, which closes it unless the
+  /// caller has kept a reference.
   package private(set) var input: Descriptor?
-  /// Nil at the end of the stream.
+  /// The pipe from the process's standard output, or nil once the stream has ended.
   private var output: Descriptor?
   private var errors: Descriptor?
   private var unsent: ArraySlice<UInt8>

@@ -44,7 +44,7 @@ package enum StandardInput {
 package final class ForwardedInput: Sendable {
   /// The path of the named pipe.
   package let path: String
-  /// Nil for standard input.
+  /// The path of the pipe to read from, or nil for standard input.
   private let source: String?
 
   package init(from source: String?) throws(CommandError) {

@@ -3,7 +3,7 @@ struct LLVMInstruction {
   /// The line without its metadata.
   let line: Substring
   let result: Substring?
-  /// Empty for a label, a case of a `switch`, and the closing brace.
+  /// The instruction's name, such as `load`. It is empty for a label, a case of a `switch`, and the closing brace.
   let opcode: Substring
   /// The rest of the line, after the opcode.
   let text: Substring
@@ -43,7 +43,7 @@ struct LLVMInstruction {
   /// The type that is loaded, stored or allocated.
   var type: Substring { Self.firstWord(of: LLVMIR.operands(in: text)[0]) }
 
-  /// The size of that type, as a constant expression.
+  /// The size of `type`, as an LLVM constant expression.
   var typeSize: String { "ptrtoint (ptr getelementptr (\(type), ptr null, i32 1) to i64)" }
 
   /// The pointer of a load, a store or a `getelementptr`.
@@ -113,7 +113,7 @@ struct LLVMInstruction {
   }
 }
 
-/// The values of a function that always point into its own variables.
+/// The LLVM values in a function that always point into the function's own stack variables.
 struct StackPointers {
   private var variables: [Substring: LLVMInstruction] = [:]
   private var pointers: Set<Substring> = []

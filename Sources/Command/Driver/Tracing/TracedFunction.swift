@@ -21,7 +21,8 @@ struct TracedFunction {
   private var copiedTaints: [Substring: String] = [:]
   private var prologue: [String] = []
   private var body: [String] = []
-  /// The first taints that were touched since `ce_tracing` was last written.
+  /// The name of the LLVM value that holds the first taints touched since `ce_tracing` was last written. Nil if no code
+  /// that touches a byte has been emitted since then.
   private var touched: String?
   private var valueCount = 0
   private var passedBlocks: Set<Substring> = []
@@ -100,7 +101,7 @@ struct TracedFunction {
     case "load": load(instruction)
     case "store": store(instruction)
     case "call":
-      // A call that cannot return is a failure of the specification, which the plain code will report.
+      // A call that cannot return is an evaluation error, which the uninstrumented code will report.
       guard let line = call(instruction, fails: instructions[index + 1].opcode == "unreachable", &references) else {
         return
       }
@@ -190,7 +191,8 @@ struct TracedFunction {
     flush()
     // Swift writes empty assembly so that LLVM does not merge traps.
     if call.text.hasPrefix("void asm sideeffect \"\", \"n\"(") { return nil }
-    // In any other function, the variables that a predicate writes could be that function's own.
+    // Only the library's scan functions may begin a scan. In any other function, a predicate could write to that
+    // function's own variables.
     if call.callee == "@ce_begin_scan" && !SwiftSymbol(definedBy: head).isScan { endTrace() }
     guard let callee = call.callee, !call.line.hasSyntax(" byval(") else {
       endTrace()
@@ -332,14 +334,15 @@ struct TracedFunction {
     return name
   }
 
-  /// The minus sign keeps the name apart from values that Swift names after the user's fields.
+  /// Returns a fresh name for an LLVM value. The hyphen prevents a clash with values that Swift names after the user's
+  /// fields.
   private mutating func newValue() -> String {
     valueCount += 1
     return "%t-\(valueCount)"
   }
 }
 
-/// Functions of libraries that a twin may call.
+/// The external functions that instrumented code may call.
 enum LibraryFunction {
   private static let runtime: Set<Substring> = [
     "swift_retain", "swift_retain_n", "swift_release", "swift_release_n", "swift_bridgeObjectRetain",

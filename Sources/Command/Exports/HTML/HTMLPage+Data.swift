@@ -93,7 +93,8 @@ private struct StateParts {
     return number
   }
 
-  /// The notes on all changes of a line. An array or a dictionary is one line, but its elements change separately.
+  /// Describes all changes to one line of a state. An array or a dictionary takes one line, but each of its elements
+  /// can have its own change.
   private static func remark(on line: Report.Line, _ changes: [Report.Change]) -> String? {
     let remarks = changes.compactMap { change -> String? in
       if change.path == line.path { return remark(on: change) }

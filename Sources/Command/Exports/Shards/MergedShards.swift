@@ -6,12 +6,12 @@ package struct MergedShards {
   package private(set) var events: [RunEvent] = []
   package let job: ShardedJob
   package let count: Int
-  /// A failure that belongs to no result, but counts for the exit code.
+  /// The exit code for failures that have no result line of their own.
   package let otherStatus: Status
   /// The ledger that a single run of the whole job would have had.
   package let ledger: Ledger = Ledger()
   private var files: [Int: Ledger.Entry] = [:]
-  /// The searches that the shards have planned, but for which no result has been read yet.
+  /// The ledger entries of planned searches whose results have not been read yet.
   private var awaited: [ShardPlace: Ledger.Entry] = [:]
 
   package init(_ reader: ShardReader) throws(ShardReader.Refusal) {

@@ -8,7 +8,7 @@ extension FileResults {
     let searches = Set(holding + claims.joined()).sorted()
     return searches.groups { models[$0].specification }.compactMap { specification, all in
       let own = claims.filter { !$0.isDisjoint(with: all) }
-      // If no model holds, some properties may still hold in those that violate others.
+      // If every model violates some property, use them all, since their other properties may still hold.
       let checked = all.contains(where: holding.contains) ? all.filter(holding.contains) : all
       let owner = hasSeveralSpecifications ? specification.map { $0 + " " } ?? "" : ""
       return bounds(of: checked, own).map { ("Checked \(owner)for \($0).", $1) }

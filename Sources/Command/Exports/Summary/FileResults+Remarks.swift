@@ -2,7 +2,8 @@ import DistCheckKernel
 import DistCheckReporting
 
 extension Report {
-  /// Phrases to follow the word "properties", one for each limit on "holds" other than sizes and the fault budget.
+  /// The caveats on a "holds" verdict, apart from sizes and the fault budget. Each is a phrase that follows the word
+  /// "properties", such as `hold only if the view "v" is right`.
   var limits: [String] {
     guard scenario == nil else { return [] }
     var limits = statesOutsideConstraint > 0 ? [Self.constraintLimit] : []
@@ -67,8 +68,8 @@ extension FileResults {
     return properties.contains { $0.mark == .holds && !$0.isGoal && (isAssumed || $0.isLimited || $0.needsFairness) }
   }
 
-  /// Sentences that name the models that assume different fairness, or symmetry. The rows of those models would show
-  /// the same information.
+  /// Sentences that name the models that override fairness or assume symmetry. The rows of those models would show the
+  /// same information.
   var assumptions: [String] {
     let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
     return sentence("Different fairness is assumed", fair.filter { models[$0].hasOtherFairness })

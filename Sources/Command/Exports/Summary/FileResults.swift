@@ -122,11 +122,10 @@ package struct FileResults {
     return shown.map(\.setting) + (model.budget == .unlimited ? [] : ["(\(model.budget.phrase))"])
   }
 
-  /// The setting that makes a model fail. Returns the model's name instead, unless a model that holds isolates that
-  /// setting as the cause.
+  /// The setting that makes a model fail, or the model's name if no single setting can be blamed.
   ///
-  /// No model that holds may have the setting, and one of them must differ in nothing else. Otherwise any difference
-  /// could be the cause, even a smaller number.
+  /// A setting is blamed only if none of the models that hold has it, and one of them is otherwise identical. Without
+  /// that evidence, any difference could be the cause, even a smaller number.
   func difference(of model: Model, from holding: [Model]) -> String {
     let others = holding.filter { $0.specification == model.specification }
     let own = model.allSettings.filter { setting in !others.contains { $0.allSettings.contains(setting) } }

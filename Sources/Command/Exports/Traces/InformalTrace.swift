@@ -31,7 +31,7 @@ struct InformalTrace {
   private func typed(_ value: JSON, _ shape: JSON) -> JSON {
     if case let wrapped = shape["optional"], !wrapped.isNull {
       if value.isNull { return .object(["case": "None"]) }
-      // The JSON of a state marks an optional as present only if its content is itself nil.
+      // In the JSON of a state, `.some` is written explicitly only for the nested optional `.some(nil)`.
       let isMarked = !wrapped["optional"].isNull && value == .object(["case": "some", "value": .null])
       return .object(["case": "Some", "value": typed(isMarked ? .null : value, wrapped)])
     }
@@ -52,7 +52,7 @@ struct InformalTrace {
     case .integer(let integer): return shape == "text" ? .string("\(integer)") : Self.bigint("\(integer)")
     // An unsigned 64-bit integer can be too large for a JSON integer, so the state has it as a string.
     case .string(let text) where shape == "integer" && UInt64(text) != nil: return Self.bigint(text)
-    // A shown value whose code had an evaluation error.
+    // A `Show` value that had an evaluation error is a string, whatever its type.
     case .string(let text) where ![.null, "plain", "text"].contains(shape):
       return .object(["#unserializable": .string(text)])
     case .null: return "nil"

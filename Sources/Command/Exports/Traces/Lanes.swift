@@ -85,8 +85,8 @@ private struct Lanes {
       ? [] : ["messages leave out (\(omitted.joined(separator: ", ")))".visible()].flowed(to: width, separator: "")
   }
 
-  /// The parts of the initial state whose values no later change reveals. If all entries of a map start equal, a change
-  /// to one entry reveals them all.
+  /// The parts of the initial state that have to be printed, because no later step shows their old values. If all
+  /// entries of a map start equal, a change to one entry shows the value of all.
   private var constantParts: [String] {
     // A change to one element of an array or a dictionary does not reveal the others.
     let collections = trace.openingLines.filter { $0.text.hasPrefix("[") }.map { $0.path + "[" }
@@ -103,7 +103,7 @@ private struct Lanes {
     return Report.Line.summary(of: lines).map { "\($0.path): \($0.text)" }
   }
 
-  /// - Parameter showsSent: Whether some message of the step has no arrow.
+  /// - Parameter showsSent: Whether to list the sent messages, which is needed if one of them has no arrow.
   private func changes(of step: Report.Step, showsSent: Bool) -> [String] {
     if step.state.isNull { return ["the specification fails here"] }
     return step.changes.compactMap { change in

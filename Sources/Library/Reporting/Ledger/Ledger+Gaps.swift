@@ -10,7 +10,7 @@ extension Ledger {
     package var isSkipped: Bool
     package var reason: Reason
 
-    /// `Skipped model "large": nightly models are checked only with --nightly.`
+    /// The gap as a sentence: `Skipped model "large": nightly models are checked only with --nightly.`
     package var sentence: String {
       let list = names.map(\.quoted).joined(separator: ", ")
       let subject =
@@ -44,7 +44,7 @@ extension Ledger {
   /// A property is listed if no model of its specification has checked it.
   package var gaps: [Gap] {
     files.flatMap { file -> [Gap] in
-      // A file whose models are all skipped for another shard is covered by the gap of these models.
+      // Do not list a file whose models all belong to other shards, because those models are listed themselves.
       let isListed = file.closing != nil || file.outcome.skipReason == nil
       let empty = file.parts.filter { $0.kind == .specification && $0.closing == .skipped(.noModels) }
       let entries = (isListed ? [file] : []) + empty + file.models + file.uncheckedProperties

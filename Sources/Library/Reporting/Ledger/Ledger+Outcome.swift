@@ -73,7 +73,7 @@ extension Ledger {
       case .safetyOnly, .anyMessages, .fewestFaults, .startsLater, .notSelected, .scenario: true
       // A file can have a specification that is only a building block of others.
       case .noModels: true
-      // An assertion that no process reaches is true, although it says nothing.
+      // An assertion that no process reaches is vacuously true.
       case .notReached: true
       // The violation or the failure has an entry of its own, which decides the exit code.
       case .endedByViolation, .afterFailure: true
@@ -81,7 +81,8 @@ extension Ledger {
       }
     }
 
-    /// Whether another process or a later run is expected to do the work. Its file then has something to check.
+    /// Whether another process or a later run is expected to do the work. If so, the file does not count as having
+    /// nothing to check.
     var leavesWorkToOthers: Bool { [.anotherShard, .anotherRank, .interrupted].contains(self) }
 
     /// A clause that explains the reason, for one entry or for several.

@@ -14,7 +14,8 @@
 package final class Ledger {
   /// The files and the tasks. Everything else is nested in a file.
   package private(set) var entries: [Entry] = []
-  /// Shards of earlier releases count their nightly models, but do not name them.
+  /// The number of skipped nightly models that have no entry. Shards of earlier releases count these models, but do not
+  /// name them.
   package var unnamedNightlyCount: Int = 0
 
   package init() {}
@@ -35,7 +36,7 @@ package final class Ledger {
 }
 
 extension Ledger {
-  /// One thing that was asked for, with its parts.
+  /// An item of work, such as a file, a model or a property, with the entries that are nested in it.
   package final class Entry {
     package enum Kind: Sendable {
       case file
@@ -70,7 +71,7 @@ extension Ledger {
       return entry
     }
 
-    /// The part with this name, which is opened if it is not listed yet.
+    /// Returns the nested entry with this name, and opens it first if it does not exist.
     @discardableResult
     package func part(_ kind: Kind, _ name: String) -> Entry {
       existingPart(kind, name) ?? open(kind, name)

@@ -14,7 +14,8 @@ extension Quantity: JSONRecord {
 
   private var confidence: Double? { runs == nil ? nil : Self.confidence }
 
-  /// The value under a scheduler that was asked for. If only one of the two values is set, it is used for both.
+  /// The value under the minimising or maximising scheduler, or nil if the quantity does not ask for that scheduler. If
+  /// only one of the two values is set, it is used for both.
   private subscript(scheduler: Question.Scheduler) -> Interval? {
     get { question.schedulers.contains(scheduler) ? scheduler == .least ? value?.least : value?.greatest : nil }
     set { if let newValue { value = Range(least: value?.least ?? newValue, greatest: newValue) } }

@@ -148,12 +148,12 @@ extension [Quantity] {
 }
 
 extension Quantity.Schedule {
-  /// `under the scheduler that makes "loss" greatest`
+  /// The heading of the schedule, such as `under the scheduler that makes "loss" greatest`.
   package func title(of name: String) -> String {
     scheduler.map { "under the scheduler that makes \"\(name)\" \($0.rawValue)" } ?? "for \"\(name)\""
   }
 
-  /// `the most probable path to the goal, with probability ≈ 0.25`
+  /// The heading of a path, such as `the most probable path to the goal, with probability ≈ 0.25`.
   package func title(ofPath index: Int) -> String {
     let rank = ["", "second ", "third "][min(index, 2)]
     let probability = paths[index].probability

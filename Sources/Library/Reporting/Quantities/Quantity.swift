@@ -88,7 +88,8 @@ package struct Quantity: Equatable, Sendable {
       }
     }
 
-    /// Nil if there is no choice to make, or if the paths may belong to different schedulers.
+    /// The scheduler that makes these decisions. Nil if there is no choice to make, or if the paths may belong to
+    /// different schedulers.
     package var scheduler: Question.Scheduler?
     /// The decisions in the first states that have a choice.
     package var decisions: [Decision] = []
@@ -105,7 +106,7 @@ package struct Quantity: Equatable, Sendable {
   }
 
   package var question: Question
-  /// A quantity without claims holds once it is computed.
+  /// The verdict on the quantity's claims. A quantity without claims holds as soon as it has been computed.
   package var verdict = CheckResult.Property.Verdict.leftOut
   package var value: Range?
   package var points: [Point] = []

@@ -7,7 +7,8 @@ public enum RunEvent {
   case endedSweep
   case checked(Report, Context)
   case simulated(SimulationReport, Context)
-  /// A log was verified. The command is the one that shows the longest behaviour that fits, or that breaks a property.
+  /// A log was validated. `replayCommand` shows the longest behaviour that matches the log, or the one that violates a
+  /// property.
   case verified(VerificationReport, replayCommand: String?)
   /// Which goals the states of a model can reach. The command replays the behaviour that stays undecided.
   case outcomes(OutcomesReport, replayCommand: String?)
@@ -48,7 +49,7 @@ public enum RunEvent {
     }
   }
 
-  /// The circumstances of a run.
+  /// The information that recorders need in addition to a model's report.
   public struct Context {
     /// The overridden constants and their values. In a sweep, these are the values of the current combination.
     public var values: [(name: String, value: String)]

@@ -18,8 +18,10 @@ final class ByteCoding {
     return .scalar(terms.extract(number, from: 0, width: width))
   }
 
-  /// - Parameter choices: How many nested choices between numbers to reconstruct. An address must be recovered exactly,
-  ///   but for other numbers it is better to repeat fewer conditions.
+  /// Reassembles a number from its bytes.
+  ///
+  /// - Parameter choices: How many levels of if-then-else terms to lift from the bytes to the whole number. An address
+  ///   must be recovered exactly, but for other numbers it is better to duplicate fewer conditions.
   private func whole(of bytes: [Term], choices: Int) -> Term {
     if bytes.count > 1, let known = wholes[bytes] { return known }
     if bytes.count > 1, choices > 0, let choice = bytes.first(where: { terms.node($0).operation == .choose }) {

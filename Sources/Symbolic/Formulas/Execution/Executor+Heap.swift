@@ -39,7 +39,7 @@ extension Executor {
       let stride = try stride(of: try call.term(1), memory)
       return .scalar(try allocateArray(capacity: try call.term(0), stride: stride, &memory))
 
-    // Fewer than 64 elements are sorted in one run.
+    // Swift sorts fewer than 64 elements in a single run, so this function then returns its argument.
     case "$ss22_minimumMergeRunLengthyS2iF" where terms.value(try call.term(0)) == nil:
       return isExcluded(terms.less(terms.constant(63, 64), try call.term(0))) ? call.arguments[0] : nil
 

@@ -25,7 +25,7 @@ package final class Executor {
   /// The bytes of constants that do not exist in this process, by region number.
   private var constants: [Int: [Term]] = [:]
   let coding: ByteCoding
-  /// The call stack. Each call has the number of terms that the path condition had when the call began.
+  /// The call stack. `start` is the number of terms in the path condition when the call began.
   private var stack: [(function: CompiledFunction, start: Int)] = []
   /// The condition of the path that is being executed.
   private(set) var condition = PathCondition()
@@ -33,13 +33,13 @@ package final class Executor {
   private(set) var location: Int?
   /// The innermost call in the specification's own file that has not returned.
   var callSite: Int?
-  /// The places since ``begin()`` where functions can fail. `strays` has the places where they can access invalid
-  /// memory.
+  /// The possible failures found since ``begin()``. `strays` has the possible accesses to invalid memory.
   var failures: [Failure] = []
   var strays: [Failure] = []
   /// For each state-dependent branch since ``begin()``, the conditions of the first few paths that take it.
   private(set) var branches: [Branch: [[Term]]] = [:]
-  /// Whether an array was allocated since ``begin()``, and the solver is still worth asking about loops.
+  /// Whether to ask the solver about loop bounds early. It is set when an array is allocated, and cleared by
+  /// ``begin()`` or by a query that gets no answer.
   var hasArrays = false
   /// For each loop head, an iteration that the solver could not rule out.
   private var knownIterations: [Branch: Int] = [:]
@@ -165,7 +165,7 @@ package final class Executor {
   /// 32 and so on, and not about iterations that the loop is known to reach on other paths.
   private func isBeyondLastIteration(_ path: CodePath, of function: CompiledFunction) throws(Untranslatable) -> Bool {
     guard path.iteration > 0, function.order.loops[path.block].last == path.block else { return false }
-    // The length of an array goes through memory, where intervals are lost.
+    // An array's length is loaded from memory, where interval analysis loses track of it.
     if hasArrays, isExcluded(terms.isTrue, milliseconds: 1_000) { return true }
     let loop = Branch(function: ObjectIdentifier(function), source: path.block, target: path.block)
     // A loop may be shared by paths of different lengths, so always ask again beyond 64 iterations.

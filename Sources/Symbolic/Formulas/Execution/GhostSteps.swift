@@ -8,9 +8,9 @@ import DistCheckKernel
 /// from being taken. An erased ghost keeps its old value, so a lemma about that ghost is usually not inductive.
 package struct GhostSteps {
   private struct Ghost {
-    /// The bytes of each copy of the field. The last byte is the mark, which is not 0 in an erased ghost.
+    /// The byte range of each copy of the field. The last byte is a marker, which is non-zero if the ghost is erased.
     var sites: [Range<Int>]
-    /// The value of each copy while the ghost is erased, without the mark.
+    /// The value of each copy while the ghost is erased, without the marker.
     var blanks: [[Term]]
     var mark: UInt64
     var isErased: Term
@@ -69,7 +69,8 @@ package struct GhostSteps {
     let suspects = ghosts.filter { inputs.contains($0.isErased) }
     guard !suspects.isEmpty else { return nil }
 
-    // A ghost is erased only if the step fails while it is stored. So an overflow of one ghost spoils no other ghost.
+    // A ghost may be erased only if storing it makes the step fail. So an overflow of one ghost does not affect the
+    // others.
     var conditions = [erased.isEnabled, terms.not(exact.isEnabled)]
     conditions += ghosts.filter { !inputs.contains($0.isErased) }.map { terms.not($0.isErased) }
     for ghost in suspects where suspects.count > 1 {

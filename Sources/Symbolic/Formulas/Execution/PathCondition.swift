@@ -57,7 +57,8 @@ struct PathCondition {
     condition.ranges = ranges.union(other.ranges)
     let either = all.or(left, right)
     if let possible = condition.adding(either, all) { return (possible, opposite ?? left) }
-    // It turns out only now that neither path is feasible. They must still be distinguished from the feasible paths.
+    // Merging has revealed that neither path is feasible. Keep the condition, so that they are not mistaken for
+    // feasible paths.
     condition.terms.append(either)
     return (condition, opposite ?? left)
   }

@@ -1,8 +1,8 @@
 /// A path through a function, up to a block.
 struct CodePath {
   var block = 0
-  /// For each enclosing loop, the position of its head and the iteration, followed by the position of the block. Paths
-  /// are executed in this order, so all paths to a block arrive before the block is executed.
+  /// The path's sort key. It has the head's position and the iteration number for each enclosing loop, followed by the
+  /// block's position. Paths are executed in this order, so all paths to a block arrive before the block is executed.
   var position: [Int] = [0]
   var condition: PathCondition
   var memory: Memory

@@ -59,7 +59,8 @@ struct PayloadClearing {
     }
   }
 
-  /// Clears the bytes before each bit that is set in `source`.
+  /// Clears the payloads of optionals that are nil. Each bit in `absent` locates a nil flag in `source`, and the
+  /// payload is the `width` bytes before that flag.
   private mutating func clearAbsent(
     _ absent: UInt64, _ width: Int, at offset: Int, _ source: [Term], when condition: Term
   ) {

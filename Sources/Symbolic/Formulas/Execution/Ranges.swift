@@ -69,7 +69,7 @@ struct Ranges {
       if !isTooHigh && high <= mask {
         result = .range(first.low + second.low, high, step: step)
       } else if second.isConstant {
-        // The sum has a range if all values wrap around.
+        // The sum can overflow, but its values still form an interval if they all wrap around.
         let lowest = (first.low &+ second.low) & mask
         if lowest <= high & mask { result = .range(lowest, high & mask, step: step) }
       }

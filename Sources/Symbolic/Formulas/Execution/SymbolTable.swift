@@ -11,7 +11,7 @@ struct SymbolTable {
     guard let file = WholeFile.read(OwnExecutable.path), let headers = OwnExecutable.headers,
       let symbols = ExecutableSymbols(file, headers: headers)
     else { return nil }
-    // Code that is compiled with the specification can have a copy of the same name in the library.
+    // The same name can occur twice, once in the specification's code and once in the library.
     for (name, address) in symbols.all {
       addresses[name] = address
       names[address] = name

@@ -74,7 +74,7 @@ package final class SystemFormulas {
 
   /// Whether the guard of an instance is false, and does not fail. The effect is not translated.
   package func isDisabled(_ action: ActionTable, _ ordinal: Int, in state: [Term]) throws(Untranslatable) -> Term {
-    // Without room for a successor, an enabled instance returns its ordinal.
+    // Pass a successor buffer with no room. An enabled instance then returns its ordinal instead of running its effect.
     guard let outcome = try expand(action, ordinal, from: state, room: 0).outcome,
       case .scalar(let next)? = outcome.value
     else { return terms.isFalse }

@@ -88,10 +88,10 @@ package struct TranslatedSystem {
     return Gap(name: name(of: part), reason: error.reason, line: line)
   }
 
-  /// Adds to each instance the steps that only a ghost field would prevent. The compiled code does not take them with
-  /// whole states, so call this after the comparison with that code.
+  /// Adds to each instance the steps that only a ghost field would prevent. The compiled code does not take these steps
+  /// unless ghosts are erased, so call this after validating the formulas against that code.
   ///
-  /// - Returns: A condition on the state that is true wherever such a step begins.
+  /// - Returns: A condition that is true in the source state of every such step.
   package mutating func addSteps(of ghosts: GhostSteps) throws(Gap) -> Term {
     var mayOverflow = terms.isFalse
     for (index, instance) in instances.enumerated() {

@@ -5,7 +5,7 @@
 package final class IncrementalSolver {
   private let solver: Z3
   private var text: SMTText
-  /// Terms that have a name in the solver.
+  /// The terms that have already been given a name in the solver.
   private var named: Set<Term> = []
   package private(set) var queryCount = 0
   /// Set once Z3 has rejected an option or an assertion. All further answers are unknown then.

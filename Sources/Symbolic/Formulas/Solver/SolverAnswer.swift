@@ -7,7 +7,7 @@ package enum SolverAnswer {
 
   package var isImpossible: Bool { if case .impossible = self { true } else { false } }
 
-  /// Nil if the solver gave no answer.
+  /// Whether the terms are satisfiable, or nil if the solver gave no answer.
   package var isPossible: Bool? { if case .unknown = self { nil } else { !isImpossible } }
 
   /// The answer as SMT-LIB spells it.

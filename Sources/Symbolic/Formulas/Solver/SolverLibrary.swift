@@ -7,7 +7,7 @@ import Synchronization
 /// by the system's folders. The file name contains a version, so the dynamic loader cannot simply be asked for it by
 /// name.
 public enum SolverLibrary {
-  /// Loaded once, and never changed or closed.
+  /// The result of loading the library. It is loaded once, and never changed or closed.
   nonisolated(unsafe) private static let loaded = load()
 
   static var handle: UnsafeMutableRawPointer? { loaded.handle }

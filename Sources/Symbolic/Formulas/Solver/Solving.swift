@@ -1,4 +1,4 @@
-/// The SMT queries that a proof rests on.
+/// Runs the SMT queries that a proof depends on.
 package final class Solving {
   package let terms: Terms
   private let solver: Z3
@@ -26,7 +26,8 @@ package final class Solving {
     send(commands)
   }
 
-  /// Sends commands without an answer. After an error the assertions are unknown, so nothing can be proved.
+  /// Sends commands that produce no output. After an error, the solver's assertions are unknown, so nothing can be
+  /// proved.
   private func send(_ commands: String) {
     if solver.evaluate(commands).contains("error") { hasSolverError = true }
   }

@@ -22,7 +22,7 @@ package final class ColumnEvaluation {
 
   private let steps: [Step]
   private let variables: [(number: Int, column: Int32, width: Int)]
-  /// For each root term, the offset of its column, in units of a column of bytes.
+  /// For each root term, the offset of its column, in multiples of `height` bytes.
   private let offsets: [Int32: Int32]
   private let memory: UnsafeMutableRawPointer
 

@@ -17,7 +17,7 @@ extension Terms {
     let first = facts(of: a)
     let second = facts(of: b)
     let mask = Facts.mask(width)
-    // Adding a large constant is a subtraction. It has a range if all values wrap around.
+    // Adding a large constant is really a subtraction. The results form an interval if they all wrap around.
     if let second = value(b), second > mask / 2, (first.low &+ second) & mask <= first.high {
       let amount = (0 &- second) & mask
       if first.low >= amount {

@@ -68,7 +68,7 @@ package final class Terms {
   /// Names of variables, for solvers.
   package private(set) var variables: [(name: String, term: Term)] = []
 
-  /// The results of recursive rewritings. Terms share their parts, so repeating them would take exponential time.
+  /// A cache for recursive rewrites. Terms share subterms, so rewriting would take exponential time without it.
   private var rewritten: [Rewriting: Term] = [:]
 
   struct Rewriting: Hashable {

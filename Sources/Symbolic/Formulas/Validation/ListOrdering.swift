@@ -68,8 +68,8 @@ struct ListOrdering {
     } else {
       if (1..<max(1, count)).allSatisfy({ isBefore($0 - 1, $0) }) { return }
       order.sort(by: isBefore)
-      // Duplicates are removed from bags too: a second copy is not an instance of an action, so coverage would blame
-      // the guard.
+      // Remove duplicates from bags too. Actions skip the second copy of an element, which condition coverage would
+      // mistake for a false guard.
       order = order.indices.filter { $0 == 0 || isBefore(order[$0 - 1], order[$0]) }.map { order[$0] }
     }
 

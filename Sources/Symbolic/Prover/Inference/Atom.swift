@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// A condition on a state, with holes for variables: `s.votes[_].contains(_)`.
+/// An atomic condition on a state, with placeholders (*holes*) for variables: `s.votes[_].contains(_)`.
 struct Atom {
   /// The kind of an atom. Inference tries the simpler kinds first.
   enum Kind {
@@ -25,7 +25,8 @@ struct Atom {
   var term: ([Int], [Term]) -> Term
   /// Whether the atom is independent of the state.
   var isStatic = false
-  /// A hole that needs no quantifier of its own, because there are atoms such as `isEmpty` for that.
+  /// The hole for the element in a membership test. It is not quantified by itself, because atoms such as `isEmpty`
+  /// already express that.
   var elementHole: Int?
 
   func of(_ kind: Kind) -> Atom {

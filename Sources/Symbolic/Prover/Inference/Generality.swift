@@ -1,5 +1,5 @@
-/// Restricts inference to lemmas that can hold at every size. Such a lemma mentions no index, and no number from a
-/// range of symbolic size except the first.
+/// Restricts inference to lemmas that can hold at every size. Such a lemma mentions no specific index. From a range
+/// whose size is symbolic, it may mention only the first number.
 package struct Generality {
   /// Texts of lemmas that fail at another size.
   var rejected: Set<String>

@@ -11,7 +11,7 @@ struct MessageKind {
   private var fields: [Reader] = []
   /// The tests for enum cases, each of which takes the bytes of a message.
   private var tags: [([Term]) -> Term] = []
-  /// The conditions of an `if` about the message `$0`, with `§1§` for hole 1.
+  /// The source text of the `if` conditions that test the message `$0`. `§1§` is the placeholder for hole 1.
   private var conditions: [String] = []
 
   /// A lemma has at most four variables, and an atom can bind one more.
@@ -82,7 +82,8 @@ struct MessageKind {
     return finer
   }
 
-  /// Writes `case .vote(n)` for `case .vote(let field), field == n`, and `_` for a variable that nothing reads.
+  /// Simplifies the pattern: `case .vote(let field), field == n` becomes `case .vote(n)`, and an unused variable
+  /// becomes `_`.
   private func inlining(_ variable: String) -> MessageKind {
     var shorter = self
     let equation = conditions.firstIndex { $0.hasPrefix("\(variable) == ") }

@@ -21,7 +21,7 @@ struct Phrase {
   /// optional that is nil.
   var value: ([Int], [Term]) -> (isPresent: Term, bytes: [Term])
   var isOptional = false
-  /// The text before a member: a question mark if the phrase itself is the optional.
+  /// The optional chaining operator `?` if accessing a member of this phrase needs it, and otherwise empty.
   var chaining = ""
   /// Whether the phrase is a variable or a part of one, and so does not depend on the state.
   var isStatic = false
@@ -96,7 +96,7 @@ struct Phrases {
 
   private mutating func add(_ phrase: Phrase) {
     let layout = phrase.layout
-    // Nothing can be said of a type with one value.
+    // A type with only one value gives no useful atoms.
     guard layout.size > 0 else { return }
 
     switch layout.kind {

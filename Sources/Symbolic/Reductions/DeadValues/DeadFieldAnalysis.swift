@@ -125,8 +125,8 @@ struct DeadFieldAnalysis {
     return (read, survives)
   }
 
-  /// Maps each value of a small number to the least value for which all observations are the same gates. Nil if no two
-  /// values are alike.
+  /// Maps each value of a small numeric field to the least equivalent value. Two values are equivalent if every
+  /// observation simplifies to the same gate for both. Nil if no two values are equivalent.
   private func representatives(of field: Field, _ influence: Influence) -> [UInt8]? {
     guard let count = field.valueCount else { return nil }
     let circuit = system.circuit

@@ -1,7 +1,7 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// Finds the dead fields and the dead messages of a model, and keeps those that occur.
+/// Finds the dead fields and dead messages of a model, and keeps those that occur in a sample of reachable states.
 struct DeadValueAnalysis {
   private(set) var values = DeadValues()
   /// A sentence for the report on each part of the analysis that was given up.

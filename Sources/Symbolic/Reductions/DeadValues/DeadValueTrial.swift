@@ -7,7 +7,8 @@ struct DeadValueTrial {
   private let code: NativeCode
   private var sample: [[UInt64]] = []
 
-  /// Values tend to die late, so the sample goes deep. It takes some evenly spread states from each level.
+  /// Samples the reachable states. Values tend to become dead late in a run, so the sample goes deep, with a few evenly
+  /// spaced states from each level.
   init(_ system: TransitionSystem, isStopped: () -> Bool) {
     self.system = system
     code = NativeCode(system)

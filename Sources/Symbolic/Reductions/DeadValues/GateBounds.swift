@@ -66,7 +66,7 @@ final class GateBounds {
     bounds[literal.node].map { literal.isNegated ? $1 : $0 } ?? DecisionDiagrams.always
   }
 
-  /// One diagram where a literal is true, and another where it is false.
+  /// If-then-else on diagrams: `yes` where the literal can be true, and `no` where it can be false.
   func select(_ test: Circuit.Literal, _ yes: Diagram, _ no: Diagram, effort: Effort = .gate) -> Diagram {
     if yes == no { return yes }
     return either(

@@ -22,7 +22,8 @@ struct StateValues {
   let parts: StateParts
   private(set) var atoms: [Atom] = []
   private var numbers: [[[UInt8]: Int]] = []
-  /// For each value of a tracked atom and each other atom, the set of that atom's values that occur with it.
+  /// The table of pairs. For each value of a tracked atom, it has one bit set per other atom, with the values that can
+  /// occur together with it.
   private var rows: [UInt64] = []
   private var offsets: [Int] = []
   /// For each atom, the number of times that pairs involving it were added.

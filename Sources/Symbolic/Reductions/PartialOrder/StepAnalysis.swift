@@ -145,7 +145,7 @@ public struct StepAnalysis {
           if accesses != nil { note(uses) }
         }
         if case .bytes = action.identity, steps.count > first {
-          // The identity of an instance depends on the state, so all instances count as one step.
+          // An ordinal refers to different instances in different states, so all instances count as one step.
           let all = steps[first...].dropFirst().reduce(steps[first]) { $0.union($1) }
           steps.removeSubrange(first...)
           steps.append(all.union(all))
@@ -280,7 +280,7 @@ public struct StepAnalysis {
       if width > 12 || count > 1 << 14 { return nil }
     }
 
-    // Other values do not occur.
+    // Table entries that are not set below belong to values that never occur.
     var condition = StepRelation.Condition(
       bits: runs, values: Array(repeating: true, count: 1 << width), enablers: stepSet)
     var evaluation = Evaluation(of: [term], formulas.terms)

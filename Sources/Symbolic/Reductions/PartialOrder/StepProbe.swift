@@ -9,7 +9,7 @@ final class StepProbe {
   private let parts: StateParts
   private var values: StateValues
   private let words: Int
-  /// Five states: the one that is being tried, and four that steps lead to.
+  /// Memory for five states: the state that is being tried, and four successors.
   private let states: UnsafeMutablePointer<UInt64>
   private let ordinal: UnsafeMutablePointer<UInt32> = .allocate(capacity: 4)
   private let flags: UnsafeMutablePointer<Bool> = .allocate(capacity: 4)
@@ -63,7 +63,7 @@ final class StepProbe {
   func forEachState(_ bits: PartBits, _ body: () -> Bool) -> Bool {
     put(system.initialStates[0])
     let atoms = values.atoms(of: bits)
-    // An atom with too many values for a table of pairs takes all its values.
+    // An atom with too many values is not in the table of pairs, so all its values are tried.
     var choices: [(atom: Int, images: [StateParts.Image])] = []
     for atom in atoms where !values.atoms[atom].isTracked {
       let part = values.atoms[atom].part

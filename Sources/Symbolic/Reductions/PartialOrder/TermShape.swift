@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// The structure of a term, ignoring which variables it uses. Terms about different participants often have the same
+/// The structure of a term, ignoring which variables it uses. Terms about different processes often have the same
 /// shape.
 ///
 /// Two terms with the same shape differ only by renaming variables with equal ranges, so either both are satisfiable or

@@ -4,7 +4,7 @@ import DistCheckFormulas
 ///
 /// (Kroening and Strichman, "Decision Procedures", 2008, chapter 6.)
 struct BitBlaster {
-  /// The lowest bit comes first.
+  /// The bits of a number, least significant first.
   typealias Bits = [Circuit.Literal]
 
   private let terms: Terms

@@ -118,7 +118,8 @@ final class Circuit {
         order.append(node)
       } else if isGate(node), !isKnown(node), seen.insert(node).inserted {
         stack.append((node, true))
-        // Long chains grow at their later input. Visiting that input first keeps few values live at a time.
+        // In a long chain of gates, the rest of the chain is the input that was created later. Visiting that input
+        // first keeps few values live at a time.
         for input in gates[node].inputs.sorted() { stack.append((input.node, false)) }
       }
     }

@@ -1,16 +1,16 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// Builds the sieve of a system from the formulas of its compiled code.
+/// Builds the guard filter (`--sieve`) of a system from the formulas of its compiled code.
 ///
 /// Anything that cannot be translated, or whose gates would cost more time than they save, is left to the compiled
 /// code.
 package struct SieveBuilder {
   private typealias Literal = Circuit.Literal
 
-  /// The number of gates that take as long for one state as the compiled code takes to try a guard.
+  /// The cost of evaluating one guard in compiled code, measured in gate evaluations per state.
   private static let gatesForGuard = 1_500.0
-  /// The number of gates that take as long for one state as the compiled code takes to generate and check a successor.
+  /// The cost of generating and checking one successor in compiled code, measured in gate evaluations per state.
   private static let gatesForSuccessor = 30_000.0
   private static let maxInstances = 8_192
   private static let maxGates = 4_000_000
@@ -71,7 +71,7 @@ package struct SieveBuilder {
   private init(_ system: TransitionSystem, _ program: ProgramCode) {
     formulas = SystemFormulas(system, program) { false }
     formulas.executor.patience = 2
-    // The second half of the inputs stands for a successor.
+    // The first half of the inputs holds a state, and the second half its successor.
     circuit = Circuit(inputCount: 2 * system.packing.bits)
     var blaster = BitBlaster(formulas.terms, circuit)
     let any = StateWires(formulas, first: 0, circuit, &blaster)

@@ -1,6 +1,7 @@
 import DistCheckKernel
 
-/// Counts instances on some random walks. The counts estimate the gain of a sieve, and never affect its answers.
+/// Counts action instances on some random walks. The counts estimate how much time a guard filter would save, and never
+/// affect its answers.
 final class SieveSample {
   private var stateCount = 0
   /// For each action, the number of instances that had to be tried.
@@ -11,7 +12,7 @@ final class SieveSample {
   init(_ system: TransitionSystem) {
     tried = system.actions.map { _ in 0 }
     excluded = system.actions.map { _ in [:] }
-    // The search finds and reports evaluation errors.
+    // Ignore evaluation errors here, because the search will find and report them.
     for seed in 0..<24 { ignoringTraps { self.walk(seed: seed, system) } }
   }
 

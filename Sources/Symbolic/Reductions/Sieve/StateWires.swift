@@ -1,7 +1,8 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// A state whose bytes are variables, and the inputs of a circuit that carry their significant bits in packed order.
+/// A symbolic state with one variable for each byte. The significant bits of these bytes are connected to a circuit's
+/// inputs, in the order of a packed state.
 ///
 /// `StateVariables` has a variable for each field, which is what a solver needs. A circuit receives real states, so it
 /// can read their bytes directly.

@@ -83,7 +83,8 @@ struct PlannedFile {
 /// The searches of a file that a shard runs. Searches are numbered by model, and within a model by combination of
 /// constants.
 struct FileShare: Sendable {
-  /// Nil if the shard runs all searches.
+  /// The shard, and the offset at which the round-robin assignment starts in this file. Nil if the shard runs all
+  /// searches.
   fileprivate var turns: (shard: Shard, first: Int)?
 
   func contains(_ search: Int) -> Bool { turns.map { $0.shard.contains($0.first + search) } ?? true }

@@ -114,7 +114,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
 
   /// For tests: limits the transition cache to this many rows, and compares every state with the compiled code.
   @Option(help: .private) var tableRows: Int?
-  /// For tests: the tables leave every n-th action to the compiled code.
+  /// For tests: every n-th action bypasses the transition cache, and runs as compiled code.
   @Option(help: .private) var directEvery: Int?
 
   @OptionGroup var memory: MemoryOption

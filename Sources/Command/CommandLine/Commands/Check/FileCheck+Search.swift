@@ -89,7 +89,7 @@ extension FileCheck {
 
     var context = RunEvent.Context(values: search.values, isChosen: isChosen)
     context.traits = search.model.traits
-    // Shards store the traits, but not this fact of the report.
+    // Copy this fact into the traits, because a shard's output includes the traits but not `mayStopEverywhere`.
     if report.facts.mayStopEverywhere { context.traits?.mayStop = true }
     context.entry = search.entry
     search.entry.close(with: report, context.traits)

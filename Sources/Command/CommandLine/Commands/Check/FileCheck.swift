@@ -56,7 +56,7 @@ struct FileCheck {
 
     for model in all {
       guard chosen.contains(where: { $0.index == model.index }) else {
-        // Only one shard accounts for the models that the whole job skips.
+        // Models that the whole job skips are reported by only one shard, so that they are counted once.
         reporter.skip(model, because: prepared.share.contains(0) ? options.reasonForSkipping(model) : .anotherShard)
         continue
       }
@@ -77,8 +77,8 @@ struct FileCheck {
     return sweeps
   }
 
-  /// Enters the specifications that have no models. The abstract side of a refinement needs none, so a file that has a
-  /// refinement is exempt.
+  /// Records the specifications that have no models as skipped. A file with a refinement is exempt, because the
+  /// abstract specification needs no model.
   private func skipSpecifications(missingFrom models: [ModelRunner.Model]) {
     let used = Set(models.flatMap { [$0.specification, $0.traits?.specification ?? $0.specification] })
     let unused = file.specifications.map(\.name).filter { !used.contains($0) }
@@ -178,7 +178,8 @@ struct FileCheck {
     if searches.count > 1 { reporter.record(.endedSweep) }
   }
 
-  /// The ranks end early after a failure, which is in the ledger, or when another rank has received a signal.
+  /// Skips a search because the ranks have already exited. They exit early after a failure, which is then in the
+  /// ledger, or when another rank has received a signal.
   private func skipAfterRanksEnded(_ search: PlannedRun) {
     let hasFailed = reporter.entry.models.contains { model in
       if case .failed = model.outcome { true } else { false }
@@ -188,7 +189,7 @@ struct FileCheck {
   }
 
   private func showProgress(of search: PlannedRun, total: Int) {
-    // Counting takes time in a long sweep.
+    // Count the failures only if the progress line is shown, because counting is slow in a long sweep.
     let failed = Terminal.showsProgress ? Ledger.Counts(of: [reporter.entry]).failed : 0
     ProgressLine.begin(
       (prepared.isAlone ? "" : "\(file.path): ") + search.model.name,

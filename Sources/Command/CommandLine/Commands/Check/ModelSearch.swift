@@ -11,7 +11,7 @@ struct ModelSearch: Sendable {
   var deadline: SpecificationProcess.Deadline?
   /// The process of this rank in a distributed search. It has already received its request.
   var rankProcess: RankProcess?
-  /// Nil if a long search should not suggest other commands.
+  /// The commands that a long search suggests, or nil if it should suggest none.
   var commands: SuggestedCommands?
 
   private func sieveAnalysis(_ use: ShortcutUse) -> SieveAnalysis? {
@@ -78,7 +78,8 @@ struct ModelSearch: Sendable {
     return try await run(request, use)
   }
 
-  /// Searches with merged calls and covering, which need no analysis.
+  /// Runs a search that merges the steps of remote calls and skips covered states. Neither reduction needs a static
+  /// analysis.
   ///
   /// - Returns: Nil if the model has no calls, or if its search plan rules out merging them.
   private func withReducedCalls(_ given: Request.Check) async throws -> Report? {

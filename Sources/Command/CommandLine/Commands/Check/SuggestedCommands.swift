@@ -33,7 +33,8 @@ struct SuggestedCommands: Sendable {
     method = kept.filter { !omitted.contains($0.option) }.flatMap(Self.words)
   }
 
-  /// Gives each suggestion of the compiled specification its command, and adds a smaller size and simulation.
+  /// Adds a command line to each suggestion from the compiled specification. Also suggests a smaller model and a
+  /// simulation.
   func completing(_ given: [Suggestion]) -> [Suggestion] {
     var suggestions: [Suggestion] = given + [smallerSize].compactMap(\.self)
     for (index, suggestion) in suggestions.enumerated() {
@@ -45,9 +46,9 @@ struct SuggestedCommands: Sendable {
     return suggestions + [Suggestion(effect: effect, options: [], command: command("distcheck simulate", values, []))]
   }
 
-  /// Lowers the largest size by one.
+  /// A suggestion to reduce the model's largest size by one.
   private var smallerSize: Suggestion? {
-    // The steps that lead to the start may not exist in a smaller model.
+    // With `--from`, the steps that lead to the starting state may not exist in a smaller model.
     guard !hasLaterStart, model.isResizable != false else { return nil }
 
     let sizes: [(name: String, value: Int)] = model.sizes.members.map { size in

@@ -46,7 +46,7 @@ struct SpecificationVersion {
     return folder.appending(path: parts[1]).path
   }
 
-  /// Nil if this version has no such model.
+  /// Returns the model with this name, or nil if this version has no such model.
   func model(named wanted: String) async throws -> ModelVersion? {
     guard let model = models.first(where: { $0.name == wanted }) else { return nil }
     return ModelVersion(name: name, compiled: try await runner.configure(model, []))
