@@ -160,6 +160,6 @@ import Testing
     try workspace.write("numbers.swift", Self.library(most: 999))
     let resumed = try await workspace.shell("mkdir other && cd other && exec \"$distcheck\" resume ../saved")
     #expect(resumed.errors.isEmpty)
-    #expect(resumed.code == 20 && resumed.output.contains("stopped at the depth given by --max-depth"))
+    #expect(resumed.code == 20 && resumed.output.contains("stopped by --max-depth"))
   }
 }

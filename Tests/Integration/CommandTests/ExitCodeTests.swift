@@ -38,8 +38,8 @@ import Testing
   }
 
   @Test(arguments: [
-    (["--max-states", "1000"], "stopped at the number of states given by --max-states"),
-    (["--max-depth", "3"], "stopped at the depth given by --max-depth"),
+    (["--max-states", "1000"], "stopped by --max-states"),
+    (["--max-depth", "3"], "stopped by --max-depth"),
   ])
   func bound(options: [String], reason: String) async throws {
     let outcome = try await Library.run(.large, options[0], options[1])

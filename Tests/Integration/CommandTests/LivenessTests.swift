@@ -152,7 +152,7 @@ import Testing
   @Test func bounds() async throws {
     let bounded = try await Library.run(.lock, "--model", "fair", "--max-depth", "2")
     #expect(bounded.code == 20)
-    #expect(bounded.output.contains("  fair: inconclusive: stopped at the depth given by --max-depth; "))
+    #expect(bounded.output.contains("  fair: inconclusive: stopped by --max-depth; "))
     #expect(
       bounded.output.contains(
         "    no behaviour within the bound violates \"served\", \"free\"; behaviours beyond it were not checked\n"))

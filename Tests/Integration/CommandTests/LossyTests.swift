@@ -77,7 +77,7 @@ import Testing
     #expect(outcome.code == 20)
     #expect(
       outcome.output.contains(
-        "  large: inconclusive: stopped at the number of states given by --max-states; nothing wrong in a lossy search (expected "
+        "  large: inconclusive: stopped by --max-states; nothing wrong in a lossy search (expected "
       ))
   }
 
@@ -133,7 +133,7 @@ import Testing
     let outcome = try await Library.run(
       .running, "--model", "long", "--max-states", "100000", "--lossy", "bits=32",
       environment: ["DISTCHECK_TMP": folder.path])
-    #expect(outcome.output.contains("  long: inconclusive: stopped at the number of states"))
+    #expect(outcome.output.contains("  long: inconclusive: stopped by --max-states"))
     #expect(Library.workspace.names(in: "log").isEmpty)
   }
 }

@@ -24,7 +24,7 @@ import Testing
     #expect(outcome.errors.isEmpty)
     #expect(
       outcome.output.contains(
-        ": inconclusive: stopped when the memory was used up (raise --memory, or use the disk with --spill); "
+        ": inconclusive: ran out of memory (raise --memory, or use the disk with --spill); "
           + "nothing wrong in what was explored\n"))
     #expect(outcome.output.contains(/, [\d,]+ not explored\n/))
     let json = try await run("\(search) --memory 16M --json")

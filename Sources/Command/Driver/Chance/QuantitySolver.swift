@@ -108,7 +108,7 @@ package struct QuantitySolver: Sendable {
     case .maxStates: "stopped by --max-states"
     case .maxDepth: "stopped by --max-depth"
     case .timeout: "stopped by --timeout"
-    case .memory: "stopped when the memory was used up"
+    case .memory: "ran out of memory"
     default: "interrupted"
     }
   }
