@@ -10,7 +10,7 @@ static inline __attribute__((always_inline)) uint64_t mix(uint64_t a, uint64_t b
 uint64_t cc_checksum(const void *start, size_t count) {
   static const uint64_t keys[4] = {0x9E3779B97F4A7C15, 0xD6E8FEB86659FD93, 0xA0761D6478BD642F, 0xE7037ED1A0B428DB};
   const unsigned char *bytes = start;
-  // Four lanes, so that a multiplication need not wait for the one before.
+  // Use four independent accumulators, so that the processor can overlap the multiplications.
   uint64_t a = keys[0], b = keys[1], c = keys[2], d = keys[3], words[4];
   size_t offset = 0;
   for (; count - offset >= sizeof words; offset += sizeof words) {

@@ -50,7 +50,7 @@ static void killChildren(int threads, const char *thread) {
   }
 }
 
-/// A stopped process starts no child and reaps none, so the numbers in its list stay those of its children.
+/// A stopped process cannot start or reap children, so the process IDs in its list of children stay valid.
 static void killTree(pid_t process) {
   if (kill(process, SIGSTOP) != 0) return;
   int threads = openThreads(process);

@@ -14,7 +14,7 @@ static volatile pid_t foreground = 0;
 enum { MOST_GROUPS = 64 };
 static _Atomic pid_t groups[MOST_GROUPS];
 
-// A process takes all three signals for the same, but while Z3 looks for an answer, it keeps SIGINT to itself.
+// The process treats all three signals alike, except that Z3 intercepts SIGINT during a query.
 enum { REQUEST = SIGTERM };
 
 static void passOn(void) {
@@ -29,7 +29,7 @@ static void killGroups(void) {
   }
 }
 
-// `timeout` sends its signal twice: to the command, and to its group. That must not cost the report and the checkpoint.
+// `timeout` sends its signal to both the command and its group. The duplicate must not kill the search.
 static int isEcho(void) {
   enum { ECHO_MILLISECONDS = 100 };
   static atomic_llong first = 0;
@@ -97,6 +97,6 @@ static void begin(void) {
 __attribute__((constructor(101))) static void beginBeforeMain(void) { begin(); }
 
 #if defined(__linux__)
-// Before the constructors of the libraries, which take some milliseconds.
+// This runs before the libraries' constructors, which take several milliseconds.
 __attribute__((section(".preinit_array"), used)) static void (*const beginBeforeLibraries)(void) = begin;
 #endif

@@ -1,25 +1,25 @@
-// What the command does when a signal comes: count it, and pass it on to what it runs. In C, for a signal handler may touch
-// next to nothing, and because it has to be there before the first line of Swift.
+// The command's signal handling, which counts signals and forwards them to child processes. It is written in C, because
+// a signal handler must be async-signal-safe, and has to be installed before any Swift code runs.
 //
-// SIGINT, SIGTERM and SIGHUP are one and the same: the first asks the process that is waited for to stop and report, the
-// second kills it. Signals within a tenth of a second of the first do not count. A SIGHUP that was ignored when the command
-// began stays so (nohup). SIGPIPE is ignored: who writes hears of it. Standard descriptors that are closed are opened on
-// something that refuses, so that no other file gets their number.
+// SIGINT, SIGTERM and SIGHUP are treated alike. The first signal asks the foreground process, which the command is
+// waiting for, to stop and report. The second kills it. Signals within a tenth of a second of the first do not count.
+// If SIGHUP was ignored at startup (nohup), it stays ignored. SIGPIPE is ignored, so a write fails with EPIPE instead.
+// A closed standard descriptor is reopened so that using it still fails, but no other file can take its number.
 #pragma once
 
 #include <stdint.h>
 #include <sys/types.h>
 
-/// How many signals have come.
+/// The number of signals received so far.
 int cc_signal_count(void);
 
-/// The process that is waited for, or 0. Signals that have come already are passed on.
+/// Sets the foreground process, or 0 for none. Signals that have already arrived are forwarded to it.
 void cc_set_foreground(pid_t process);
 
-/// Asks the process that is waited for to stop and report, though no signal has come.
+/// Asks the foreground process to stop and report, as if a signal had arrived.
 void cc_stop_foreground(void);
 
-/// From now on a signal kills this group of processes, which has nothing to report. There is room for 64.
+/// Registers a process group to be killed when a signal arrives. At most 64 groups can be registered.
 void cc_add_group(pid_t group);
 
 void cc_remove_group(pid_t group);
@@ -28,8 +28,8 @@ void cc_remove_group(pid_t group);
 /// jobs of swiftc. A signal handler may call it.
 void cc_kill_group(pid_t group);
 
-/// A hash of megabytes, against damage. In C, since unoptimised Swift would take a second for it.
+/// A checksum for detecting damage in large files. It is written in C, because unoptimised Swift would take a second.
 uint64_t cc_checksum(const void *start, size_t count);
 
-/// Of Swift's runtime, which has no header for it. Without a buffer, it returns a text that the caller frees, or null.
+/// The Swift runtime's demangler, which no header declares. Without a buffer, it returns a string to free, or null.
 char *swift_demangle(const char *name, size_t count, char *buffer, size_t *capacity, uint32_t flags);

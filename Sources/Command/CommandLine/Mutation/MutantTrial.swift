@@ -91,7 +91,7 @@ struct MutantTrial {
     var request = Request.Check()
     request.maxStates = budget.states
     request.timeoutMilliseconds = min(rest, budget.milliseconds ?? rest)
-    request.options.sumsSteps = true  // in which every other step shows
+    request.options.sumsSteps = true  // the checksums reveal any step that differs
 
     do {
       var solver = QuantitySolver()

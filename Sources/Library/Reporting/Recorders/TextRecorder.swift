@@ -53,28 +53,35 @@ public final class TextRecorder: Recorder {
     case .beganSweep(let model, let file, let names):
       sweep = Sweep(
         model: model, file: file, rows: [names + ["verdict", "distinct", "generated", "depth", "time", "memory"]])
+
     case .endedSweep: showSweep()
     case .checked(let report, let context):
       if sweep == nil { show(report, context) } else { addRow(report, context) }
+
     case .simulated(let report, let context): show(report, context)
     case .verified(let report, let replayCommand):
       for line in report.text(style, isFull: options.isFull, replayCommand: replayCommand) { write(line) }
+
     case .outcomes(let report, let replayCommand):
       for line in report.text(style, isFull: options.isFull, replayCommand: replayCommand) { write(line) }
+
     case .proved(let report): for line in report.text(style, isFull: options.isFull) { write(line) }
     case .agreement(let report): for line in report.text(style) { write(line) }
     case .explained(let reports, let file):
       write(style.heading(file))
       for line in reports.flatMap({ $0.text(style) }) { write(line) }
+
     case .fallacies(let report): for line in report.text(style) { write(line) }
     case .mutated(let report): for line in report.text(style) { write(line) }
     case .replayed(let replay): show(replay)
     case .notChecked(let model):
       sweep?.rows.append(model.values.map(\.value) + ["not checked", "", "", "", "", ""])
+
     case .revised(let report):
       file = nil
       head(report.specification)
       say([report.headline(style)], indent: 2)
+
     case .ended(let passed, let failed, let leftOut):
       for gap in ledger.gaps where gap.reason == .firstModelOnly || gap.reason == .noModels {
         say([style.yellow(gap.sentence)], indent: 0)

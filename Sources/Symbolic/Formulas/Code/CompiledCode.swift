@@ -151,7 +151,7 @@ package final class CompiledCode {
   private func isSpecification(scope: String?) -> Bool {
     guard let scope = scope.flatMap({ Int($0.dropFirst()) }) else { return false }
     if let known = scopes[scope] { return known }
-    scopes[scope] = false  // for scopes within each other
+    scopes[scope] = false  // ends the recursion if scopes form a cycle
 
     guard let start = metadataStarts[scope] else { return false }
     let fields = members(at: start)

@@ -30,17 +30,23 @@ extension Executor {
   ) throws(Untranslatable) -> SymbolicValue {
     switch kind {
     case .load(let type, let source): return try load(type, from: try scalar(source, registers), memory)
+
     case .address(let type, let base, let indices): return .scalar(try address(type, base, indices, registers))
+
     case .calculate(let operation, _, let first, let second):
       return .scalar(operation.term(try scalar(first, registers), try scalar(second, registers), terms))
+
     case .convert(let isSigned, _, let operand, let type):
       let term = try scalar(operand, registers)
       let width = try type.width()
       if terms.width(term) > width { return .scalar(terms.extract(term, from: 0, width: width)) }
       return .scalar(isSigned ? terms.signExtend(term, to: width) : terms.zeroExtend(term, to: width))
+
     case .choose(let test, let first, let second):
       return terms.choose(try scalar(test, registers), try value(first, registers), try value(second, registers))
+
     case .freeze(let operand): return try value(operand, registers)
+
     case .extract(let operand, let indices):
       var value = try value(operand, registers)
       for index in indices {
@@ -50,8 +56,10 @@ extension Executor {
         value = members[index]
       }
       return value
+
     case .insert(let whole, let member, let indices):
       return try value(member, registers).inserted(into: try value(whole, registers), at: indices[...])
+
     default: throw Untranslatable("the compiled code has an unsupported instruction")
     }
   }

@@ -1,11 +1,11 @@
-// Gives an MPI without the standard ABI the few functions of that ABI which distcheck calls. The site's mpicc builds it.
+// Implements the functions of the standard MPI ABI that distcheck calls, for an MPI without it. Built by the local mpicc.
 // distcheck uses one communicator, one datatype and one error handler, so those arguments are not looked at.
 #include <mpi.h>
 #include <stdlib.h>
 
 enum { THREAD_SERIALIZED = 2048 };
 
-// The standard's status. Its first private number holds the length of the message.
+// MPI_Status in the standard ABI. Its first private field holds the length of the message.
 typedef struct {
   int source, tag, error, bytes, unused[4];
 } Status;
