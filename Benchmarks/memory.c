@@ -1,4 +1,4 @@
-// What a random access to memory costs where enough of them are under way at once: the least that a lookup in a table can take.
+// Measures the cost of a random memory access when many are in flight. This is a lower bound for a hash table lookup.
 //
 // Usage: gcc -O2 -o /tmp/memory Benchmarks/memory.c && /tmp/memory
 #include <stdint.h>

@@ -9,7 +9,7 @@ final class Network {
     private let socket = Foundation.socket(AF_INET, SOCK_DGRAM, 0)
   #endif
   private let run: pid_t
-  private var underWay: [(due: ContinuousClock.Instant, datagram: Data, port: Int)] = []
+  private var inFlight: [(due: ContinuousClock.Instant, datagram: Data, port: Int)] = []
 
   /// - Parameter run: A number that no other run has at the same time: each has an address of its own.
   init(run: pid_t, port: Int) throws {
@@ -20,20 +20,20 @@ final class Network {
 
   func send(_ datagram: Data, to port: Int) {
     guard drand48() > 0.1 else { return }
-    underWay.append((.now + .milliseconds(5) * drand48(), datagram, port))
+    inFlight.append((.now + .milliseconds(5) * drand48(), datagram, port))
   }
 
   /// The next datagram; nil if none has come by the deadline. What is to be sent is sent while it waits.
   func receive(until deadline: ContinuousClock.Instant) -> Data? {
     while true {
       let now = ContinuousClock.now
-      for (_, datagram, port) in underWay.filter({ $0.due <= now }) {
+      for (_, datagram, port) in inFlight.filter({ $0.due <= now }) {
         _ = datagram.withUnsafeBytes { bytes in
           withAddress(port) { sendto(socket, bytes.baseAddress, bytes.count, 0, $0, $1) }
         }
       }
-      underWay.removeAll { $0.due <= now }
-      if isReadable(socket, until: min(deadline, underWay.map(\.due).min() ?? deadline)) {
+      inFlight.removeAll { $0.due <= now }
+      if isReadable(socket, until: min(deadline, inFlight.map(\.due).min() ?? deadline)) {
         var datagram = Data(count: 65_536)
         let count = datagram.withUnsafeMutableBytes { recv(socket, $0.baseAddress, $0.count, 0) }
         return datagram.prefix(max(0, count))

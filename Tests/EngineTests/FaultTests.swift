@@ -52,7 +52,7 @@ nonisolated(unsafe) private var sink = 0
 /// What goes wrong inside a specification is reported as such, and the process survives.
 @Suite(.timed) struct FaultTests {
   /// The runtime tracks an access to a property of a class on the stack. If it outlived a failure, the next one would conflict.
-  @Test func failureEndsTheAccessesUnderWay() {
+  @Test func failureEndsTheAccessesInProgress() {
     final class Box { var number = 0 }
     @inline(never) func change(_ number: inout Int, fails: Bool) {
       if fails { specificationFailure("on purpose") }

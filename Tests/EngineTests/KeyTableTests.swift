@@ -107,7 +107,7 @@ import Testing
     }
   }
 
-  /// Of all workers that insert a key, exactly one is told that it is new.
+  /// When several workers insert the same key, exactly one is told that it is new.
   @Test(arguments: [1, 8]) func races(attempts: Int) throws {
     let pool = WorkerPool(count: 4)
     for _ in Scale.first(2, of: 0..<30) {

@@ -95,7 +95,7 @@ import TestSupport
     }
   }
 
-  /// Whether a step leaves the constraint in a state where a violation may be under way.
+  /// Whether a step leaves the constraint in a state where a violation may be in progress.
   private func isCut(_ graph: LivenessGraph, _ property: TemporalProperty, outside: Int) throws -> Bool {
     let atoms = property.stateAtoms
     let automaton = try BuchiAutomaton(property.formula.negated, entryAtoms: atoms)

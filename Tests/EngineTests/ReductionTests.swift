@@ -117,7 +117,7 @@ import TestSupport
     #expect(Checker(system).check().verdict == .violated)
   }
 
-  /// Levels whose labels are used again: a process that goes round for ever, and one that can wait.
+  /// Levels whose labels are used again: a process that goes round forever, and one that can wait.
   @Test func longPaths() {
     let cycles: [(Int, Int)] = [(120, 0), (127, 0), (128, 0), (300, 0), (300, 173), (300, 172), (600, 600 - 254)]
     for (length, back) in Scale.first(small: 3, ci: cycles.count, of: cycles) {
@@ -135,7 +135,7 @@ import TestSupport
     }
   }
 
-  /// A number that goes up and back for ever, and one that goes up to 2, where something is wrong.
+  /// A number that goes up and back forever, and one that goes up to 2, where something is wrong.
   private func counters(_ length: Int, back: Int) -> TransitionSystem {
     func number(_ name: String, _ offset: Int, _ count: Int) -> Layout.Field {
       Layout.Field(

@@ -71,7 +71,7 @@ import TestSupport
       TransitionSystem(table, encoding), "seed \(seed)", thresholds, memory: 1 << 30, using: &generator)
   }
 
-  /// Trees are cut anew in the deep level in which the search was given up.
+  /// Trees are cut again in the deep level in which the search was given up.
   @Test func newCutsInDeepLevels() throws {
     // A chain of 130 states, then a level of 30, and one of 600.
     let steps: [[Int?]] = (0..<760).map { state in

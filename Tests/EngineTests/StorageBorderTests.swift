@@ -8,7 +8,7 @@ import Testing
 import TestSupport
 
 /// The borders of the storage, which only millions of states reach otherwise: its thresholds are 1, 2 and 3 here, so that
-/// tables grow, trees are cut anew and give way to whole states, and items go to disk, in systems of some thousand states.
+/// tables grow, trees are cut again and give way to whole states, and items go to disk, in systems of some thousand states.
 @Suite(.timed) struct StorageBorderTests {
   /// Three of four have all their states within reach and nothing wrong: some in few wide levels, some in more levels than
   /// the label of a depth tells apart.

@@ -1,7 +1,7 @@
 @testable import DistCheckKernel
 
 extension StorageThresholds {
-  /// Everything small, and nothing left undone for lack of time or gain: cuts are chosen anew all the time, at ends of
+  /// Everything small, and nothing left undone for lack of time or gain: cuts are chosen again all the time, at ends of
   /// levels and within them.
   static func tiny(_ size: Int) -> StorageThresholds {
     var thresholds = StorageThresholds()

@@ -37,7 +37,7 @@ import Testing
     #expect(page.contains("script-src 'sha256-\(Data(bytes).base64EncodedString())'"))
   }
 
-  /// Of a long execution both ends are shown, and the page grows with what changes, not with whole states.
+  /// The page shows both ends of a long execution. Its size depends on the changes, and not on the size of a state.
   @Test func longExecutions() throws {
     var trace = Fixture.trace
     trace.loop = nil

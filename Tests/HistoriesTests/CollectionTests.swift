@@ -157,7 +157,7 @@ import Testing
       }
   }
 
-  /// The number of configurations does not double with each time-out: the check is never told to stop, and ends.
+  /// The number of configurations does not double with each timeout: the check is never told to stop, and ends.
   @Test func manyTimeouts() throws {
     let even = stride(from: 0, to: 200, by: 2).map(String.init).joined(separator: " ")
     let adds = (0..<200).map { "\($0) add \($0) ?" }.joined(separator: ";")

@@ -35,7 +35,7 @@ import Testing
     // Aborts.
     ("0 +a !; 1 ?a0", "G1a"), ("0 +a !; 1 ?a0 !", "G1a"), ("0 +a0 !; 0 +b0; 1 ?b0", "holds"),
     ("0 +a0 +b1 +c2; 1 ?a0; 1 ?b1 !; 1 ?b1c2", "holds"), ("0 +a0 +b1 +c2; 1 ?a0; 1 ?b1 !; 1 ?c2", "skipped lost"),
-    // Time-outs.
+    // Timeouts.
     ("0 +a0 ?; 2 +b0; 1 ?b0", "holds"), ("0 +a +b ?; 1 ?a0b1", "holds"), ("0 +a0 +b1 ?; 1 ?b1", "torn"),
     ("0 +a +b ?; 1 ?a0", "inconclusive"), ("0 +a +b ?; \(seek); 1 ?a0; 1 ?-", "torn"),
     // Tails.

@@ -160,7 +160,7 @@ def main():
     records = [json.loads(line) for line in lines]
     events = [record['event'] for record in records]
     servers = sorted({event['nid'] for event in events}, key=int)
-    # All mutants have the same length. Otherwise each length would have sizes of its own, and be compiled anew.
+    # All mutants have the same length. Otherwise each length would have sizes of its own, and be compiled again.
     lines = lines[:(options.last or len(lines)) + options.behind]
     found = verdict(command, lines)
     if found != ('accepted', None):

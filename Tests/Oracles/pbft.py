@@ -1,6 +1,6 @@
 """An independent search for pbft.swift: python3 pbft.py [n f views [prepareQuorum commitQuorum viewChangeQuorum]]
 
-It holds what each correct replica has done, and makes all messages anew in each state, those of faulty replicas
+It holds what each correct replica has done, and rebuilds all messages in each state, those of faulty replicas
 included. A new view is looked for among all sets of view-change messages.
 """
 import sys

@@ -105,7 +105,7 @@ import Testing
         ? !found[0].isAbove(least) && !found[1].isBelow(most) : found.map(\.exact) == [least, most])
   }
 
-  @Test func aFairSchedulerCannotWaitForEver() throws {
+  @Test func aFairSchedulerCannotWaitForever() throws {
     func greatest(waiting: Rational, isFair: Bool) throws -> Enclosure {
       let half = Rational(1, 2)
       let plain = PlainModel([

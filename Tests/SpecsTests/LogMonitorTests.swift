@@ -26,7 +26,7 @@ struct LogMonitorTests {
     #expect(monitor.eventCount == 3)
   }
 
-  /// A monitor can run for ever, because it forgets all but its last steps.
+  /// A monitor can run forever, because it forgets all but its last steps.
   @Test func memoryIsBounded() throws {
     let monitor = try LogMonitor(TwoPhaseCommitLog<1>())
     for event in ["RMPrepare", "TMRcvPrepared"] { try monitor.observe(Self.line(event, "a")) }

@@ -11,7 +11,7 @@ import Testing
   ]
 
   /// Those that fail by what never happens, which no walk shows.
-  static let failingForEver = ["messages lost for ever", "two of three stop"]
+  static let failingForever = ["messages lost for ever", "two of three stop"]
 
   @Test(arguments: Scale.isNightly ? failing : [failing[0]])
   func findsTheBugOfRaft(name: String) throws {
@@ -30,6 +30,6 @@ import Testing
 
   @Test func everyModelOfRaftThatMustFailIsAmongThem() {
     let failing = Raft<3>.models.filter { $0.expectation.outcome != .holds }
-    #expect(failing.map(\.name) == Self.failing + Self.failingForEver)
+    #expect(failing.map(\.name) == Self.failing + Self.failingForever)
   }
 }

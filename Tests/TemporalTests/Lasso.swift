@@ -1,7 +1,7 @@
 import DistCheckTemporal
 import TestSupport
 
-/// An infinite word: a stem, and a loop that is repeated for ever.
+/// An infinite word: a stem, and a loop that is repeated forever.
 struct Lasso: Hashable, CustomStringConvertible {
   var stem: [UInt64]
   var loop: [UInt64]

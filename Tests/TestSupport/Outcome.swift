@@ -57,7 +57,7 @@ package struct Outcome: Sendable {
   }
 
   /// The thread at hand may belong to a pool whose threads block signals. A process inherits that, and a shell that never
-  /// hears of its children's ends waits for ever.
+  /// hears of its children's ends waits forever.
   private static func withoutBlockedSignals(_ body: () throws -> Void) rethrows {
     var none = sigset_t()
     var before = sigset_t()

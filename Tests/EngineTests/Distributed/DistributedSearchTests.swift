@@ -121,7 +121,7 @@ import Testing
     expectSame(result, Checker(system(), options: SearchOptions(threads: 1)).check(), "seed \(seed), \(ranks.label)")
   }
 
-  /// Trees are cut anew, give way to uncompressed states, run out of numbers, and go to disk, on each rank at its own time.
+  /// Trees are cut again, give way to uncompressed states, run out of numbers, and go to disk, on each rank at its own time.
   @Test(arguments: Scale.first(small: 2, ci: 4, of: 0..<48)) func storesThatChange(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: Scale.isSmall ? 800...1000 : 5000...6000, fields: 6...8, using: &generator)

@@ -57,7 +57,7 @@ import Testing
       Self.counters.name, "--model", model, "--no-self-check", environment: Workspace.optimized)
   }
 
-  /// Of two nodes that fail at the rates 1 and 2, the first fails after 1/3.
+  /// If two nodes fail at the rates 1 and 2, the expected time to the first failure is 1/3.
   @Test func aRateForAParameterAllocatesNothing() async throws {
     let outcome = try await check(model: "pair")
     #expect(outcome.code == 0 && !outcome.output.contains("allocates"), "\(outcome)")

@@ -46,7 +46,7 @@ import Testing
     #expect(workspace.names(in: "cache/work-thesis") == ["thesis.tex"])
   }
 
-  /// Of more than a thousand entries the longest unused go; what lies between them stays.
+  /// Beyond a thousand entries, the least recently used are evicted. Other files in the folder are kept.
   @Test func eviction() async throws {
     expectHolds(try await run())
     let real = try entry()

@@ -60,7 +60,7 @@ import Testing
     #expect(compilations == 2)
   }
 
-  /// A fresh checkout has other folders and times, and a build writes the same library anew.
+  /// A fresh checkout has other folders and times, and a build writes the same library again.
   @Test func keyedByContent() async throws {
     let copied = try await workspace.shell(
       """

@@ -152,7 +152,7 @@ import Testing
     }
   }
 
-  /// Memory that was used up can be had once more.
+  /// A search that ran out of memory can be resumed.
   @Test(.needs(.nightly), arguments: ["--model narrow -D limit=45", "--model wide -D limit=40"])
   func resumedWithMoreMemory(search: String) async throws {
     let outcome = try await run("../long.swift \(search) --memory 16M --checkpoint saved --checkpoint-every 200ms")

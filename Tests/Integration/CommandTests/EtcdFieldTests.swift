@@ -12,7 +12,7 @@ import Testing
     async throws
   {
     let workspace = try Workspace()
-    // These are the sizes of the unchanged log. A changed line can ask for others, and each would be compiled anew.
+    // These are the sizes of the unchanged log. A changed line can ask for others, and each would be compiled again.
     let outcome = try await workspace.shell(
       """
       cd '\(Self.root.path)' && python3 Tests/Oracles/etcd-mutations.py "$distcheck" Specs/etcd-raft.swift \

@@ -76,7 +76,7 @@ import Testing
         """), "\(outcome.output)")
   }
 
-  /// Of an implication that holds, the right side may never matter.
+  /// An implication can hold without its right side ever being evaluated.
   @Test func conditionsWithOneOutcome() async throws {
     let outcome = try await run("--model idle --coverage")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
@@ -116,7 +116,7 @@ import Testing
     }
     """
 
-  /// Of an action that is never enabled, only conditions that exclude each other are named, and none that is true.
+  /// For an action that is never enabled, the report names only the conditions that exclude each other.
   @Test(
     arguments: [
       ("Overtake", "never true: s.y > s.x\n"), ("Both", "never true together: s.x > 2 && s.x < 2\n"),

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// The explorer as a person uses it: a browser clicks, types and goes back, while the file is saved anew.
+/// The explorer as a person uses it: a browser clicks, types and goes back, while the file is saved again.
 @Suite(.timed) struct ExplorerPageTests {
   /// Its names want to be markup.
   private static let specification = """

@@ -86,7 +86,7 @@ import Testing
     #expect(first.code == 20 && second.code == 0, "\(first.output)\(second.output)")
   }
 
-  /// One element is popped twice, and then forty time-outs make the search for a sequential order explode.
+  /// One element is popped twice, and then forty timeouts make the search for a sequential order explode.
   @Test func violationComesFirstAndMemoryIsBounded() async throws {
     var lines = ["process,type,f,value", "0,invoke,push,0", "0,ok,push,0"]
     for _ in 1...2 { lines += ["0,invoke,pop,", "0,ok,pop,0"] }

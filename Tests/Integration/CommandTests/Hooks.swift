@@ -56,7 +56,7 @@ enum Hooks {
 }
 
 extension Workspace {
-  /// Runs `distcheck`, and sends it a signal once its search is under way.
+  /// Runs `distcheck`, and sends it a signal once its search is running.
   func interrupt(_ arguments: String, with signal: Int32, afterSteps steps: Int = 5000) async throws -> Outcome {
     try await shell(
       """

@@ -265,7 +265,7 @@ import Testing
     {
       let text = source.replacing("SECOND", with: second).replacing("PARAMETERS", with: parameters)
       try workspace.write("group.swift", text)
-      // A alone for ever is fair to the group.
+      // A alone forever is fair to the group.
       let together = try await workspace.run("group.swift")
       #expect(together.code == 13, "\(second): \(together.output)\(together.errors)")
       #expect(together.output.contains("weak fairness of step("))

@@ -161,7 +161,7 @@ import Testing
     #expect((outcome.output + outcome.errors).contains("interrupted"), "\(outcome.output)\(outcome.errors)")
   }
 
-  /// Of the second element's place it is only known that it is one less than a count.
+  /// All that is known about the second element's index is that it is one less than a count.
   @Test func indicesBelowACount() async throws {
     let outcome = try await prove("--model twice --self-check 2000 --json")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")

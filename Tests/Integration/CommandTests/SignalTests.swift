@@ -14,7 +14,7 @@ import Testing
     private static let loaderTells = false
   #endif
 
-  /// Conditions of the shell: the constructors of the libraries are next; `main` is; it has a child; the search is under way.
+  /// Conditions of the shell: the constructors of the libraries are next; `main` is; it has a child; the search is running.
   private static let moments = [
     "grep -Pzqs '(?s)calling preinit.*calling init' loader.$!", "grep -qs 'transferring control' loader.$!",
     "pgrep -P $! > /dev/null", "[ -e begun ]",

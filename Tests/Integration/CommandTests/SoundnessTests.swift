@@ -80,7 +80,7 @@ import Testing
         static var models: Models { Model("network", HangUp()).expects(.deadlocks) }
       }
 
-      /// The budget rules the time-out out until the connection is closed, which the code of the time-out does not read.
+      /// The budget rules the timeout out until the connection is closed, which the code of the timeout does not read.
       struct Impatient: Specification {
         struct Locals: Variables {}
         struct State: Variables {

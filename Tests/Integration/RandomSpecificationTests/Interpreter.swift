@@ -1,6 +1,6 @@
 /// Says what the expressions, statements and actions of a specification mean, on plain values.
 ///
-/// It knows nothing of bytes, and is slow: every assignment makes the whole value anew.
+/// It knows nothing of bytes, and is slow: every assignment rebuilds the whole value.
 struct Interpreter {
   let specification: RandomSpecification
   let declarations: Declarations

@@ -1,4 +1,4 @@
-/// Goes through all of a specification and makes it anew.
+/// Traverses a specification and rebuilds it.
 struct Rewriter {
   /// What an expression becomes, or nil to go on inside it.
   var expression: (RandomExpression) -> RandomExpression? = { _ in nil }

@@ -170,7 +170,7 @@ enum Mutation: Hashable {
   case truncate(Int)
   case formUnion, formIntersection, subtract
   case send, broadcast
-  /// Of a network; the operand is a predicate of the variable.
+  /// An operation on a network. The operand is a predicate of the variable.
   case removeWhere(Variable)
 }
 
@@ -192,7 +192,7 @@ struct RandomAction {
   var binding: Binding?
   var effect: [Statement]
   var fairness = RandomFairness()
-  /// Of which instances that is said, from the state and the first parameters, where it is not of all.
+  /// Selects the instances that this applies to, given the state and the first parameters. Nil means all instances.
   var fairPart: FairPart?
 
   enum Choice {

@@ -8,7 +8,7 @@ struct TemporalGraph {
   struct Edge {
     var source: Int
     var target: Int
-    /// Whether the behaviour stops here: the step is repeated for ever.
+    /// Whether the behaviour stops here: the step is repeated forever.
     var isStop = false
     /// Conditions of fairness that it satisfies by being taken, and those that are enabled in its source.
     var taken: Set<Condition> = []

@@ -1,6 +1,6 @@
 import DistCheck
 
-// Two actions that are enabled by turns, while a third goes round between them for ever. Weak fairness of each alone asks
+// Two actions that are enabled by turns, while a third goes round between them forever. Weak fairness of each alone asks
 // for nothing; of both together it asks for one of them.
 
 struct Turns: Specification {

@@ -170,7 +170,7 @@ struct Rewind: Specification {
   static var models: Models { Model("rewind", Rewind()).expects(.violates("forward")) }
 }
 
-/// Whether a time-out is a fault depends on the server. Whether a crash is one depends on the instance.
+/// Whether a timeout is a fault depends on the server. Whether a crash is one depends on the instance.
 struct Budgets: Specification {
   typealias Client = ID<Clients, 2>
   struct Locals: Variables { var isSure = false }

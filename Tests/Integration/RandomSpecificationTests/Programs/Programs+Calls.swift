@@ -1,4 +1,4 @@
-/// Calls, their servers, and their time-outs.
+/// Calls, their servers, and their timeouts.
 extension Programs.Interpreter {
   func addSteps(
     of call: Programs.Call, _ step: Programs.Instruction, _ rest: [Programs.Frame], _ thread: Int, _ start: Evaluation

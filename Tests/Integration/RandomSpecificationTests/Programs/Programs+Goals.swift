@@ -11,7 +11,7 @@ extension Programs.Graph {
     case .twoConnections: hasRequests { Set($0.map(\.connection)).count > Set($0.map(\.link)).count }
     case .twoRequests: edges.joined().contains { $0.step.title.contains("#") }
     case .lateRead: lateRequests.values.contains { $0.contains(false) }
-    case .renewal: renewsForEver
+    case .renewal: renewsForever
     case .starvation: needsFairnessToEachCaller
     default: interpreter.goals.contains(goal)
     }
@@ -30,8 +30,8 @@ extension Programs.Graph {
     return changes
   }
 
-  /// Whether a lease can last for ever, although it can expire at any time and the store is fair.
-  private var renewsForEver: Bool {
+  /// Whether a lease can last forever, although it can expire at any time and the store is fair.
+  private var renewsForever: Bool {
     design.hasStore && !design.hasHolders && design.actions.last!.fairness != .none
       && Programs.FairBehaviours(self, observed: []).avoid(from: Array(states.indices)) {
         !states[$0].entries[0].isLeased

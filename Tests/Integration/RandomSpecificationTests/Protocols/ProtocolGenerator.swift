@@ -118,7 +118,7 @@ struct ProtocolGenerator {
       let first = loop.lowerBound - random.pick([0, 1, 1, 1, 2])
       for at in first...first + random.pick([0, 0, 1]) where at <= late.upperBound {
         effect.append(.conditional(own.equals(stage(at)), [send(from: me, into: medium)], []))
-        // A process can send for ever in the loop, so a state constraint has to bound the medium.
+        // A process can send forever in the loop, so a state constraint has to bound the medium.
         if loop.contains(at) {
           let most = random.int(2...3)
           specification.constraint = .apply(.countIsAtLeast(most + 1), medium.type, [.read(medium.place)]).negated
