@@ -27,7 +27,8 @@ struct AsynchronousElection<let processes: Int>: Specification {
       s.node[p].phase = .comparing
     }
     Action("SendBit", for: Process.self) { s, p in
-      let (me, next) = (s.node[p], s.node[p.next])
+      let me = s.node[p]
+      let next = s.node[p.next]
       return me.sent == 0 && (me.phase == .comparing || me.phase == .active || me.phase == .passive && me.received > 0)
         && next.received == 0 && (next.phase == .comparing || next.phase == .passive)
     } then: { s, p in
@@ -42,7 +43,8 @@ struct AsynchronousElection<let processes: Int>: Specification {
       if s.node[p].phase != .comparing { s.node[p].bit = false }
     }
     Action("SendCounter", for: Process.self) { s, p in
-      let (me, next) = (s.node[p], s.node[p.next])
+      let me = s.node[p]
+      let next = s.node[p.next]
       return me.sent == 1 && (me.phase == .active && me.received > 0 || me.phase == .passive && me.received == 2)
         && next.received == 1 && (next.phase == .active || next.phase == .passive && me.hops < processes - 1)
     } then: { s, p in

@@ -22,7 +22,8 @@ struct PushGossip<let nodes: Int>: Specification {
     Action("EndRound") { s in
       s.turn == nodes
     } then: { s in
-      (s.turn, s.knew) = (0, s.knows)
+      s.turn = 0
+      s.knew = s.knows
     }
   }
 

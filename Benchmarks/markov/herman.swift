@@ -17,7 +17,8 @@ struct HermanRing<let processes: Int>: Specification {
 
   var actions: Actions<State> {
     Action("Step") { s in
-      var (bits, tokens) = (s.before & ~s.tokens, s.tokens)
+      var bits = s.before & ~s.tokens
+      var tokens = s.tokens
       while tokens != 0 {
         if s.chance.flip() { bits |= tokens & -tokens }
         tokens &= tokens - 1

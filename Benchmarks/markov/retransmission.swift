@@ -25,7 +25,8 @@ struct Retransmission: Specification {
       s.phase != .sending && !mayStop(s)
     } then: { s in
       if s.phase == .arriving {
-        (s.phase, s.isReceived) = (.acknowledging, true)
+        s.phase = .acknowledging
+        s.isReceived = true
       } else if s.phase == .timedOut {
         s.phase = s.tries < retries ? .sending : .failed
         if s.tries < retries { s.tries += 1 }

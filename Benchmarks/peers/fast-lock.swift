@@ -27,14 +27,16 @@ struct FastLock<let workers: Int>: Specification {
       switch s.line[w] {
       case .setX:
         s.flags.insert(w)
-        (s.x, s.line[w]) = (w, .testY)
+        s.x = w
+        s.line[w] = .testY
       case .testY:
         if s.y != nil { s.flags.remove(w) }
         s.line[w] = s.y == nil ? .setY : .awaitFree
       case .awaitFree:
         s.line[w] = .setX
       case .setY:
-        (s.y, s.line[w]) = (w, .testX)
+        s.y = w
+        s.line[w] = .testX
       case .testX:
         if s.x != w { s.flags.remove(w) }
         s.line[w] = s.x == w ? .critical : .scan
@@ -44,7 +46,8 @@ struct FastLock<let workers: Int>: Specification {
         s.line[w] = s.y == w ? .critical : .awaitFree
       case .critical:
         s.flags.remove(w)
-        (s.y, s.line[w]) = (nil, .setX)
+        s.y = nil
+        s.line[w] = .setX
       }
     }
     Action("Scan", for: Worker.self, Worker.self) { s, w, other in

@@ -21,7 +21,12 @@ struct FilterLock<let workers: Int>: Specification {
         } then: { s, me in
           me.level += 1
         }
-        If({ me in me.level == .max }) { Line("leave") { s, me in (s.level[me.id], me.level) = (0, 1) } }
+        If({ me in me.level == .max }) {
+          Line("leave") { s, me in
+            s.level[me.id] = 0
+            me.level = 1
+          }
+        }
       }
     }
   }
@@ -44,7 +49,8 @@ struct FilterLockByHand<let workers: Int>: Specification {
 
   var actions: Actions<State> {
     Action("Climb", for: Worker.self) { s, w in s.line[w] == .climb } then: { s, w in
-      (s.level[w], s.line[w]) = (s.own[w], .yield)
+      s.level[w] = s.own[w]
+      s.line[w] = .yield
     }
     Action("Yield", for: Worker.self) { s, w in s.line[w] == .yield } then: { s, w in
       s.victim[s.own[w]] = w
@@ -57,7 +63,9 @@ struct FilterLockByHand<let workers: Int>: Specification {
       s.line[w] = s.own[w] == .max ? .leave : .climb
     }
     Action("Leave", for: Worker.self) { s, w in s.line[w] == .leave } then: { s, w in
-      (s.level[w], s.own[w], s.line[w]) = (0, 1, .climb)
+      s.level[w] = 0
+      s.own[w] = 1
+      s.line[w] = .climb
     }
   }
 

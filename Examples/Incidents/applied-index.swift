@@ -31,7 +31,9 @@ struct AppliedIndex: Specification {
     Role(\.etcd, crashes: .restarting) {
       Routine("applier") {
         Call("recover", to: \.disk) { s, me in .load } reply: { s, me, stored in
-          (me.memory, me.entry, me.isLocked) = (stored, stored.index, false)
+          me.memory = stored
+          me.entry = stored.index
+          me.isLocked = false
         }
         While({ me in me.entry < entries }) {
           Line("take entry") { s, me in me.entry += 1 }

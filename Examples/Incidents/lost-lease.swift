@@ -32,7 +32,8 @@ struct LostLease<let clients: Int>: Specification {
     Role(\.client) {
       Line("create key") { s, me in
         s.revision.makeLargest()
-        (me.token, s.keys[me.id]) = (s.revision, s.revision)
+        me.token = s.revision
+        s.keys[me.id] = s.revision
       }
       Call("lock", to: \.etcd) { s, me in } reply: { s, me, reply in me.isLocked = reply == .locked }
       If({ me in me.isLocked }) {

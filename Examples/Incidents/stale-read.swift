@@ -50,7 +50,10 @@ struct StaleRead: Specification {
           if policy != .anyVersion, let seen = me.seen { return .atLeast(seen) }
           return policy == .currentFirst ? .current : .anyVersion
         } reply: { s, me, reply in
-          if case .pod(let node, let version) = reply { (me.seen, me.isMine) = (version, node == me.id) }
+          if case .pod(let node, let version) = reply {
+            me.seen = version
+            me.isMine = node == me.id
+          }
         }
         If({ me in me.isMine }) { Line("run pod") { s, me in s.running.insert(me.id) } }
           else: { Line("stop pod") { s, me in s.running.remove(me.id) } }

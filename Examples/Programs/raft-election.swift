@@ -19,7 +19,9 @@ struct RaftElection: Specification {
       Loop {
         Line("become candidate", when: { s, me in me.term < terms }) { s, me in
           me.term += 1
-          (me.campaign, me.votedFor, me.votes) = (me.term, me.id, Subset(me.id))
+          me.campaign = me.term
+          me.votedFor = me.id
+          me.votes = Subset(me.id)
         }
         CallAll(
           "ask", to: \.requestVote, among: { s, me in me.votes.complement },
@@ -27,14 +29,20 @@ struct RaftElection: Specification {
         ) { s, me in
           (me.campaign, me.id)
         } reply: { s, me, voter, reply in
-          if reply.term > me.term { (me.term, me.votedFor) = (reply.term, nil) }
+          if reply.term > me.term {
+            me.term = reply.term
+            me.votedFor = nil
+          }
           if me.term > me.campaign { return me.continue() }
           if reply.granted { me.votes.insert(voter) }
         }
         If({ me in me.votes.isMajority }) { Await("lead") { s, me in me.term > me.campaign } }
       }
       Handle("vote", \.requestVote) { s, me, request in
-        if request.term > me.term { (me.term, me.votedFor) = (request.term, nil) }
+        if request.term > me.term {
+          me.term = request.term
+          me.votedFor = nil
+        }
         if request.term == me.term && me.votedFor == nil { me.votedFor = request.candidate }
         return (me.term, request.term == me.term && me.votedFor == request.candidate)
       }

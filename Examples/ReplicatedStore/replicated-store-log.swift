@@ -22,7 +22,8 @@ struct ReplicatedStoreLog: LogMapping {
       event.is(name)
       event.after("version", is: try version(line)) { s in s.written }
     case "Start", "Store":
-      let (replica, version) = (try line["process"].as(Spec.Replica.self), try version(line))
+      let replica = try line["process"].as(Spec.Replica.self)
+      let version = try version(line)
       event.actor(replica)
       if name == "Store" {
         event.is(name, replica, version)

@@ -55,7 +55,7 @@ struct SessionsTests {
     return found
   }
 
-  /// Of the session guarantees.
+  /// The names of the session guarantees.
   private static let names = ["read-your-writes", "monotonic-reads", "writes-follow-reads", "monotonic-writes"]
 
   private typealias Recorded = Sessions<Bounded<0, 11>, 12, 10, Bounded<0, 2>, Bounded<0, 15>>

@@ -53,7 +53,8 @@ struct PrimaryBackup<let clients: Int, let capacity: Int>: Specification {
     Action("Submit", for: Client.self, Node.self) { s, c, n in
       s.isPrimary(n) && (!s.node[n].log.isFull || s.node[n].log.contains(s.pendingWrite(of: c)))
     } then: { s, c, n in
-      let (write, log) = (s.pendingWrite(of: c), s.node[n].log)
+      let write = s.pendingWrite(of: c)
+      let log = s.node[n].log
       if let index = log.indices.first(where: { log[$0] == write }) {
         if index <= s.node[n].applied || !waitsForBackup { s.confirmed[c] += 1 }
       } else {

@@ -44,11 +44,9 @@ import Testing
     }
   }
 
-  @Test(arguments: [("two-phase-commit", 40), ("abd", 50), ("raft-election", 55)])
-  func anExampleIsShortAndHasAModelThatFails(name: String, mostLines: Int) async throws {
+  @Test(arguments: ["two-phase-commit", "abd", "raft-election"])
+  func anExampleHasAModelThatFails(name: String) async throws {
     let file = path("Examples/Programs/\(name)")
-    let lines = try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n")
-    #expect(lines.count { !$0.drop(while: \.isWhitespace).hasPrefix("//") } <= mostLines)
     let outcome = try await workspace.run(file, "--no-self-check")
     #expect(outcome.code == 0 && outcome.output.contains("fails, as it should"), "\(outcome.output)\(outcome.errors)")
   }

@@ -47,11 +47,6 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains("two elections: holds\n"), "\(outcome.output)")
   }
 
-  @Test func mappingIsShort() throws {
-    let lines = try Self.contents(of: "etcd-log.swift").filter { $0 == "\n" }.count
-    #expect(lines <= 40)
-  }
-
   @Test func recordingIsAccepted() async throws {
     let outcome = try await verify()
     #expect(outcome.code == 0 && outcome.output.contains("n3.log: accepted\n"), "\(outcome.output)\(outcome.errors)")

@@ -166,7 +166,7 @@ import Testing
       "table-commit", "applied-index", "stale-read", "late-reply", "lost-lease", "unfenced-read", "stale-plan",
       "failed-write", "missed-delete", "duplicate-name",
     ])
-  func anIncidentIsFoundAndMended(_ name: String) async throws {
+  func anIncidentIsFoundAndFixed(_ name: String) async throws {
     let outcome = try await workspace.run(
       Self.root.appending(path: "Examples/Incidents/\(name).swift").path, "--verbose")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")

@@ -192,7 +192,7 @@ struct RandomAction {
   var binding: Binding?
   var effect: [Statement]
   var fairness = RandomFairness()
-  /// Selects the instances that this applies to, given the state and the first parameters. Nil means all instances.
+  /// Selects the instances that fairness applies to, given the state and the first parameters. Nil means all instances.
   var fairPart: FairPart?
 
   enum Choice {
