@@ -152,7 +152,7 @@ import Testing
   @Test func bounds() async throws {
     let bounded = try await Library.run(.lock, "--model", "fair", "--max-depth", "2")
     #expect(bounded.code == 20)
-    #expect(bounded.output.contains("  fair: inconclusive: stopped at the depth given by --max-depth; "))
+    #expect(bounded.output.contains("  fair: inconclusive: stopped by --max-depth; "))
     #expect(
       bounded.output.contains(
         "    no behaviour within the bound violates \"served\", \"free\"; behaviours beyond it were not checked\n"))
@@ -265,7 +265,7 @@ import Testing
     {
       let text = source.replacing("SECOND", with: second).replacing("PARAMETERS", with: parameters)
       try workspace.write("group.swift", text)
-      // A alone for ever is fair to the group.
+      // A alone forever is fair to the group.
       let together = try await workspace.run("group.swift")
       #expect(together.code == 13, "\(second): \(together.output)\(together.errors)")
       #expect(together.output.contains("weak fairness of step("))
