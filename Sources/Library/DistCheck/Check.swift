@@ -5,7 +5,7 @@ import DistCheckSearch
 
 /// The result of searching one model.
 public typealias CheckResult = DistCheckKernel.CheckResult
-/// Limits at which a search stops, and is then inconclusive.
+/// The limits of a search. A search that reaches a limit stops, and its verdict is inconclusive.
 public typealias Bounds = DistCheckKernel.Bounds
 /// An execution, replayed step by step.
 public typealias Trace = DistCheckKernel.Trace
@@ -19,7 +19,7 @@ public typealias Trace = DistCheckKernel.Trace
 ///   - specification: The specification, with the constants to check.
 ///   - bounds: The limits of the search. If the search reaches one, the verdict is `inconclusive`, never `holds`.
 /// - Returns: The verdict, counts, coverage and counterexample.
-/// - Throws: ``SpecificationError`` if the specification cannot be checked as written.
+/// - Throws: `SpecificationError` if the specification cannot be checked as written.
 @inlinable @inline(__always)
 public func check<S: ValueSpecification>(
   _ specification: S, bounds: Bounds = Bounds()

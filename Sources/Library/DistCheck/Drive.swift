@@ -12,8 +12,8 @@ public typealias DriveOptions = DistCheckMessages.DriveOptions
 /// The result of model-based testing. Its description includes the shrunk failure, if there is one.
 public typealias DriveReport = DistCheckMessages.DriveReport
 
-/// The actions of a thin specification, which has no steps of its own. The driver lists the steps and reports the
-/// states.
+/// The actions of a specification that declares only a state and properties, and leaves the steps to the code under
+/// test. The driver lists the steps and reports the states.
 ///
 /// ```swift
 /// var actions: Actions<State> { DriverSteps() }
@@ -35,9 +35,9 @@ public protocol Driver {
   /// optionals, collections, structs and enums.
   typealias Reply = [String: Any]
 
-  /// Begins a new run.
+  /// Resets the code under test for a new run.
   mutating func reset(seed: Int, initial: LogValue) throws -> Reply
-  /// Takes a step. Identities are numbers: `try arguments[0].integer`.
+  /// Executes one action in the code under test. An identity is passed as its number: `try arguments[0].integer`.
   mutating func take(_ action: String, _ arguments: [LogValue]) throws -> Reply
 }
 
@@ -70,7 +70,8 @@ public func drive(
 }
 
 extension [Model] {
-  /// The scenarios, and the models that must fail.
+  /// The executions that model-based testing tries first: the scenarios, and the counterexamples of the models that
+  /// must fail.
   func sources(for system: TransitionSystem, seed: Int) -> [Campaign.Source] {
     filter { $0.script != nil || $0.expectation.outcome != .holds }.map { model in
       Campaign.Source(name: model.name, isScenario: model.script != nil) { time in

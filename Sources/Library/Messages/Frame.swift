@@ -16,7 +16,7 @@ public enum Frame {
   /// The maximum length of a frame.
   static let lengthLimit = 1 << 30
 
-  /// - Parameter number: The number of messages that were sent before this one.
+  /// Encodes a message. `number` is the number of messages that were sent before this one.
   public static func bytes(of message: some Encodable, number: UInt64, key: UInt64) throws -> [UInt8] {
     var bytes: [UInt8] = []
     try write(message, number: number, key: key) { bytes += $0 }

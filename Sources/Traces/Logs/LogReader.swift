@@ -82,6 +82,7 @@ public final class LogReader {
   /// - Parameters:
   ///   - path: A file, or a named pipe.
   ///   - name: The file's name in error messages.
+  ///   - format: How to parse the lines.
   ///   - isStopped: Polled while the reader waits for input.
   /// - Throws: `LogError` if the file cannot be read, or the pattern is invalid.
   public convenience init(

@@ -26,8 +26,8 @@ public struct LogEvent<Spec: ValueSpecification> {
   /// The line stands for a step of this action. If you call it several times, the line stands for a step of one of
   /// these actions.
   ///
-  /// - Parameter arguments: The first parameters of the action. A `nil` argument is unknown, and so are any further
-  ///   parameters.
+  /// The arguments are the first parameters of the action. A `nil` argument is unknown, and so are any further
+  /// parameters.
   @inlinable
   public mutating func `is`<each P>(_ action: String, _ arguments: repeat each P) {
     context.beginStep(action)

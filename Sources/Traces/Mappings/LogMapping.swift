@@ -59,7 +59,7 @@ public protocol ValueLogMapping {
   /// Says what a line means. A line about which nothing is said stands for one step of any action, and makes the
   /// verdict of `distcheck verify` inconclusive.
   ///
-  /// - Throws: `LogError` for a line that cannot be read. The accessors of ``LogValue`` throw it for you.
+  /// - Throws: `LogError` for a line that cannot be read. The accessors of `LogValue` throw it for you.
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws
 }
 
@@ -87,7 +87,7 @@ public struct HiddenActions: Sendable {
     limit = 0
   }
 
-  /// - Parameter limit: How many such steps there can be between two lines.
+  /// Allows up to `limit` steps of the named actions between two lines of the log.
   public init(_ names: String..., atMost limit: Int) {
     self.names = names
     self.limit = limit

@@ -48,7 +48,8 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
   /// A few lines that explain why the last event was rejected. The text is empty if it was not rejected.
   public private(set) var explanation = ""
 
-  /// - Parameter maxStates: How many states may be kept.
+  /// Creates a monitor that tracks at most `maxStates` possible states.
+  ///
   /// - Throws: `SpecificationError` if the specification is invalid, or `LogError` if the mapping hides an action that
   ///   does not exist.
   @inlinable @inline(__always)

@@ -12,7 +12,7 @@ extension ActionTable {
   /// source to its target, even if other actions do too (Lamport's ⟨A⟩ over all variables). It costs one expansion of
   /// the action.
   ///
-  /// - Parameter arguments: The ordinals of the leading parameters, as for `enabledAtom`.
+  /// `arguments` holds the ordinals of the leading parameters, as for `enabledAtom`.
   public func takenAtom(_ arguments: [Int] = [], in layout: Layout) -> TemporalProperty.Atom {
     let packing = Packing(layout)
     return .step { before, after in

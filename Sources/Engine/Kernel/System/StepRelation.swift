@@ -8,7 +8,7 @@ public struct StepRelation: Sendable {
   public struct Steps: Equatable, Sendable {
     public private(set) var words: [UInt64]
 
-    /// - Parameter count: The total number of steps in the system.
+    /// Creates an empty set, or with `all` a full one, for a system that has `count` steps.
     public init(of count: Int, all: Bool = false) {
       words = Array(repeating: 0, count: max(1, (count + 63) / 64))
       if all { for step in 0..<count { insert(step) } }

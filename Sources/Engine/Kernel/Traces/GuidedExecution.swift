@@ -33,7 +33,7 @@ public struct GuidedExecution {
     state = system.initialStates[initial]
   }
 
-  /// - Parameter trace: An execution of this system. If its last step has an evaluation error, that step is omitted.
+  /// Continues from a trace of this system. If its last step has an evaluation error, that step is omitted.
   public init(of system: TransitionSystem, _ trace: Trace) {
     self.system = system
     path = trace.path

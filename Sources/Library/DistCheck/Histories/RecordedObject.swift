@@ -17,9 +17,11 @@ import DistCheckLogs
 /// }
 /// ```
 /// Its state can have arrays, sets, dictionaries and strings. If its state is finite, the type can also be a
-/// ``SequentialObject``, so that a specification can use it with `Linearizable`.
+/// `SequentialObject`, so that a specification can use it with `Linearizable`.
 public protocol RecordedObject: Hashable {
+  /// The type of the operations that clients can invoke.
   associatedtype Operation
+  /// The type of the values that operations return.
   associatedtype Response: Equatable
 
   /// The initial state.
@@ -60,7 +62,7 @@ extension RecordedObject {
 
 /// An operation as it is recorded in a history. EDN keywords become strings, and EDN sets become arrays.
 public struct RecordedCall {
-  /// The field `f`.
+  /// The name of the operation, from the field `f` of the history.
   public let name: String
   /// The field `key`; `null` if there is none.
   public let key: LogValue
@@ -69,7 +71,7 @@ public struct RecordedCall {
   /// The value of the completion; missing if the outcome is unknown.
   public let result: LogValue
 
-  /// An error for a call that the type does not know.
+  /// The error to throw if the object does not support this call.
   public var unknown: any Error {
     LogError("the object type has no operation \"\(name)\"; rename it with --function, or skip it with --ignore")
   }

@@ -111,7 +111,7 @@ final class EventChannel: Sendable {
       while done < bytes.count {
         let count = writeBytes(output, bytes.baseAddress! + done, bytes.count - done)
         if count < 0 && errno == EINTR { continue }
-        if count <= 0 { _exit(Status.internalError.exitCode) }  // nobody listens any more
+        if count <= 0 { _exit(Status.internalError.exitCode) }  // the command has closed the pipe
         done += count
       }
     }

@@ -4,9 +4,9 @@ import DistCheckSystem
 
 /// The main program of a compiled specification. It answers one `Request` with a stream of `Event`s.
 ///
-/// Not for specifications to call.
+/// The command generates the code that uses this type. Do not use it in a specification.
 public enum SpecificationProgram {
-  /// A specification of the file.
+  /// A specification that the compiled file declares.
   public struct Entry {
     var name: String
     var sizeNames: [String]
@@ -14,10 +14,14 @@ public enum SpecificationProgram {
     var resize: ((Model) -> Model)?
     private var type: Any.Type?
 
+    /// Registers a specification.
+    ///
     /// - Parameters:
+    ///   - name: The name of the specification's type.
     ///   - sizeNames: The names of its integer generic parameters.
-    ///   - resize: Gives a model other sizes, when other sizes were asked for.
-    ///   - type: The specification, with any sizes; nil for one of another file, which may be private.
+    ///   - models: Returns its models.
+    ///   - resize: Gives a model the sizes from the command line, if there are any.
+    ///   - type: The specification's type, with any sizes. It is nil for a type in another file, which may be private.
     public init(
       name: String, sizeNames: [String], models: @escaping () -> Models, resize: ((Model) -> Model)? = nil,
       type: Any.Type? = nil
@@ -106,7 +110,7 @@ public enum SpecificationProgram {
     SourceTraits.hasGlobalHashTables = includingGlobal
   }
 
-  /// - Parameter log: The log mapping, if one was compiled with the specification.
+  /// Answers the request, and exits. `log` is the log mapping, if one was compiled with the specification.
   public static func run(_ entries: [Entry], log: LogEntry? = nil) -> Never {
     let channel = EventChannel()
     do throws(Event.Failure) {

@@ -92,7 +92,8 @@ struct Target {
     return started
   }
 
-  /// The system, which must have the property that the model is expected to violate, unless its constants were changed.
+  /// The system to check. Throws if the model expects a violation of a property that does not exist, unless the command
+  /// line has changed the model.
   func judgedSystem() throws(Event.Failure) -> TransitionSystem {
     let system = try system()
     guard case .violates(let name) = model.expectation.outcome, !subject.isChanged,
@@ -185,7 +186,7 @@ struct Target {
 }
 
 extension TransitionSystem {
-  /// Refuses a system with draws, rates or Swift collections, which formulas cannot follow.
+  /// Throws if the system has random draws, rates or Swift collections, which cannot be translated into formulas.
   @discardableResult func translatable(for use: String) throws(Event.Failure) -> Self {
     if hasChance { throw .usage("\(use): random draws and rates cannot be translated into formulas") }
     try requireBoundedTypes(for: use)
@@ -196,6 +197,6 @@ extension TransitionSystem {
     if let advice = adviceOnBoundedTypes { throw .usage("\(use): \(advice)") }
   }
 
-  /// Whether the system has nothing that rules out a translation into formulas.
+  /// Whether the system has no random draws, rates or Swift collections, so that it can be translated into formulas.
   var isTranslatable: Bool { !hasChance && !hasPooledValues }
 }

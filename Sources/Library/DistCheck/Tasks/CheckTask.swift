@@ -191,7 +191,8 @@ struct CheckTask: ModelTask {
     } else if [.maxStates, .maxDepth, .timeout, .interrupt, .memory].contains(result.stopReason),
       result.verdict == .inconclusive, !result.isComplete, result.unfinished == nil, result.distinctStates >= 1_000
     {
-      // After a signal or a time limit, the user is waiting. After another bound, the answer must not depend on timing.
+      // After a signal or a timeout the user is waiting, so the analysis gets little time. After any other bound it
+      // gets enough time to finish, so that its result is reproducible.
       let isWaitedFor = [.timeout, .interrupt].contains(result.stopReason)
       result.facts.size = checker.analyzeSize(
         states: min(result.distinctStates, isWaitedFor ? 20_000 : 5_000),
@@ -220,7 +221,7 @@ struct CheckTask: ModelTask {
       !isChanged && request.fewestFaults == nil && (!request.usesSymmetry || model.isSymmetric)
       && request.reductionCode == nil && model.hasAnyMessages == (result.facts.coreCount != nil) && !reducesCalls
     var expectation = keepsCounts ? model.expectation : model.expectation.withoutCounts
-    // Other constants drop the claims about a quantity, so it cannot be violated any more.
+    // Changing the constants drops the model's claims about a quantity, so a violation can no longer be expected.
     if isChanged, let refuted = system.quantities.first(where: { expectation.outcome == .violates($0.question.name) }),
       refuted.question.claims.isEmpty
     {

@@ -90,7 +90,7 @@ struct ExploreTask: ModelTask {
     var value: ExplorationReport.Truth.Value
     switch property.predicate {
     case _ where replay.fault != nil: value = .open
-    // The replay of a lasso looks only at temporal properties.
+    // Evaluate the invariant here, because the replay of a lasso checks only temporal properties.
     case .always(let holds):
       value = .violated
       ignoringTraps { if evaluating({ holds(replay.trace.lastState) }) { value = .holds } }

@@ -127,7 +127,7 @@ struct LogTask: ModelTask {
 }
 
 extension BehaviourWriter.Step {
-  /// The line of a log.
+  /// The step as a line of a log in distcheck's own format.
   fileprivate var json: JSON {
     let parts = JSON.object(changes.map { JSON.Member(key: $0.path, value: .string($0.text)) })
     guard let action else { return .object(["initial": parts]) }

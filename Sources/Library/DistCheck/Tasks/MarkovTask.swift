@@ -92,7 +92,7 @@ struct MarkovTask: ModelTask {
 }
 
 extension TransitionSystem {
-  /// Notes on rates whose meaning may surprise.
+  /// Notes for the report about rates that may not mean what the user expects.
   var rateNotes: [String] {
     actions.filter { $0.rate != nil && $0.takesMessage != nil }.map {
       "identical messages count as one instance of \($0.name), so its rate applies to them only once"

@@ -173,7 +173,7 @@ struct ProveTask: ModelTask {
       property.reason = "it cannot be translated into a formula: \(reason)\(line.map { " (line \($0))" } ?? "")"
     case .fails(let state, let action, let ordinal):
       property.verdict = .notInductive
-      // With whole states, the compiled code traps in a step that overflows a ghost.
+      // The compiled code keeps the ghost fields, so it traps if this step overflows one of them.
       let step = unlessFailing { system.trace(from: state, action: action, ordinal: ordinal) }
       if step == nil, system.erasure?.ghosts.isEmpty == false {
         property.reason =

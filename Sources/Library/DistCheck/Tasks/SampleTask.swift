@@ -19,7 +19,7 @@ struct SampleTask: ModelTask {
 
   private var isLong: Bool { searchSeconds > 2 }
   private var listedModels: [Model] { ((try? target.program.models()) ?? []).map(\.model) }
-  /// The listed model decides, because a model that `-D` has changed does not keep this setting.
+  /// Whether the model is marked `.onlyProved()`. This looks at the declared model, because `-D` drops the mark.
   private var isOnlyProved: Bool { listedModels.contains { $0.name == model.name && $0.isOnlyProved } }
 
   private var claims: [PropertyTable] {

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Which replies a ``Call`` accepts.
+/// The replies that a `Call` accepts.
 @frozen
 public enum Replies: Sendable {
   /// Only replies to the latest attempt, as if each request had its own number.
@@ -21,9 +21,15 @@ public enum Replies: Sendable {
 /// server may still carry out the request after a timeout.
 ///
 /// - Parameters:
+///   - name: The name of the call in traces.
+///   - path: The service, a stored property of the state.
 ///   - attempts: How many times the request is sent before the call gives up, or `.max` to retry forever. Without this
 ///     argument, the call has no timeout, and waits forever if the reply is lost.
+///   - replies: The replies that the call accepts.
+///   - file: The file of the declaration.
+///   - line: The line of the declaration.
 ///   - request: Returns the request to send. It is evaluated again for each attempt.
+///   - reply: Runs in the step that receives the reply.
 ///   - timeout: Runs when the last attempt times out. The program then continues, as it does after a reply.
 @inlinable @inline(__always)
 public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
@@ -40,7 +46,7 @@ public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
         reply: reply, timeout: timeout)))
 }
 
-/// A call of a service with one attempt.
+/// Calls a service without retrying. If the call times out, the `timeout` closure runs.
 @inlinable @inline(__always)
 public func Call<State, Identity, Locals, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Service<Identity, capacity, Request, Reply>>,

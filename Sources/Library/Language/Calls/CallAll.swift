@@ -7,7 +7,7 @@ import DistCheckKernel
 /// ```
 /// The remaining requests can still arrive at any later time. A retry goes only to the targets that have not replied.
 /// With `deduplicates: false`, a second reply from the same target counts too. The other arguments are the same as for
-/// ``Call``.
+/// `Call`.
 @inlinable @inline(__always)
 public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: Int, Request, Reply>(
   _ name: String, to path: WritableKeyPath<State, Method<ID<Kind, size>, capacity, Request, Reply>>,
@@ -130,7 +130,7 @@ public func CallAll<State, Identity, Locals, Kind, let size: Int, let capacity: 
 
   var actions = policy.timesOut ? [send, hear, timeOut] : [send, hear]
   if let condition = quorum.condition {
-    // Another thread can make the condition true.
+    // Another thread can make the quorum's condition true, so the call needs a step that ends it without a reply.
     actions.append(
       ActionTable(": end", file, line, .none, nil, .process(Identity.self)) { source, buffer, first, limit in
         InstanceLoop<State>.explore(

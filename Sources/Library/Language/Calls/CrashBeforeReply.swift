@@ -59,7 +59,7 @@ extension Me {
 }
 
 extension RoleTable {
-  /// The least value to which a fresh counter can be shifted: a step makes at most 64.
+  /// The lowest value to which a fresh counter can be shifted. One step creates at most 64 fresh values.
   @inlinable static var firstShiftedCounter: Int { firstFreshCounter &- 64 }
 
   /// How many values of fresh counters the step has used so far.
@@ -78,7 +78,8 @@ extension RoleTable {
   func shiftCounters(from least: Int, by distance: Int, in state: UnsafeMutableRawPointer) {
     for site in counters {
       let value = site.value(in: state)
-      // An old counter is a rank, so it can be in the way only if there are that many counters.
+      // An existing counter holds its rank, so it can collide with a shifted counter only if there are that many
+      // counters.
       let isInTheWay = counters.count >= Self.firstShiftedCounter && value < least && value >= least &+ distance
       if isInTheWay || value >= least && value &+ distance > 255 {
         specificationFailure("the handler and OnCrash together create too many new Counter values in one step")

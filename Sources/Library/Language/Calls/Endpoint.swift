@@ -35,7 +35,7 @@ struct Endpoint<
   @inlinable @inline(__always)
   func address(_ caller: Int, _ target: Int) -> Address { Address(uncheckedOrdinal: target &* 64 &+ caller) }
 
-  /// The request of a receipt, if the transport can deliver it.
+  /// The request that a receiving instance takes, or nil if the transport cannot deliver that request yet.
   @inlinable @inline(__always)
   func request(_ receipt: Int, in state: UnsafeRawPointer) -> Envelope<Address, Request>? {
     let index = of(state).pointee.requests.receipt(receipt).index
@@ -91,7 +91,7 @@ struct Endpoint<
     of(state).pointee.close { caller($0) == process && $1 == port }
   }
 
-  /// The part of a caller's crash that concerns one of its threads.
+  /// The cleanup that ends one thread's call when the calling process crashes.
   @inlinable
   func crashOfCaller<Identity, Locals>(_ type: Me<Identity, Locals>.Type, _ step: UnsafeMutablePointer<StepTable>)
     -> Cleanup

@@ -5,12 +5,13 @@ import DistCheckKernel
 /// ```swift
 /// var prepare = Method<Participant, 3, Void, Bool>(.unordered.losing)
 /// ```
-/// Processes of any role can ``Call`` a method, and the targets' role has a ``Handle`` for it. Having more than
-/// `capacity` requests, replies or targets of running ``CallAll``s is an evaluation error.
+/// Processes of any role can `Call` a method, and the targets' role has a `Handle` for it. Having more than
+/// `capacity` requests, replies or targets of running `CallAll`s is an evaluation error.
 @frozen
 public struct Method<Target: Finite, let capacity: Int, Request, Reply> {
   @usableFromInline var calls: OpenCalls<Route<Target>, capacity, Request, Reply>
 
+  /// Creates a method with no messages in flight.
   @inlinable @inline(__always)
   public init(_ transport: Transport = .unordered) { calls = OpenCalls(transport) }
 

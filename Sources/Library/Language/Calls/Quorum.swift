@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The replies that a ``CallAll`` waits for.
+/// The replies that a `CallAll` waits for.
 @frozen
 public struct Quorum<Identity: Finite, Locals: ValueVariables> {
   @frozen @usableFromInline
@@ -57,7 +57,7 @@ public struct Quorum<Identity: Finite, Locals: ValueVariables> {
   }
 }
 
-/// The replies that a ``CallAll`` has received, indexed by target: `var votes = Node.Answers<Bool>()`.
+/// The replies that a `CallAll` has received, indexed by target: `var votes = Node.Answers<Bool>()`.
 @frozen
 public struct Answers<Kind, let size: Int, Reply>: Sequence {
   @usableFromInline var replies = ID<Kind, size>.Map<Reply?>(nil)
@@ -73,6 +73,7 @@ public struct Answers<Kind, let size: Int, Reply>: Sequence {
   @inlinable @inline(__always)
   public var senders: ID<Kind, size>.Set { replies.keys { $0 != nil } }
 
+  /// The number of targets that have replied.
   @inlinable @inline(__always)
   public var count: Int { senders.count }
 
@@ -92,6 +93,6 @@ extension Answers: LayoutDescribing {
 }
 
 extension ID {
-  /// A reply, or none, from each of these identities.
+  /// An optional reply from each identity of this kind.
   public typealias Answers<Reply> = DistCheckLanguage.Answers<Kind, size, Reply>
 }

@@ -85,7 +85,7 @@ extension Endpoint {
   }
 }
 
-/// A line that waits for a request, and answers it as ``Serve`` does. Use it for a server that has locals, that crashes, or
+/// A line that waits for a request, and answers it as `Serve` does. Use it for a server that has locals, that crashes, or
 /// of which there are several.
 ///
 /// ```swift

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A service that processes ``Call`` and a server answers. It holds the requests and replies that are in flight.
+/// A service that processes `Call` and a server answers. It holds the requests and replies that are in flight.
 ///
 /// ```swift
 /// var catalog = Service<Writer, 4, Swap, Bool>(.unordered.losing)
@@ -12,6 +12,7 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
   @usableFromInline var requests: Network<capacity, Envelope<Caller, Request>>
   @usableFromInline var replies: Network<capacity, Envelope<Caller, Reply>>
 
+  /// Creates a service with no messages in flight.
   @inlinable @inline(__always)
   public init(_ transport: Transport = .unordered) {
     requests = Network(transport)
@@ -35,7 +36,8 @@ public struct Service<Caller: Finite, let capacity: Int, Request, Reply> {
     requireAllSteps()
   }
 
-  /// Fails if the search merges or covers the messages of this service, so that it starts again without doing so.
+  /// Restarts the search without the call reduction for this service, if that reduction is on. The reduction skips
+  /// states that code which inspects the messages could notice.
   @inlinable @inline(__always)
   func requireAllSteps() {
     let mark = replies.transport.raw &>> InertRequests.markShift

@@ -38,6 +38,7 @@ public struct Links<Kind, let size: Int>: BitwiseCopyable, Equatable {
     for node in Node.all { cut[node].formUnion(side.contains(node) ? side.complement : side) }
   }
 
+  /// Restores all links.
   @inlinable @inline(__always)
   public mutating func heal() { self = Self() }
 }

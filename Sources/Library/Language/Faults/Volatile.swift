@@ -15,7 +15,10 @@ import DistCheckKernel
 /// ```
 public protocol Volatile: ValueVolatile, BitwiseCopyable {}
 
-/// Like ``Volatile``, for any value type. With the command, and with `import DistCheckSwift`, you can write `Volatile`.
+/// The part of a node's state that is lost in a crash. Unlike ``Volatile``, it can be any value type.
+///
+/// You can write `Volatile` for this type in a file that the `distcheck` command compiles, or that imports
+/// `DistCheckSwift`.
 public protocol ValueVolatile {
   init()
 }

@@ -98,7 +98,7 @@ extension Accesses {
       : known.contains { last in finals.allSatisfy { sees($0, [last]) } }
   }
 
-  /// Whether these guarantees can have held together.
+  /// Whether the operations satisfy all of these guarantees at once.
   ///
   /// Each read is served by a server that has applied some writes in some order, and returns the last write of its key.
   /// The guarantees say which writes the server must have, and how they must be ordered.

@@ -46,10 +46,11 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
   /// (Lowe, "Testing for Linearizability", 2017). The set is empty once the history is not linearizable.
   @usableFromInline var outcomes = ValueSet<capacity, Outcome>()
 
-  /// The history in which nothing has happened yet.
+  /// Creates an empty history of an object with this initial state.
   @inlinable
   public init(_ object: Object) { outcomes.insert(Outcome(object)) }
 
+  /// Whether the operations so far are linearizable.
   @inlinable
   public var isLinearizable: Bool { !outcomes.isEmpty }
 

@@ -13,7 +13,9 @@ import DistCheckKernel
 /// }
 /// ```
 public protocol SequentialObject: BitwiseCopyable, Equatable {
+  /// The type of the operations that clients can invoke.
   associatedtype Operation: BitwiseCopyable
+  /// The type of the values that operations return.
   associatedtype Response: BitwiseCopyable, Equatable
 
   /// Carries out an operation, and returns the response. Every operation must be possible at any time.

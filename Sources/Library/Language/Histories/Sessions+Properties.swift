@@ -5,9 +5,9 @@
 public protocol SessionRecord {
   /// Whether the operations so far satisfy a consistency model.
   func satisfies(_ model: ConsistencyModel) -> Bool
-  /// Whether these guarantees can have held together.
+  /// Whether the operations so far satisfy all of these guarantees at once.
   func satisfies(_ guarantees: Subset<SessionGuarantee>) -> Bool
-  /// Whether each read can have returned one of the last `versions` values of its key.
+  /// Whether each read could have returned one of the last `versions` values of its key.
   func isStale(byAtMost versions: Int) -> Bool
 }
 

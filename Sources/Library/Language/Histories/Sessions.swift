@@ -14,8 +14,8 @@ import DistCheckKernel
 /// total is an evaluation error. Use sessions only in properties; no guard should read them.
 ///
 /// Sessions forget details that the consistency models do not depend on:
-/// - Unless `keepsTime` is true, they forget which operations of different clients overlap. ``Linearizable(_:named:)``,
-///   ``Regular(_:named:)``, ``Safe(_:named:)`` and ``BoundedStaleness(_:versions:named:)`` need that information.
+/// - Unless `keepsTime` is true, they forget which operations of different clients overlap. `Linearizable`, `Regular`,
+///   `Safe` and `BoundedStaleness` need that information.
 /// - Without `keepsTime`, they also forget a read that repeats the previous read, and reads of the initial value before
 ///   a client's other operations. So clients can keep reading while nothing changes.
 @frozen
@@ -44,7 +44,7 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
     }
   }
 
-  /// Sessions in which nothing has happened yet.
+  /// Creates sessions without any operations.
   ///
   /// - Parameters:
   ///   - initial: The value of every register before its first write.
@@ -68,8 +68,8 @@ public struct Sessions<Client: Finite, let clients: Int, let length: Int, Key: F
 
   /// Records that a client's operation returns. It is an evaluation error if the client has no matching operation.
   ///
-  /// - Parameter isFinal: Whether this is a final read: there will be no more writes, and all earlier writes have had
-  ///   time to arrive everywhere. Only ``EventuallyConsistent(_:named:)`` uses this flag.
+  /// Pass `isFinal: true` for a final read: there will be no more writes, and all earlier writes have had time to
+  /// arrive everywhere. Only ``EventuallyConsistent(_:named:file:line:)`` uses this flag.
   @inlinable
   public mutating func respond(_ response: Register<Value>.Response, to client: Client, isFinal: Bool = false) {
     let last = accesses[client].lastIndex
@@ -133,11 +133,13 @@ extension Sessions {
     return operations.satisfy(model)
   }
 
-  /// Whether these guarantees can have held together, which is stronger than each of them holding separately.
+  /// Whether the operations so far satisfy all of these guarantees at once. This is stronger than satisfying each
+  /// guarantee separately.
   @inlinable
   public func satisfies(_ guarantees: Subset<SessionGuarantee>) -> Bool { operations.satisfy(guarantees) }
 
-  /// Whether each read can have returned one of the last `versions` values of its key. With 1, this is linearizability.
+  /// Whether each read could have returned one of the last `versions` values of its key. With 1, this is
+  /// linearizability.
   @inlinable
   public func isStale(byAtMost versions: Int) -> Bool {
     checkTime()

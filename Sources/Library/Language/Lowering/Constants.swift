@@ -185,7 +185,7 @@ extension Model {
       try lower(
         ConstantChange(names: names.union(change.names)) { constants throws(SpecificationError) in
           for (constant, text) in chosen { try? constant.set(text, in: constants) }
-          try change.apply(constants)  // what is set later wins
+          try change.apply(constants)  // later changes override earlier ones
         })
     }.withSettings(of: self)
   }

@@ -52,7 +52,7 @@ final class InertnessTest {
       })
   }
 
-  /// - Parameter before: A copy of the state, as is `after`.
+  /// Runs the test in a state. `before` and `after` are scratch copies of that state.
   @usableFromInline
   func run(_ state: UnsafeRawPointer, _ before: UnsafeMutableRawPointer, _ after: UnsafeMutableRawPointer) {
     var arguments = Arguments(test: .passUnretained(self), state: state, before: before, after: after)
@@ -84,7 +84,7 @@ final class InertnessTest {
   private func runProbes(
     _ state: UnsafeRawPointer, _ before: UnsafeMutableRawPointer, _ after: UnsafeMutableRawPointer
   ) {
-    // Taking such a request is a step, and a step property can be false for it even though nothing changes.
+    // Serving an inert request is still a step, and a step property can be false for a step that changes nothing.
     for holds in stepProperties where holds.call(state, state) & 1 == 0 { ErasedRead.ofRequest(probes[0].kind) }
 
     for probe in probes {

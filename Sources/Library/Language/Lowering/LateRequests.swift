@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Chooses the late requests that a search drops.
+/// Chooses the late requests that a search can drop. A request is late if its caller no longer waits for the reply.
 final class LateRequests: RequestDropping {
   /// A service whose requests can become late.
   private struct Source {
@@ -21,7 +21,7 @@ final class LateRequests: RequestDropping {
     let bodies: [[UInt8]]
   }
 
-  /// The name of the invariant that tests the choice.
+  /// The name of the invariant that tests whether the dropped requests really have no effect.
   static let testName: String = "dropped requests change nothing"
 
   /// The maximum number of probes. Each probe costs as much as one step in every state.

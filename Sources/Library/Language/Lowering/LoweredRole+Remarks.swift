@@ -6,7 +6,7 @@ extension LoweredRole {
     return state.withUnsafeBytes { Array($0[entry..<entry + declaration.localBytes]) }
   }
 
-  /// Carries out `KeepsInitialLocals()`.
+  /// Implements `KeepsInitialLocals()`, by saving each process's initial locals as the values that a crash restores.
   func keepInitialLocals(of states: [[UInt64]]) throws(SpecificationError) {
     guard let location = location(of: .keepsInitialLocals) else { return }
     for process in 0..<declaration.count {
@@ -20,7 +20,7 @@ extension LoweredRole {
         "KeepsInitialLocals() cannot restore \(local), because it differs between initial states; list it in durable:")
     }
 
-    // A stored rank would mean another counter after the next renumbering.
+    // A crash cannot restore a non-zero counter. The saved value is a rank, and ranks change with each renumbering.
     for field in declaration.fields where table.pointee.isDurable[field.offset] == 0 {
       for site in field.layout.sites(where: \.isCounter) {
         for process in 0..<declaration.count {

@@ -49,7 +49,8 @@ struct LoweredRole {
   /// The name of the role's field in the state.
   let name: String
   private(set) var threads: [Thread] = []
-  /// Whether a condition on the locals decides where a thread begins. Then program counter 0 is a line before that.
+  /// Whether a condition on the locals decides where a thread begins. If so, program counter 0 is an extra line before
+  /// that condition.
   private(set) var beginsWithDecision = false
   private(set) var program: UInt8 = 0
   private(set) var lineTable: UnsafePointer<LineTable>?
@@ -277,7 +278,7 @@ struct LoweredRole {
     var unfinished = LineSet()
     var crashed = LineSet()
     for (index, thread) in threads.enumerated() {
-      // A handler's name means that it is working on a request. A handler of one step is idle in every state.
+      // `isAt` with a handler's name is true while the handler works on a request, and so never for a one-step handler.
       let alwaysIdle = thread.graph.steps.filter { $0.step.crashBeforeReply != nil }.map(\.name)
       for name in alwaysIdle where names[name] == nil { names[name] = LineSet() }
 

@@ -17,7 +17,7 @@ struct LoweredService {
   private(set) var table: ServerTable = ServerTable()
   /// The service's transport in each initial state.
   let transports: [Transport]
-  /// This and `hasStaleReads` are nil unless the service is the method of a store.
+  /// The store that this method belongs to. For any other service, both this and `hasStaleReads` are nil.
   let store: StoreDeclaration?
   let hasStaleReads: Bool?
 

@@ -12,7 +12,7 @@ public enum SpecificationError: Error, Equatable {
   case duplicateName(String, SourceLocation)
   /// An action is invalid, for example because of its parameters.
   case action(String, SourceLocation, reason: String)
-  /// Computing the initial states or the tables failed.
+  /// An evaluation error happened while the initial states, the actions or the properties were being set up.
   case fault(EvaluationError)
   /// A model asks for symmetry, and nothing is declared interchangeable.
   case nothingInterchangeable
@@ -79,8 +79,10 @@ extension SpecificationError: CustomStringConvertible {
 }
 
 extension ValueSpecification {
-  /// The specification with its types erased. Inlined into the compiled specification, so that guards and effects are
-  /// specialised for its constants.
+  /// Converts the specification to the untyped transition system that the engine searches.
+  ///
+  /// This method is inlined into the compiled specification, so that guards and effects are specialised for its
+  /// constants.
   @inlinable @inline(__always)
   public func lowered() throws(SpecificationError) -> TransitionSystem {
     try loweredForProofs().withoutStrengthenings()

@@ -320,7 +320,7 @@ struct ProgramGraph {
 }
 
 extension SpecificationError {
-  /// Something is wrong with the program of a role.
+  /// The error for a mistake in the program of a role.
   static func program(of role: String, _ location: SourceLocation, _ reason: String) -> SpecificationError {
     .action("Role(\\.\(role))", location, reason: reason)
   }

@@ -15,7 +15,7 @@ final class RaceDetector {
   private struct Entry {
     let condition: Condition
     let thread: Int
-    /// The lines to which the condition leads, as bits.
+    /// The bit mask of the lines to which the condition leads.
     let lines: UInt64
     /// The jumps that pass through the condition.
     var jumps: [Jump]
@@ -25,7 +25,8 @@ final class RaceDetector {
     var isComputed: Bool = false
     /// Whether the condition fails for some values of the locals.
     var canFail: Bool = false
-    /// The lines at which only the reads that are known count, although the condition uses a computed property.
+    /// The lines at which a race can go unnoticed, because the condition uses a computed property and only its known
+    /// reads are checked.
     var sampledLines: UInt64 = 0
   }
 
@@ -79,7 +80,7 @@ final class RaceDetector {
     return [declaration.table.pointee.starts[thread]] + tables.flatMap { [$0.next, $0.other] + $0.usableExits }
   }
 
-  /// The idle line of a handler that has its own values of some locals, as a bit. These values are forgotten there.
+  /// The bit mask of a handler's idle line, where its `PerRequest` locals are reset. It is 0 without such locals.
   private func idleLine(of thread: Int) -> UInt64 {
     hasRequestLocals(thread) ? 1 << UInt64(threads[thread].counter(0)) : 0
   }

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
 extension SpecificationError {
-  /// The error without a source location, as the first release spells it.
+  /// Creates the error without a source location. This overload keeps code for the first release compiling.
   public static func duplicateName(_ name: String) -> SpecificationError {
     .duplicateName(name, SourceLocation(file: "", line: 0))
   }

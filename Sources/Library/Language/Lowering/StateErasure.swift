@@ -103,7 +103,7 @@ final class StateErasure: Erasure {
     roles[role].resettable & ~watched[role] & ~(index < live[role].count ? live[role][index] : 0)
   }
 
-  /// Whether some local is dead somewhere.
+  /// Whether the search can reset any local of this role as dead.
   private func resets(_ role: Int) -> Bool {
     let anywhere = roles[role].threads.enumerated().map { number, thread in
       thread.graph.lines.indices.reduce(0) { $0 | dead(role, at: number * RoleTable.mostLines + $1) }
@@ -178,7 +178,7 @@ final class StateErasure: Erasure {
     layout.withRankedCounters.changingFeatures { part, field in
       switch part.feature {
       case .ghost? where ghosts.contains { !$0.isStored }:
-        // A stored ghost gets the mark of an erased one that is copied into it.
+        // Every ghost needs room for a mark, because an erased ghost can be copied into a stored one.
         guard case .hidden(var mark, var value) = part.kind else { return }
         mark.layout = Layout(
           typeName: "mark", size: 1, stride: 1, kind: .ordinal((0...ghosts.count).map { .integer($0) }))

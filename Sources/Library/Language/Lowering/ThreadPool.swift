@@ -39,7 +39,7 @@ struct ThreadPool {
     }
   }
 
-  /// Tells the threads whether they have to leave a request to an earlier idle thread.
+  /// Configures whether the threads must leave a request to an earlier idle thread.
   ///
   /// - Returns: Whether any idle thread can take a request.
   func chooseIdleThreads(given all: [ActionTable]) -> Bool {

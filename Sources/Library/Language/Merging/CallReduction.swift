@@ -41,7 +41,7 @@ final class CallReduction: CallReducing {
     forbiddenState = PagedMemory(byteCount: programs.layout.stride, sparse: true, largePages: false)
     forbiddenState?.forbid(first: programs.layout.stride)
 
-    // A probe proves nothing unless a read of this memory fails.
+    // Privacy probes rely on a read of this memory trapping, so test that it does.
     let isReadable = forbiddenState.map { memory in unlessFailing { memory.base.load(as: UInt8.self) } != nil }
     if isReadable != false { giveUp(because: "memory cannot be protected on this system") }
   }
@@ -192,7 +192,7 @@ final class CallReduction: CallReducing {
       }
       if isOutdated { return false }
 
-      // A signal takes far longer than a step.
+      // Stop trying to merge actions whose probes have trapped, because handling a signal takes far longer than a step.
       for action in records.indices where records[action].hasTrapped { records[action].isExcluded = true }
     }
 
@@ -236,7 +236,8 @@ final class CallReduction: CallReducing {
 
   func refine(after fault: CheckResult.Fault) -> ErasureLesson { learn(from: fault.fault) ? .learned : .unrelated }
 
-  /// An error in a merged step would be blamed on the step before it, so the plain search has to find it again.
+  /// Turns the reduction off, and returns whether it was on. An error in a merged step would be blamed on the step
+  /// before it, so the plain search has to find the error again.
   func withdraw(after fault: CheckResult.Fault?) -> Bool {
     guard isActive else { return false }
     giveUp(because: fault == nil ? "a trace could not be completed" : "the reduced search met an evaluation error")

@@ -12,7 +12,7 @@ struct Objections {
     case replacement
     /// A step has left the state constraint; see `CallReduction.Settings.splitsCrashes`.
     case constraint
-    /// The specification has asked a new question about its processes.
+    /// The specification has made a new query about its processes, such as `isAt` with another name.
     case observation
   }
 
@@ -20,7 +20,7 @@ struct Objections {
 
   var raised: [Kind] { Kind.allCases.filter { flags[$0.rawValue] } }
 
-  /// Stops the search, which then starts again. So no user sees the message.
+  /// Records the objection and restarts the search. Users never see the message of this failure.
   func raise(_ kind: Kind) -> Never {
     flags[kind.rawValue] = true
     specificationFailure("the calls were reduced too far")
@@ -43,7 +43,8 @@ final class MergeMonitor {
   private let stepProperties: UnsafeBufferPointer<Closure>
   private let constraint: Closure
   private let mayStop: Closure
-  /// Empty if no step is optional, so that the search reaches every deadlock.
+  /// The actions that the deadlock test tries. The list is empty if no step is optional, because the search then
+  /// reaches every deadlock.
   private let moves: UnsafeBufferPointer<Move>
   // These keep the contexts of the closures alive.
   private let system: TransitionSystem
@@ -97,7 +98,7 @@ final class MergeMonitor {
     if hasOnlyOptionalSteps(state) && !mayStop.holds(state) { objections.raise(.deadlock) }
   }
 
-  /// False for a state without any steps, because the search checks such a state itself.
+  /// Whether the state has steps, and all of them are optional. The search itself checks a state without steps.
   private func hasOnlyOptionalSteps(_ state: UnsafeRawPointer) -> Bool {
     var hasSteps = false
     for move in moves {
@@ -112,7 +113,7 @@ final class MergeMonitor {
   }
 }
 
-/// The instances of an action that may be impossible in a skipped state, although the state that stands for it has them.
+/// The instances of an action that may be enabled in an explored state, but disabled in a skipped state that it covers.
 private struct OptionalInstances {
   let contains: (_ state: UnsafeRawPointer, _ ordinal: Int) -> Bool
 

@@ -103,7 +103,8 @@ struct MergeRules {
     return .init(lasting: mask)
   }
 
-  /// A server's crash closes its connections, and only a request that is sent after that can overtake the late ones.
+  /// Whether sending a request may be merged into the previous step. It may not if the time of sending matters: a
+  /// server's crash closes its connections, and only a request sent after the crash can overtake the late ones.
   private func sendsEarly(on channel: Channel) -> Bool {
     !(channel.keepsOrder && channel.hasLateRequests && serversCanCrash(channel))
   }

@@ -7,7 +7,8 @@ struct MergedStep {
   let action: Int
   /// The action, without the renumbering of counters.
   let expand: Closure
-  /// Nil for the step in which a `ForEach` takes its next element, which runs no closure.
+  /// The test of whether the step is private. It is nil for the step in which a `ForEach` takes its next element, which
+  /// runs no closure.
   let probe: Closure?
   let table: UnsafeMutablePointer<StepTable>
   /// The program counters at which the step's call waits. Empty if the step belongs to no call.
@@ -45,12 +46,12 @@ struct MergedThread {
   /// The bits of the locals that a merged step must not change.
   let visibleBits: UnsafeBufferPointer<(offset: Int, mask: UInt8)>
 
-  // These are indexed by the program counter.
-  /// A merged step has to stay within its class of lines.
+  // The class of each line. A merged step must stay within its class. This buffer and those below are indexed by the
+  // program counter.
   let lineClasses: UnsafeBufferPointer<Int>
   /// The classes of lines that invariants and goals can tell apart. The number of a class is its first line.
   let askedClasses: UnsafeBufferPointer<Int>
-  /// The `askedClasses` from which merged steps may lead to a line, as bits.
+  /// For each line, the bit mask of the `askedClasses` from which merged steps may lead to it.
   let earlierClasses: UnsafeMutableBufferPointer<UInt64>
   let steps: UnsafeBufferPointer<MergedStep?>
   let receipts: UnsafeBufferPointer<MergedReceipt?>
@@ -95,7 +96,8 @@ struct MergedService {
         (before, replies.count(in: before)), (after, replies.count(in: after)), at: replies.first, replies.stride)
   }
 
-  /// Whether a server's step or a loss has only used up a late request or a fault, so that its source covers its target.
+  /// Whether a server's step or a loss has only used up a late request or a fault. The state before such a step covers
+  /// the state after it.
   func isWasted(from before: UnsafeRawPointer, to after: UnsafeRawPointer) -> Bool {
     isCovered && awaitedCount(in: before) == awaitedCount(in: after) && agree(before, after, in: outsideOptions)
       && keepsRequests(from: before, to: after)

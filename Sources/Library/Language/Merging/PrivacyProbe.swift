@@ -13,7 +13,7 @@ final class PrivacyProbe {
     /// The reply that the step receives, or else room for the results of its closures.
     @usableFromInline var value: UnsafeMutableRawPointer
 
-    // Only `Me.loader` reads these.
+    // The real state. Only `Me.loader` reads this field and those below.
     @usableFromInline var state: UnsafeRawPointer
     @usableFromInline var process: Int
     @usableFromInline var step: UnsafeMutablePointer<StepTable>

@@ -10,7 +10,7 @@ struct ProcessObservations {
   @frozen @usableFromInline
   enum Flag: UInt8 { case ignored, awaited, binding }
 
-  // The numbers of the questions.
+  // The indices of the questions in the table of flags.
   @inlinable static var done: Int { 0 }
   @inlinable static var crashed: Int { 1 }
   /// A read of any local beyond the first 64 bytes. `StateErasure` records the reads of the other locals.

@@ -7,7 +7,7 @@ struct ProcessVisibility {
   private let rules: MergeRules
   /// The sets of lines that the specification has asked about.
   private let observedLines: [LineSet]
-  /// Those of the binding questions; see `ProcessObservations`.
+  /// The sets of lines that binding questions have asked about; see `ProcessObservations`.
   private let bindingLines: [LineSet]
 
   init(of role: LoweredRole, _ rules: MergeRules) {
@@ -44,7 +44,8 @@ struct ProcessVisibility {
     let header = rules.system.initialStates[0].withUnsafeBytes {
       role.table.pointee.header(in: $0.baseAddress!).pointee
     }
-    // Without erasure, no read is recorded. A computed property sets all bits.
+    // Assume that the local is read if reads are not recorded (without erasure), or if a computed property has set all
+    // bits.
     guard header.isErased, header.watched != .max else { return true }
     if local < 64 { return header.watched >> UInt64(local) & 1 == 1 }
     return role.lineTable?.pointee.observations.wasAsked(ProcessObservations.distantLocals) ?? true
@@ -56,7 +57,8 @@ struct ProcessVisibility {
 
   // MARK: Lines
 
-  /// For each program counter of a thread, the first one that only a `SkippedLineCheck` can tell from it.
+  /// Groups a thread's lines into classes within which only a `SkippedLineCheck` can see a difference. The result has
+  /// the first line of each line's class.
   func lineClasses(of thread: Int) -> [Int] {
     var sets = bindingLines.map { $0.lines(of: thread) }
     if endPreventsCrash { sets.append(role.table.pointee.running.lines(of: thread)) }
@@ -78,7 +80,8 @@ struct ProcessVisibility {
     return classes(sets)
   }
 
-  /// For each program counter of a thread, the first one that gives the same answers to all questions.
+  /// Groups a thread's lines into classes that give the same answers to all questions. The result has the first line of
+  /// each line's class.
   func askedClasses(of thread: Int) -> [Int] { classes(observedLines.map { $0.lines(of: thread) }) }
 
   private func classes(_ sets: [UInt64]) -> [Int] {

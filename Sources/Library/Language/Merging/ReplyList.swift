@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// The replies of a service or a method, as bytes of a state.
 struct ReplyList {
-  /// Offsets in the state.
+  /// The offsets in the state of the first reply, the transport and the number of replies.
   let first: Int
   let transport: Int
   private let countOffset: Int

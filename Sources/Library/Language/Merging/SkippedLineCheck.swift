@@ -39,7 +39,7 @@ final class SkippedLineCheck {
   func value(in state: UnsafeRawPointer) -> Bool {
     var own: Bool?
     let hasAsked = ProcessObservations.listening { own = evaluate(state) }
-    // An evaluation error has to happen again, where the search catches it.
+    // After an evaluation error, evaluate the property again so that the search catches the error and reports it.
     guard let own else { return holds(state) }
     guard hasAsked && own == usualValue else { return own }
 
@@ -50,14 +50,15 @@ final class SkippedLineCheck {
       _ = ProcessObservations.listening { isUsual = isUsualEarlier(copy, thread: 0, process: 0, &remaining) }
       if isUsual { return }
 
-      // With nothing listening, the property's questions become binding.
+      // Evaluate the property outside `listening`, which makes its questions binding.
       _ = evaluate(copy)
       objections.raise(.observation)
     }
     return own
   }
 
-  /// Tries each way to move back some of the threads from this one on. If it returns false, `state` shows why.
+  /// Whether the property keeps its usual value however the threads from `first` on are moved back to skipped lines. If
+  /// not, `state` is left as the counterexample.
   private func isUsualEarlier(
     _ state: UnsafeMutableRawPointer, thread first: Int, process start: Int, _ remaining: inout Int
   ) -> Bool {

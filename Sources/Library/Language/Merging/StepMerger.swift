@@ -14,11 +14,11 @@ final class StepMerger {
     let role: Int?
     /// The index of the service whose messages the action serves, loses or sends as replies.
     let service: Int?
-    /// Whether the source of each of its steps covers the target.
+    /// Whether the action's steps can be skipped, because the state before each step covers the state after it.
     let isNeedless: Bool
   }
 
-  /// What has happened to the attempts to merge an action. Threads only ever set these flags.
+  /// The outcomes of the attempts to merge an action. Worker threads set these flags, but never clear them.
   struct Record {
     var wasTried: Bool = false
     var wasPrivate: Bool = false
@@ -106,7 +106,7 @@ final class StepMerger {
     noting choices: UnsafeMutablePointer<[Path.Choice]>? = nil
   ) {
     packing.clearUnusedPayloads(state.assumingMemoryBound(to: UInt64.self))
-    // The search has to see a violating step as it is.
+    // Do not extend a step that violates a step property, so that the search can report it.
     for property in stepProperties where !property.holds(source, UnsafeRawPointer(state).word) { return }
     guard constraint.holds(state) else {
       if splitsCrashes { objections.raise(.constraint) }

@@ -47,7 +47,7 @@ public func While<State, Identity, Locals>(
   Statement(.loop(ProgramTest(name, file, line, condition), body().node, SourceLocation(file: file, line: line)))
 }
 
-/// A loop that only ``Break``, ``Return`` and ``Goto`` leave.
+/// A loop that only `Break`, `Return` and `Goto` leave.
 @inlinable @inline(__always)
 public func Loop<State, Identity, Locals>(
   file: String = #fileID, line: Int = #line,
@@ -82,7 +82,7 @@ public func Either<State, Identity, Locals>(
   Statement(.choice([first().node, second().node, third().node], SourceLocation(file: file, line: line)))
 }
 
-/// A choice among any number of branches, each a ``Branch``.
+/// A choice among any number of branches, each a `Branch`.
 ///
 /// ```swift
 /// Either { for key in Key.allValues { Branch { read(key) } } }
@@ -100,7 +100,7 @@ public func Either<State, Identity, Locals>(
       ? .choice(bodies, location) : .flaw("Either needs or: { … }, or a Branch { … } around each branch", location))
 }
 
-/// One branch of an ``Either``.
+/// One branch of an `Either`.
 public func Branch<State, Identity, Locals>(
   file: String = #fileID, line: Int = #line,
   @ProgramBuilder<State, Identity, Locals> body: () -> Statement<State, Identity, Locals>
@@ -136,7 +136,7 @@ public func Return<State, Identity, Locals>(file: String = #fileID, line: Int = 
   Statement(.leave(.procedure, SourceLocation(file: file, line: line)))
 }
 
-/// A named group of lines, which ``Return`` leaves. To use a procedure in several places, return it from a function.
+/// A named group of lines, which `Return` leaves. To use a procedure in several places, return it from a function.
 ///
 /// ```swift
 /// func acquire() -> Statement<State, Client, Locals> {
@@ -154,7 +154,7 @@ public func Procedure<State, Identity, Locals>(
 
 /// One of up to four threads of a process. They share its locals, and crash together.
 ///
-/// - Parameter daemon: Whether the system may stop before this thread has finished.
+/// With `daemon: true`, the system may stop before this thread has finished.
 @inlinable @inline(__always)
 public func Routine<State, Identity, Locals>(
   _ name: String, daemon: Bool = false, file: String = #fileID, line: Int = #line,
@@ -193,7 +193,7 @@ public func KeepsInitialLocals<State, Identity, Locals>(
 }
 
 extension Statement {
-  /// No statement at all.
+  /// An empty statement, which takes no step.
   public static var nothing: Statement { Statement(.sequence([])) }
 }
 

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The local in which a ``ForEach`` keeps its current element and those still to come: `var peer = Cursor<Node.Set>()`.
+/// The local in which a `ForEach` keeps its current element and those still to come: `var peer = Cursor<Node.Set>()`.
 @frozen
 public struct Cursor<Elements: Traversable>: BitwiseCopyable {
   @usableFromInline var rest: Elements
@@ -28,9 +28,9 @@ public struct Cursor<Elements: Traversable>: BitwiseCopyable {
   }
 }
 
-/// A collection that ``ForEach`` can iterate over: a subset, a set of values, a bag, a queue or a log.
+/// A collection that `ForEach` can iterate over: a subset, a set of values, a bag, a queue or a log.
 public protocol Traversable: Choosable, BitwiseCopyable where Choice: BitwiseCopyable {
-  /// The greatest `choiceCount`.
+  /// The maximum value of `choiceCount`.
   static var mostChoices: Int { get }
   init()
   var isEmpty: Bool { get }

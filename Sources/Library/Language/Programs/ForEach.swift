@@ -38,10 +38,12 @@ public func Line<State, Identity, Locals, Elements: Choosable>(
   return Statement(.step(ProgramStep(name, file, line, step, [action])))
 }
 
-/// The order in which ``ForEach`` takes its elements.
+/// The order in which `ForEach` takes its elements.
 @frozen
 public enum IterationOrder: Sendable {
+  /// The search tries every order of the elements.
   case any
+  /// The search tries only the order in which the collection stores its elements.
   case fixed
 }
 

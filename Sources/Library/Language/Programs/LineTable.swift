@@ -21,7 +21,7 @@ struct LineSet: Equatable {
     return (lower | upper) & 1 != 0
   }
 
-  /// The lines of one thread, as bits.
+  /// The bit mask of one thread's lines.
   func lines(of thread: Int) -> UInt64 { [first, second, third, fourth][thread] }
 
   mutating func insert(_ line: Int, of thread: Int) {

@@ -22,7 +22,7 @@ struct ConditionReads {
 @frozen @usableFromInline
 struct TestedLocal {
   @usableFromInline let thread: Int
-  /// The lines to which the condition leads, as bits.
+  /// The bit mask of the lines to which the condition leads.
   @usableFromInline let lines: UInt64
   @usableFromInline let offset: Int
   /// The significant bits of each of the local's bytes.
@@ -36,7 +36,7 @@ struct TestedLocal {
 @frozen @usableFromInline
 struct TestedBranch {
   @usableFromInline let jump: Jump
-  /// Any step of that thread.
+  /// The table of any step of the thread that made the decisions.
   @usableFromInline let step: UnsafeMutablePointer<StepTable>
 }
 

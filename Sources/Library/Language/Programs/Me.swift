@@ -6,6 +6,7 @@ import DistCheckKernel
 /// that they do not create extra states.
 @frozen @dynamicMemberLookup
 public struct Me<Identity: Finite, Locals: ValueVariables> {
+  /// The identity of this process.
   public let id: Identity
   @usableFromInline var storage: Locals
   /// The locals that were reset as dead, and have not been written since.
@@ -16,7 +17,7 @@ public struct Me<Identity: Finite, Locals: ValueVariables> {
   /// The locals that the step has written. The highest bit represents locals that have no bit of their own, or are
   /// unknown.
   @usableFromInline var writtenLocals: UInt64 = 0
-  /// 1 plus an index into `StepTable.exits`, or 0.
+  /// The exit that the step has chosen, as 1 plus an index into `StepTable.exits`. It is 0 if there is none.
   @usableFromInline var chosenExit: UInt8 = 0
   /// The table of the current step, or nil in a step of the whole process, such as a crash.
   @usableFromInline var step: UnsafeMutablePointer<StepTable>?
@@ -193,7 +194,7 @@ extension Me {
   /// The line that a jump leads to.
   @inlinable @inline(__always)
   func line(after jump: Jump) -> UInt8 {
-    // A line is less than `RoleTable.mostLines`.
+    // A target below `RoleTable.mostLines` is a line. Any other target is a decision.
     UInt8(truncatingIfNeeded: jump.target < RoleTable.mostLines ? jump.target : decide(jump))
   }
 

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A local that has a separate value for each request in a multi-step ``Handle``: `@PerRequest var amount = 0`.
+/// A local that has a separate value for each request in a multi-step `Handle`: `@PerRequest var amount = 0`.
 ///
 /// The value is reset to its default when the handler's body ends. The local takes the memory of four values and one
 /// byte.

@@ -8,7 +8,8 @@ public protocol ValueVariables {
 
 /// A struct of bounded types whose fields all have defaults, for a `State` or for the locals of a process.
 ///
-/// With the command, and with `import DistCheckSwift`, this name also stands for ``ValueVariables``.
+/// In a file that the `distcheck` command compiles, or that imports `DistCheckSwift`, this name also stands for
+/// ``ValueVariables``.
 public protocol Variables: ValueVariables, BitwiseCopyable {}
 
 /// The locals of a program that has none.
@@ -18,14 +19,14 @@ public struct NoLocals: Variables {
   public init() {}
 }
 
-/// The kind of ``Single``.
+/// The kind of identity that ``Single`` uses.
 public enum Singles {}
 
 /// The identity of a role that has one instance: `var flusher = Single.Processes<Locals>()`. Traces name the process
 /// after its field.
 public typealias Single = ID<Singles, 1>
 
-/// The processes of a ``Role``. For each identity, this holds the locals and the position in the program.
+/// The processes of a `Role`. For each identity, this holds the locals and the position in the program.
 ///
 /// ```swift
 /// var writer = Writer.Processes<Locals>()
@@ -49,6 +50,7 @@ public struct Processes<Kind, let size: Int, Locals: ValueVariables> {
   @inlinable @inline(__always)
   public init(_ locals: (Identity) -> Locals) { entries = Identity.Map { ProcessEntry(locals($0)) } }
 
+  /// The locals and the position in the program of one process.
   @inlinable @inline(__always)
   public subscript(id: Identity) -> ProcessState<Locals> {
     @inline(__always) get { ProcessState(entries[id], header, type: Self.self) }

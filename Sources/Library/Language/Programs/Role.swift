@@ -3,6 +3,7 @@ import DistCheckSystem
 
 /// Whether the processes of a role can crash. A crash is a fault of the kind `.crash`.
 public enum Crashes: Sendable {
+  /// The processes never crash.
   case never
   /// A process can crash between any two lines, and then stays down.
   case anywhere
@@ -22,11 +23,15 @@ public enum Crashes: Sendable {
 ///
 /// - Parameters:
 ///   - path: The processes, a stored property of the state.
+///   - crashes: Whether the processes can crash, and whether they restart.
 ///   - durable: The locals that survive a crash. The others get their defaults. The shared state survives, unless
-///     ``OnCrash`` changes it.
+///     `OnCrash` changes it.
 ///   - fairness: `.weak` or `.strong`. It applies separately to each thread of each process.
 ///   - daemon: Whether the system may stop before these processes have finished. Use this for servers, which never
 ///     finish.
+///   - file: The file of the declaration.
+///   - line: The line of the declaration.
+///   - program: The statements that each process runs.
 @inlinable @inline(__always)
 public func Role<State, Kind, let size: Int, Locals>(
   _ path: WritableKeyPath<State, Processes<Kind, size, Locals>>, crashes: Crashes = .never,

@@ -11,7 +11,7 @@ public struct Statement<State, Identity: Finite, Locals: ValueVariables> {
   init(_ node: ProgramNode) { self.node = node }
 }
 
-/// A ``Procedure`` of the processes in one field of the state, for a function to return.
+/// A `Procedure` of the processes in one field of the state, for a function to return.
 ///
 /// ```swift
 /// func acquire() -> Steps {
@@ -38,7 +38,7 @@ public protocol ProgramPart {
   var steps: Steps { get }
 }
 
-/// Builds a program. Swift's own `if` and `for` select lines based on a model's constants, whereas ``If`` and ``While``
+/// Builds a program. Swift's own `if` and `for` select lines based on a model's constants, whereas `If` and `While`
 /// decide while the program runs.
 @resultBuilder
 public enum ProgramBuilder<State, Identity: Finite, Locals: ValueVariables> {
@@ -152,7 +152,7 @@ enum ProgramTest {
   case step(ProgramStep)
 }
 
-/// A statement that takes steps, with an action for each kind of them.
+/// A statement that takes steps. It has an action for each kind of step, such as a call's request, reply and timeout.
 @usableFromInline
 final class ProgramStep {
   /// The additional data of a step that calls a service.
@@ -225,7 +225,7 @@ final class ProgramStep {
   @usableFromInline var awaitsAll: Bool = false
   /// For the step in which a `ForEach` chooses an element, whether there is only one choice.
   @usableFromInline var hasFixedOrder: Bool = false
-  /// Whether a role has filled in its table.
+  /// Whether a role has filled in this step's table.
   var isPlaced = false
 
   @usableFromInline var expand: ActionTable.Expand { actions[0].expand }

@@ -23,7 +23,7 @@ extension Action {
       })
   }
 
-  /// An action with two parameters that range over constant collections; the first changes fastest.
+  /// An action with two parameters that range over constant collections.
   @inlinable @inline(__always) @_disfavoredOverload
   public init<A: Sequence, B: Sequence>(
     _ name: String, for a: A, _ b: B, fairness: Fairness = .none, fault: FaultKind? = nil, file: String = #fileID,
@@ -181,7 +181,8 @@ func choices<Elements: Sequence>(in elements: Elements) -> [Elements.Element] {
 }
 
 extension InstanceLoop {
-  /// An action in which one of several owners chooses an element. The owner changes fastest in the ordinal.
+  /// An action whose first parameter, the owner, selects a collection, and whose second parameter is an element of that
+  /// collection. The owner changes fastest in the ordinal.
   @inlinable
   static func choosing<Choice>(
     _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?, owners: Int,

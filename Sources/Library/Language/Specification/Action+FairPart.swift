@@ -23,7 +23,7 @@ extension Action {
   /// Action("Receive", receiving: \.network, fairness: .strong.each) { s, m in … } then: { s, m in … }
   ///   .fair(for: Message.self) { s, m in m.isAcknowledgement }
   /// ```
-  /// - Parameter a: The type of the first parameter, whichever way it is chosen: `for:`, `each:` or `receiving:`.
+  /// `a` is the type of the first parameter, whether that is declared with `for:`, `each:` or `receiving:`.
   public func fair<A>(
     for a: A.Type, where holds: @escaping (borrowing State, A) -> Bool
   ) -> Action {

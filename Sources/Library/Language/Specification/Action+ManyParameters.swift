@@ -6,7 +6,7 @@ import DistCheckKernel
 // pack.
 
 extension Action {
-  /// An action with five parameters that range over finite types; the first changes fastest.
+  /// An action with five parameters that range over finite types.
   @inlinable @inline(__always)
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, fairness: Fairness = .none,
@@ -34,7 +34,7 @@ extension Action {
     }
   }
 
-  /// An action with six parameters that range over finite types; the first changes fastest.
+  /// An action with six parameters that range over finite types.
   @inlinable @inline(__always)
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type,
@@ -62,7 +62,7 @@ extension Action {
     }
   }
 
-  /// An action with seven parameters that range over finite types; the first changes fastest.
+  /// An action with seven parameters that range over finite types.
   @inlinable @inline(__always)
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, G: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type, _ g: G.Type,
@@ -91,7 +91,7 @@ extension Action {
     }
   }
 
-  /// An action with eight parameters that range over finite types; the first changes fastest.
+  /// An action with eight parameters that range over finite types.
   @inlinable @inline(__always)
   public init<A: Finite, B: Finite, C: Finite, D: Finite, E: Finite, F: Finite, G: Finite, H: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, _ e: E.Type, _ f: F.Type, _ g: G.Type,
@@ -120,7 +120,7 @@ extension Action {
     }
   }
 
-  /// An action with nine or more parameters that range over finite types; the first changes fastest.
+  /// An action with nine or more parameters that range over finite types.
   ///
   /// With nine or more parameters, Swift 6.3 needs an explicit type for the effect's first parameter:
   /// `then: { (s: inout State, a, b, c, d, e) in … }`.

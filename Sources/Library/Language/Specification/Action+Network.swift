@@ -42,7 +42,7 @@ extension Action {
   /// An action that receives a message. Its parameter ranges over the messages that can be received. Before the effect
   /// runs, the message is removed from the network according to the network's ``Transport``.
   ///
-  /// - Parameter path: The network, a stored property of the state: `\.network`.
+  /// `path` names the network, which must be a stored property of the state: `\.network`.
   @inlinable @inline(__always)
   public init<let capacity: Int, Message: ValueMessage>(
     _ name: String, receiving path: WritableKeyPath<State, Network<capacity, Message>>,
@@ -115,11 +115,9 @@ extension Action {
       name, receiving: path, fairness: fairness, fault: fault, file: file, line: line, when: content, then: effect)
   }
 
-  /// Models a channel that holds a limited number of messages. While more are in flight, any of them can be lost.
+  /// Models a channel that holds at most `limit` messages. While more are in flight, any of them can be lost.
   ///
   /// The capacity of the ``Network`` is not such a limit: exceeding the capacity is an evaluation error.
-  ///
-  /// - Parameter limit: How many messages the channel holds.
   @inlinable @inline(__always)
   public init<let capacity: Int, Message: ValueMessage>(
     _ name: String, losing path: WritableKeyPath<State, Network<capacity, Message>>, above limit: Int,

@@ -38,7 +38,7 @@ extension Action {
     }
   }
 
-  /// An action with two parameters that range over finite types; the first changes fastest.
+  /// An action with two parameters that range over finite types.
   @inlinable @inline(__always)
   public init<A: Finite, B: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, fairness: Fairness = .none, fault: FaultKind? = nil,
@@ -54,7 +54,7 @@ extension Action {
     }
   }
 
-  /// An action with three parameters that range over finite types; the first changes fastest.
+  /// An action with three parameters that range over finite types.
   @inlinable @inline(__always)
   public init<A: Finite, B: Finite, C: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, fairness: Fairness = .none, fault: FaultKind? = nil,
@@ -79,7 +79,7 @@ extension Action {
     }
   }
 
-  /// An action with four parameters that range over finite types; the first changes fastest.
+  /// An action with four parameters that range over finite types.
   @inlinable @inline(__always)
   public init<A: Finite, B: Finite, C: Finite, D: Finite>(
     _ name: String, for a: A.Type, _ b: B.Type, _ c: C.Type, _ d: D.Type, fairness: Fairness = .none,
@@ -138,7 +138,7 @@ func digit<P: Finite>(_: P.Type, _ rest: inout Int) -> P {
   return P(uncheckedOrdinal: digit)
 }
 
-// MARK: Parameters over what is in the state
+// MARK: Parameters over containers in the state
 
 /// A container in the state whose elements a parameter can range over.
 public protocol Choosable {
@@ -148,7 +148,8 @@ public protocol Choosable {
   /// The element in a slot, or nil if the slot offers no choice.
   func choice(at index: Int) -> Choice?
 
-  // An action with `each:` uses these instead, so that a sealed network can tell it from code that reads the messages.
+  // The versions of `choiceCount` and `choice(at:)` that an action with `each:` calls. They let a sealed network
+  // distinguish such an action from code that reads the messages.
   var _instanceCount: Int { get }
   func _argument(of instance: Int) -> Choice?
   static var _isNetwork: Bool { get }
@@ -193,7 +194,7 @@ extension Action {
   /// An action with a parameter that ranges over the elements of a set, bag, queue, log or network in the state, or
   /// over the value of an optional.
   ///
-  /// - Parameter path: A stored property of the state: `\.members`.
+  /// `path` must name a stored property of the state: `\.members`.
   @inlinable @inline(__always)
   public init<Elements: Choosable>(
     _ name: String, each path: KeyPath<State, Elements>, fairness: Fairness = .none, fault: FaultKind? = nil,

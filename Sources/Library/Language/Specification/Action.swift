@@ -11,12 +11,12 @@ import DistCheckKernel
 /// ```
 /// An action without a guard is always enabled: `Action("Reset") { s in s.count = 0 }`.
 ///
-/// Every choice is a parameter, and the action has an instance for each combination of parameter values. Parameters
-/// range over finite types (`for:`), over the elements of a container in the state (`each:`), or over the messages that
-/// can be received (`receiving:`).
+/// Every choice is a parameter, and the action has an instance for each combination of parameter values. Instances are
+/// numbered so that the first parameter changes fastest. Parameters range over finite types (`for:`), over the elements
+/// of a container in the state (`each:`), or over the messages that can be received (`receiving:`).
 ///
 /// `fairness:` says that the action cannot be postponed forever. It applies to the action as a whole (`.weak`) or to
-/// each instance (`.weak.each`); see ``Fairness``. Only temporal properties such as ``Eventually`` depend on it.
+/// each instance (`.weak.each`); see ``Fairness``. Only temporal properties such as `Eventually` depend on it.
 ///
 /// A failure in the protocol's environment is an action too, and is marked as a fault with `fault: .crash` or another
 /// ``FaultKind``. Traces and coverage show the mark. A model or the command line sets the fault budget; see

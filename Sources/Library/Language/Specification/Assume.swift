@@ -13,8 +13,10 @@ public struct Assume {
   }
 }
 
+/// The conditions that a specification's constants have to satisfy.
 public typealias Assumptions = [Assume]
 
+/// Builds the list of a specification's assumptions.
 @resultBuilder
 public enum AssumptionsBuilder {
   public static func buildExpression(_ assumption: Assume) -> Assumptions { [assumption] }

@@ -8,7 +8,7 @@ struct CaseMatcher<Value, Payload> {
   @usableFromInline let tests: UnsafeBufferPointer<Layout.ByteTest>
   /// The bits of each byte that belong to the payload. The other bits may hold the enum's tag.
   @usableFromInline let mask: UnsafePointer<UInt8>
-  /// Takes the place of the other fields if the values have references.
+  /// The matcher for values that contain references. If it is set, the other fields are unused.
   @usableFromInline var pooled: UnsafePointer<PooledCase>?
 
   @inlinable @inline(__always)

@@ -1,5 +1,5 @@
 import DistCheckKernel
 
-/// Which instances of an action cannot be postponed forever. See the `fairness:` parameter of ``Action``, and
-/// ``Model/fairness(_:of:)``.
+/// A fairness assumption, which says that an enabled action cannot be postponed forever. Pass it as the `fairness:`
+/// argument of an ``Action``, or to ``Model/fairness(_:of:)``.
 public typealias Fairness = DistCheckKernel.Fairness

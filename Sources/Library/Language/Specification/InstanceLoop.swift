@@ -20,7 +20,7 @@ enum InstanceLoop<State> {
   ) -> Int {
     let state = source.assumingMemoryBound(to: State.self)
     let end = limit < count ? limit : count
-    // Ordinals are divided into parameters, which is cheaper if the compiler knows their sign.
+    // Decoding an ordinal takes divisions, which are cheaper if the compiler knows that it is not negative.
     var ordinal = first > 0 ? first : 0
     while ordinal < end {
       if isEnabled(state, ordinal) {
@@ -35,7 +35,7 @@ enum InstanceLoop<State> {
     return -1
   }
 
-  /// The greatest `choiceCount` of any owner's part.
+  /// The size of the largest container that any value of the first parameter selects.
   @inlinable @inline(__always)
   static func mostSlots<A: Finite, Elements: Choosable>(
     _ source: UnsafeRawPointer, _ elements: (borrowing State, A) -> Elements

@@ -16,6 +16,7 @@ public struct Interchangeable {
   init(_ kinds: [Layout.IdentityKind]) { self.kinds = kinds }
 }
 
+/// Builds the list of interchangeable identity types.
 @resultBuilder
 public enum InterchangeableBuilder {
   public static func buildExpression<Kind, let size: Int>(_ type: ID<Kind, size>.Type) -> Interchangeable {

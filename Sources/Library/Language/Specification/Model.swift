@@ -8,9 +8,11 @@ import DistCheckKernel
 /// ```
 /// Without an expectation a model is expected to hold.
 public struct Model {
+  /// The name that reports show, and that `--model` selects.
   public let name: String
   /// The place where the model is declared.
   public let location: SourceLocation
+  /// The result that checking this model should have.
   public private(set) var expectation = Expectation(outcome: .holds)
   /// Whether states that differ only by an exchange of interchangeable identities are explored once.
   public private(set) var isSymmetric = false
@@ -44,6 +46,7 @@ public struct Model {
   /// Applies a change to the constants, and lowers the specification to an untyped transition system.
   @usableFromInline let lower: (ConstantChange) throws(SpecificationError) -> TransitionSystem
 
+  /// Creates a model from a specification with particular sizes and constants.
   @inlinable @inline(__always)
   public init<S: ValueSpecification>(_ name: String, _ specification: S, file: String = #fileID, line: Int = #line) {
     self.init(name: name, at: SourceLocation(file: file, line: line), specification) {
@@ -118,9 +121,9 @@ public struct Model {
   /// Model("unfair", Mutex<2>()).fairness(.none).expects(.violates("everyone enters"))
   /// Model("fair channel", Bit()).fairness(.strong.each, of: "Receive")
   /// ```
-  /// - Parameter actions: The names of the actions. If you name none, the fairness applies to all actions except
-  ///   faults, which are never forced to happen. In a handler with `concurrency:`, a name without `#` means that step
-  ///   of each thread.
+  /// Pass the names of the actions after `of:`. If you name none, the fairness applies to all actions except faults,
+  /// which are never forced to happen. In a handler with `concurrency:`, a name without `#` means that step of each
+  /// thread.
   public func fairness(_ fairness: Fairness, of actions: String...) -> Model {
     with { $0.fairness.append((actions, fairness)) }
   }
@@ -172,7 +175,7 @@ public struct Model {
     return model
   }
 
-  /// The model with its types erased.
+  /// Converts the model to the untyped transition system that the engine searches.
   public func lowered() throws(SpecificationError) -> TransitionSystem {
     var system = try lower(ConstantChange())
     if isSymmetric {
@@ -229,7 +232,7 @@ public struct Expectation: Equatable {
   public enum Outcome: Equatable {
     /// Every property holds, and the search is complete.
     case holds
-    /// This property is found violated.
+    /// The property with this name is violated.
     case violates(String)
     /// A deadlock is found.
     case deadlocks
@@ -312,8 +315,10 @@ extension Expectation.Outcome: CustomStringConvertible {
   }
 }
 
+/// The models and scenarios of a specification.
 public typealias Models = [Model]
 
+/// Builds the list of a specification's models.
 @resultBuilder
 public enum ModelsBuilder {
   public static func buildExpression(_ model: Model) -> Models { [model] }

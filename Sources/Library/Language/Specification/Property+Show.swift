@@ -14,7 +14,7 @@ public func Show<State, Shown>(
   }
 }
 
-/// A text that traces show next to the state.
+/// A string that traces show next to the state.
 @inlinable @inline(__always)
 public func Show<State>(
   _ name: String, file: String = #fileID, line: Int = #line, text: @escaping (borrowing State) -> String

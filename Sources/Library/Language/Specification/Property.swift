@@ -18,7 +18,7 @@ public struct Property<State> {
     /// The claim that some states behave alike, which a search relies on.
     case representative((UnsafeMutableRawPointer) -> Void)
     case quantity(QuantityTable)
-    /// A property that is used as if it were a quantity.
+    /// The result of applying a quantity's modifier to another kind of property. Lowering rejects it.
     case noQuantity
   }
 
@@ -191,7 +191,7 @@ public func Sometimes<State>(
 ///
 /// This property finds traps, from which the protocol can never recover, and needs no fairness. The counterexample is a
 /// shortest path into a trap. A reachable condition may still never become true; to check that it does, use
-/// ``Eventually``. In computation tree logic, this is `AG EF` (Clarke and Emerson 1981). The check keeps all states in
+/// `Eventually`. In computation tree logic, this is `AG EF` (Clarke and Emerson 1981). The check keeps all states in
 /// memory, uncompressed.
 @inlinable @inline(__always)
 public func AlwaysPossible<State>(
@@ -200,7 +200,8 @@ public func AlwaysPossible<State>(
   Property(name, file, line, .possible { holds($0.assumingMemoryBound(to: State.self).pointee) })
 }
 
-/// Properties that support the protocol's guarantees. All are checked, but a summary only counts those that hold.
+/// Groups properties that only support the protocol's main guarantees. They are checked as usual, but the summary
+/// counts the lemmas that hold instead of listing them.
 @inlinable @inline(__always)
 public func Lemmas<State>(@PropertiesBuilder<State> _ body: () -> Properties<State>) -> Properties<
   State
@@ -215,6 +216,7 @@ func markedAsLemmas<State>(_ properties: Properties<State>) -> Properties<State>
   return lemmas
 }
 
+/// Builds the list of a specification's properties.
 @resultBuilder
 public enum PropertiesBuilder<State> {
   public static func buildExpression(_ property: Property<State>) -> Properties<State> { [property] }

@@ -23,7 +23,7 @@ public func Scenario<S: ValueSpecification>(
   Model(name, specification, file: file, line: line).following(steps())
 }
 
-/// A step or a check of a ``Scenario``.
+/// A step or a check of a `Scenario`.
 public struct ScenarioItem<State> {
   fileprivate let item: Script.Item
   fileprivate let location: SourceLocation
@@ -39,7 +39,7 @@ public struct ScenarioItem<State> {
   }
 }
 
-/// A condition that has to be true at this point of a ``Scenario``.
+/// A condition that has to be true at this point of a `Scenario`.
 @inlinable @inline(__always)
 public func Check<State>(
   _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
@@ -47,6 +47,7 @@ public func Check<State>(
   ScenarioItem(name, file, line) { holds($0.assumingMemoryBound(to: State.self).pointee) }
 }
 
+/// Builds the list of a scenario's steps and checks.
 @resultBuilder
 public enum ScenarioBuilder<State> {
   public typealias Items = [ScenarioItem<State>]

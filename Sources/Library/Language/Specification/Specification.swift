@@ -15,12 +15,13 @@ import DistCheckKernel
 /// A constant that gives a size is an integer generic parameter. Any other constant is a stored property: a variable
 /// with a default.
 ///
-/// With the command, and with `import DistCheckSwift`, you can write `Specification` for this protocol.
+/// In a file that the `distcheck` command compiles, or that imports `DistCheckSwift`, you can write `Specification` for
+/// this protocol.
 public protocol ValueSpecification {
-  /// Everything that the future of the system depends on: a struct of value types.
+  /// The type of the system's state. It is a struct of value types, and holds everything that affects future steps.
   associatedtype State
 
-  /// The constants with their defaults.
+  /// Creates the specification with the default values of its constants.
   init()
 
   /// Conditions that the constants have to satisfy for the specification to make sense. None by default.
@@ -78,6 +79,7 @@ extension ValueSpecification where State: ValueVariables {
 /// The initial states of a specification. If there are several, write one per line, or use a loop.
 public typealias Initial<State> = [State]
 
+/// Builds the list of a specification's initial states.
 @resultBuilder
 public enum InitialBuilder<State> {
   public static func buildExpression(_ state: State) -> [State] { [state] }

@@ -1,11 +1,11 @@
 import DistCheckKernel
 
-/// When a store can delete a key that is `leased`.
+/// The condition under which a lease can expire, so that the store deletes its key.
 @frozen
 public enum LeaseExpiry: Sendable {
-  /// At any time, because the holder can stall for longer than the lease lasts.
+  /// A lease can expire at any time, because its holder can stall for longer than the lease lasts.
   case anyTime
-  /// Only after the process that wrote it has crashed.
+  /// A lease can expire only after the process that wrote the key has crashed.
   case whenHolderIsDown
 }
 
@@ -71,7 +71,8 @@ extension StoreServer {
 }
 
 extension ActionTable {
-  /// Each renewal interrupts the fair part of an expiry, so weak fairness lets a lease last. Strong fairness would not.
+  /// Makes expiry at most weakly fair, so that a lease that keeps being renewed can last forever. Strong fairness would
+  /// force it to expire.
   mutating func setFairnessOfExpiry(_ asked: Fairness) {
     releasedFairness = asked
     fairness = asked.strength == nil ? .none : .weak.each

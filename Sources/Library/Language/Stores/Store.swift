@@ -20,12 +20,14 @@ public struct Store<Key: Finite, let keys: Int, Value: BitwiseCopyable & Equatab
   @usableFromInline var previous = Map<Key, keys, StoreEntry<Value>?>(nil)
   @usableFromInline let staleReads: Bool
 
+  /// Creates an empty store. With `staleReads: true`, a read can return an earlier value, which counts as a fault.
   @inlinable @inline(__always)
   public init(_ transport: Transport = .unordered, staleReads: Bool = false) {
     api = Method(transport)
     self.staleReads = staleReads
   }
 
+  /// The current value of a key, or nil if it has none.
   @inlinable
   public subscript(key: Key) -> Value? { @inline(__always) get { entries[key].value } }
 
@@ -92,22 +94,31 @@ struct StoreEntry<Value: BitwiseCopyable>: BitwiseCopyable {
 /// A request to a ``Store``. A key that is `leased` can expire; see ``LeaseExpiry``.
 @frozen
 public enum StoreRequest<Key: Finite, Value: BitwiseCopyable>: BitwiseCopyable {
+  /// Reads the value and the version of a key.
   case get(Key)
+  /// Writes a key if the condition is true.
   case put(Key, Value, if: StoreCondition<Key, Value> = .always, leased: Bool = false)
+  /// Deletes a key if the condition is true.
   case delete(Key, if: StoreCondition<Key, Value> = .always)
 }
 
 /// The condition of a write to a ``Store``. `versionOf` tests the version of another key, such as a lock.
 @frozen
 public enum StoreCondition<Key: Finite, Value: BitwiseCopyable>: BitwiseCopyable {
+  /// The write is unconditional.
   case always
+  /// The key must have no value.
   case absent
+  /// The key must have this value.
   case value(Value)
+  /// The key must have this version.
   case version(Counter)
+  /// Another key must have this version.
   case versionOf(Key, Counter)
 }
 
-/// Whether the condition of a request was true, and the key's value and version after the request.
+/// A store's reply. It says whether the request's condition was true, and gives the key's value and version after the
+/// request.
 @frozen
 public struct StoreReply<Value: BitwiseCopyable>: BitwiseCopyable {
   public var value: Value?

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A local copy of a ``WatchedStore``, which reflects the lists and events that a ``Watch`` has received so far.
+/// A local copy of a ``WatchedStore``, which reflects the lists and events that a `Watch` has received so far.
 @frozen
 public struct StoreCache<Key: Finite, let keys: Int, Value: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline typealias Entries = Map<Key, keys, CacheEntry<Value>>
@@ -18,6 +18,7 @@ public struct StoreCache<Key: Finite, let keys: Int, Value: BitwiseCopyable>: Bi
   @inlinable @inline(__always)
   public init() {}
 
+  /// The cached value of a key, or nil if it has none.
   @inlinable
   public subscript(key: Key) -> Value? { @inline(__always) get { entries[key].value } }
 

@@ -1,11 +1,11 @@
 import DistCheckKernel
 
-/// A ``Store`` that also keeps its last `history` changes, for a ``Watch`` and for stale reads. Older changes are compacted.
+/// A ``Store`` that also keeps its last `history` changes, for a `Watch` and for stale reads. Older changes are compacted.
 @frozen
 public struct WatchedStore<
   Key: Finite, let keys: Int, Value: BitwiseCopyable & Equatable, let capacity: Int, let history: Int
 >: BitwiseCopyable {
-  /// The local that a ``Watch`` of this store fills.
+  /// The local that a `Watch` of this store fills.
   public typealias Cache = StoreCache<Key, keys, Value>
 
   /// The method that programs call.
@@ -16,12 +16,14 @@ public struct WatchedStore<
   @usableFromInline var compacted: Counter = Counter()
   @usableFromInline let staleReads: Bool
 
+  /// Creates an empty store. With `staleReads: true`, a read can return an earlier value, which counts as a fault.
   @inlinable @inline(__always)
   public init(_ transport: Transport = .unordered, staleReads: Bool = false) {
     api = Method(transport)
     self.staleReads = staleReads
   }
 
+  /// The current value of a key, or nil if it has none.
   @inlinable
   public subscript(key: Key) -> Value? { @inline(__always) get { entries[key].value } }
 

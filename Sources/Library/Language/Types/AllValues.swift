@@ -23,8 +23,8 @@ public struct AllValues<Element: Finite>: RandomAccessCollection {
   public subscript(position: Int) -> Element { Element(ordinal: position) }
 }
 
-/// The values are all assignments of values to keys, of which there can be at most 2^20. The value of the first key
-/// changes fastest.
+/// Makes a map a finite type, whose values are all assignments of values to keys. There can be at most 2^20
+/// assignments. The value of the first key changes fastest in the ordinal.
 extension Map: Finite where Value: Finite {
   @inlinable @inline(__always)
   public static var count: Int {

@@ -19,6 +19,7 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
   @inlinable @inline(__always)
   public var isEmpty: Bool { elements.count == 0 }
 
+  /// Whether the bag has reached its capacity.
   @inlinable @inline(__always)
   public var isFull: Bool { elements.count == capacity }
 
@@ -39,6 +40,7 @@ public struct Bag<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyable 
     return last - first
   }
 
+  /// Adds one copy of an element. It is an evaluation error if the bag is full.
   @inlinable @inline(__always)
   public mutating func insert(_ element: Element) {
     elements.add(UnusedBytes.cleared(element), isSet: false, full: "a bag of capacity % is full")

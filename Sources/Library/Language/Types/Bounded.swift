@@ -11,9 +11,10 @@ import DistCheckKernel
 public struct Bounded<let lower: Int, let upper: Int>: Finite, Hashable, Comparable {
   @usableFromInline let raw: UInt16
 
+  /// Converts an `Int`. It is an evaluation error if the number is out of range.
   @inlinable @inline(__always)
   public init(_ value: Int) {
-    _ = Self.count  // whether the range is one
+    _ = Self.count  // checks that the range is valid
     if value < lower { specificationFailure("% is below %, the lower end of a Bounded", value, lower) }
     if value > upper { specificationFailure("% is above %, the upper end of a Bounded", value, upper) }
     raw = UInt16(truncatingIfNeeded: value &- lower)  // at most upper - lower, which is at most 65,535

@@ -62,7 +62,7 @@ extension Enumeration {
   @inlinable @inline(__always)
   public init(uncheckedOrdinal ordinal: Int) {
     Self.checkSize()
-    // There are at most 256 cases. Not by unsafeBitCast, which crashes the compiler (Swift 6.3) for an enum without bytes.
+    // An enumeration has at most 256 cases. This avoids `unsafeBitCast`, which crashes Swift 6.3 for an enum of size 0.
     self = withUnsafeBytes(of: UInt8(truncatingIfNeeded: ordinal)) { $0.load(as: Self.self) }
   }
 
@@ -102,7 +102,7 @@ extension Bool: Finite {
 extension Optional: Finite where Wrapped: Finite {
   @inlinable @inline(__always)
   public static var count: Int { Wrapped.count + 1 }
-  /// `nil` is 0.
+  /// Creates the value with the given ordinal. `nil` has ordinal 0, and the wrapped values follow it.
   @inlinable @inline(__always)
   public init(ordinal: Int) { self = ordinal == 0 ? nil : Wrapped(ordinal: ordinal - 1) }
   @inlinable @inline(__always)

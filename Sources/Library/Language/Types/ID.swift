@@ -65,7 +65,7 @@ public struct ID<Kind, let size: Int>: Finite, Hashable {
   /// A set of identities, which takes eight bytes.
   public typealias Set = Subset<Self>
 
-  /// A value for each identity.
+  /// A map with a value for each identity.
   public typealias Map<Value> = DistCheckLanguage.Map<Self, size, Value>
 }
 

@@ -21,6 +21,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   public var isEmpty: Bool { elements.count == 0 }
 
+  /// Whether the log has reached its capacity.
   @inlinable @inline(__always)
   public var isFull: Bool { elements.count == capacity }
 
@@ -60,6 +61,7 @@ public struct Log<let capacity: Int, Entry: BitwiseCopyable>: BitwiseCopyable {
   @inlinable @inline(__always)
   public func contains(index: Int) -> Bool { index >= 1 && index <= elements.count }
 
+  /// Adds an entry at the end. It is an evaluation error if the log is full.
   @inlinable @inline(__always)
   public mutating func append(_ entry: Entry) {
     elements.append(UnusedBytes.cleared(entry), full: "a log of capacity % is full")

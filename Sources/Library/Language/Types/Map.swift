@@ -1,9 +1,9 @@
 import DistCheckKernel
 
-/// A value for each value of a finite type.
+/// A map with a value for every key of a finite type.
 ///
-/// For identities write `Server.Map<Role>`. For an enum, give its number of cases: `Map<Color, 3, Bool>`. Takes the
-/// memory of `size` values. Access takes one indexed load.
+/// For identities, write `Server.Map<Role>`. For an enum, give its number of cases: `Map<Color, 3, Bool>`. A map takes
+/// the memory of `size` values, and access takes constant time.
 @frozen
 public struct Map<Key: Finite, let size: Int, Value> {
   @usableFromInline var storage: InlineArray<size, Value>
@@ -15,7 +15,7 @@ public struct Map<Key: Finite, let size: Int, Value> {
     storage = InlineArray(repeating: value)
   }
 
-  /// A value computed for each key.
+  /// Creates a map by computing a value for each key.
   @inlinable @inline(__always)
   public init(_ value: (Key) -> Value) {
     if size != Key.count { specificationFailure("the Map has size %, but its number of keys is %", size, Key.count) }

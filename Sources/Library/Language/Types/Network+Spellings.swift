@@ -1,7 +1,7 @@
 // These are disfavoured overloads, so that a specification's own extension with the same name keeps its meaning.
 
 extension Network {
-  /// Loses every message.
+  /// Drops all messages that are in flight.
   @inlinable @inline(__always) @_disfavoredOverload
   public mutating func removeAll() { removeAll { _ in true } }
 

@@ -4,8 +4,10 @@ import DistCheckKernel
 /// A message that a network can carry. It is usually your own enum with payloads, or a ``Packet``.
 public protocol NetworkMessage: ValueMessage, BitwiseCopyable {}
 
-/// Like ``NetworkMessage``, for any value type. With the command, and with `import DistCheckSwift`, you can write
-/// `NetworkMessage`.
+/// A message that a network can carry. Unlike ``NetworkMessage``, it can be any value type.
+///
+/// You can write `NetworkMessage` for this type in a file that the `distcheck` command compiles, or that imports
+/// `DistCheckSwift`.
 public protocol ValueMessage {
   /// Messages with the same link keep their order on a first-in, first-out network. All are on link 0 unless the
   /// message says otherwise; a ``Packet`` has one link for each pair of nodes.
@@ -17,7 +19,7 @@ extension ValueMessage {
   public var link: Int { 0 }
 }
 
-/// The messages that are in flight.
+/// A network, which holds the messages that are in flight.
 ///
 /// The ``Transport`` says whether messages arrive in order, get lost or are duplicated. The actions that send and
 /// receive are the same for every transport. Having more than `capacity` messages in flight is an evaluation error. A
@@ -25,9 +27,10 @@ extension ValueMessage {
 @frozen
 public struct Network<let capacity: Int, Message: ValueMessage> {
   @usableFromInline var elements = Elements<capacity, Message>()
-  /// How the messages are treated.
+  /// The network's guarantees about order, loss and duplication.
   public let transport: Transport
 
+  /// Creates a network with no messages in flight.
   @inlinable @inline(__always)
   public init(_ transport: Transport) { self.transport = transport }
 
@@ -108,7 +111,7 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
     elements.remove(at: index)
   }
 
-  /// Loses every message that satisfies the predicate, as when a node crashes with its buffers.
+  /// Drops every message that satisfies the predicate, for example those in the buffers of a crashed node.
   @inlinable @inline(__always)
   public mutating func removeAll(where predicate: (Message) -> Bool) {
     transport.allowLooking()

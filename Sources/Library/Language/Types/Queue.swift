@@ -17,6 +17,7 @@ public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyabl
   @inlinable @inline(__always)
   public var isEmpty: Bool { elements.count == 0 }
 
+  /// Whether the queue has reached its capacity.
   @inlinable @inline(__always)
   public var isFull: Bool { elements.count == capacity }
 
@@ -41,11 +42,13 @@ public struct Queue<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopyabl
     return elements[position]
   }
 
+  /// Adds an element at the back. It is an evaluation error if the queue is full.
   @inlinable @inline(__always)
   public mutating func enqueue(_ element: Element) {
     elements.append(UnusedBytes.cleared(element), full: "a queue of capacity % is full")
   }
 
+  /// Removes and returns the front element. It is an evaluation error if the queue is empty.
   @inlinable @inline(__always) @discardableResult
   public mutating func dequeue() -> Element {
     if isEmpty { specificationFailure("cannot dequeue from an empty queue") }

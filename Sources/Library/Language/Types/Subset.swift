@@ -11,22 +11,22 @@ public struct Subset<Element: Finite>: BitwiseCopyable, Hashable {
   @inlinable @inline(__always)
   init(bits: UInt64) { self.bits = bits }
 
-  /// The empty set.
+  /// Creates an empty set.
   @inlinable @inline(__always)
   public init() { bits = 0 }
 
-  /// The set of one element.
+  /// Creates a set with one element.
   @inlinable @inline(__always)
   public init(_ element: Element) { bits = Self.bit(element) }
 
-  /// The set of some elements: `Subset(quorum)`, `Subset([a, b])`.
+  /// Creates a set from a sequence: `Subset(quorum)` or `Subset([a, b])`.
   @inlinable @inline(__always)
   public init(_ elements: some Sequence<Element>) {
     bits = 0
     for element in elements { bits |= Self.bit(element) }
   }
 
-  /// The elements that satisfy a predicate.
+  /// Creates the set of all values that satisfy a predicate.
   @inlinable @inline(__always)
   public init(where predicate: (Element) -> Bool) {
     bits = 0

@@ -15,7 +15,7 @@ public struct Table<Key: Finite, let room: Int, Value> {
   @inlinable @inline(__always) @_disfavoredOverload  // so that a trailing closure is not taken for the value
   public init(_ value: Value) { self.init { (_: Key) in value } }
 
-  /// A value computed for each key.
+  /// Creates a table by computing a value for each key.
   @inlinable @inline(__always)
   public init(_ value: (Key) -> Value) {
     if Key.count > room &+ 1 {
@@ -33,7 +33,7 @@ public struct Table<Key: Finite, let room: Int, Value> {
       let index = key.ordinal
       guard index != room else { return last = newValue }
       precondition(index >= 0 && index < room)
-      // Through a pointer, for the same reason as in `Map`.
+      // Write through a pointer. Otherwise, Swift 6.3 can read a stale copy of the whole table.
       withUnsafeMutablePointer(to: &first) {
         UnsafeMutableRawPointer($0).assumingMemoryBound(to: Value.self)[index] = newValue
       }
@@ -99,7 +99,7 @@ extension Table: LayoutDescribing {
 }
 
 extension Bounded {
-  /// A value for each of these numbers.
+  /// A map with a value for each number in this range.
   public typealias Map<Value> = Table<Self, upper, Value>
 }
 

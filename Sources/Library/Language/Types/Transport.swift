@@ -61,7 +61,7 @@ public struct Transport: BitwiseCopyable, Equatable {
 }
 
 extension Transport: LayoutDescribing {
-  /// Every combination, by name.
+  /// The names of all combinations of order, loss and duplication.
   static let names: [String] = ["growing", "unordered", "fifo"].flatMap { order in
     ["", ".losing", ".duplicating", ".losing.duplicating"].map { order + $0 }
   }

@@ -3,8 +3,10 @@ import DistCheckKernel
 // This cannot be one type with `Packet`, because Swift does not allow a conformance to `NetworkMessage` to depend on
 // `BitwiseCopyable`.
 
-/// Like ``Packet``, with a body of any value type. With the command, and with `import DistCheckSwift`, you can write
-/// `Packet`.
+/// A message from one node to another. Unlike a ``Packet``, it can have a body of any value type.
+///
+/// You can write `Packet` for this type in a file that the `distcheck` command compiles, or that imports
+/// `DistCheckSwift`.
 @frozen
 public struct ValuePacket<Node: Finite, Body>: AddressedMessage {
   public var body: Body

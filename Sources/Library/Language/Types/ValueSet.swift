@@ -19,6 +19,7 @@ public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopy
   @inlinable @inline(__always)
   public var isEmpty: Bool { elements.count == 0 }
 
+  /// Whether the set has reached its capacity.
   @inlinable @inline(__always)
   public var isFull: Bool { elements.count == capacity }
 
@@ -35,13 +36,13 @@ public struct ValueSet<let capacity: Int, Element: BitwiseCopyable>: BitwiseCopy
   @inlinable @inline(__always)
   public func allSatisfy(_ predicate: (Element) -> Bool) -> Bool { !contains { !predicate($0) } }
 
-  /// Adds an element; nothing happens when it is there already.
+  /// Adds an element, unless the set already contains it.
   @inlinable @inline(__always)
   public mutating func insert(_ element: Element) {
     elements.add(UnusedBytes.cleared(element), isSet: true, full: "a set of capacity % is full")
   }
 
-  /// Removes an element; nothing happens when it is not there.
+  /// Removes an element, if the set contains it.
   @inlinable @inline(__always)
   public mutating func remove(_ element: Element) {
     let position = elements.position(of: UnusedBytes.cleared(element))

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// For each node, the number of its events that are in the causal past of some event or node.
+/// A vector clock. For each node, it counts the events of that node that are in the causal past.
 ///
 /// One event can have influenced another if and only if its clock is less than the other's. (Fidge, "Timestamps in
 /// Message-Passing Systems That Preserve the Partial Ordering", 1988; Mattern, "Virtual Time and Global States of
@@ -16,7 +16,7 @@ import DistCheckKernel
 public struct VectorClock<Node: Finite, let size: Int, let bound: Int>: BitwiseCopyable, Equatable {
   @usableFromInline var counts = Map<Node, size, Bounded<0, bound>>(0)
 
-  /// The clock before the first event.
+  /// Creates a clock that has counted no events.
   @inlinable @inline(__always)
   public init() {}
 

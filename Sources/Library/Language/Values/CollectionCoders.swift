@@ -119,7 +119,7 @@ final class TextCoder: ValueCoder {
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
     if type == String.self { return PooledContent(text: value.load(as: String.self)).number }
     let text = type == Character.self ? String(value.load(as: Character.self)) : String(value.load(as: Substring.self))
-    // Every type of text needs a value with the number 0.
+    // The number 0 must stand for a valid value. A `Character` cannot be empty, so its value 0 is NUL.
     return type == Character.self && text == "\0" ? 0 : PooledContent(text: text).number
   }
 

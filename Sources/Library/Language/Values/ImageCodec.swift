@@ -33,7 +33,7 @@ package struct ImageCodec {
     let stride: Int
     let witnesses: ValueWitnesses
     let sites: UnsafeBufferPointer<Site>
-    /// Nil if the type has no unused bytes.
+    /// The type's padding and unused payload bytes, or nil if it has none.
     let blanks: Blanks?
   }
 
@@ -46,7 +46,7 @@ package struct ImageCodec {
   var witnesses: ValueWitnesses { table.pointee.witnesses }
   var blanks: Blanks? { table.pointee.blanks }
   var hasPooledFields: Bool { !table.pointee.sites.isEmpty }
-  /// Whether a run of values is its own canonical image.
+  /// Whether consecutive values are already canonical images, and can be copied as bytes.
   var isVerbatim: Bool { !hasPooledFields && blanks == nil && size == stride }
 
   init(at address: UnsafeRawPointer) { table = address.assumingMemoryBound(to: Table.self) }
@@ -195,7 +195,7 @@ package struct ImageCodec {
     blanks?.clearAll(image)
   }
 
-  /// The bytes that are equal exactly for values with the same content.
+  /// The canonical image of a value. Two values have the same image if and only if they have the same content.
   package func canonicalImage(of value: UnsafeRawPointer) -> [UInt8] {
     withScratch(size) { image in
       writeCanonicalImage(of: value, to: image, .current)

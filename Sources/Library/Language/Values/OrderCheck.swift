@@ -8,9 +8,9 @@ import DistCheckKernel
 /// `StateSample`. It runs after the search, because it changes the hash seeds of new sets for all threads.
 final class OrderCheck {
   enum Outcome {
-    /// No difference showed in any reachable state.
+    /// The copies behaved the same in all reachable states.
     case independent
-    /// No difference showed, but some states were left out.
+    /// The copies behaved the same in the sampled states, but other states were not tested.
     case sampled
     case dependent(CheckResult.Fault)
   }
@@ -37,7 +37,7 @@ final class OrderCheck {
     let difference = check.firstDifference(in: sample, model)
     check.restoreOrder()
 
-    // An evaluation that was abandoned looks like a difference.
+    // An evaluation that the limit has cut short would look like a difference, so ignore the result.
     if check.limit.isReached { return .sampled }
     guard let (place, entry) = difference else { return sample.isComplete ? .independent : .sampled }
 

@@ -10,7 +10,8 @@ import Synchronization
 ///
 /// Positive outcomes, such as an enabled action, are sampled separately from negative ones, because either can be rare.
 final class RepetitionTest: Sendable {
-  /// This many evaluations are all tested. After them, the distance between samples doubles with each stage.
+  /// The number of initial evaluations that are all tested. After them, the distance between samples doubles with each
+  /// stage.
   private static var denseSamples: Int { 2_048 }
   private static var samplesPerStage: Int { 32 }
   private static var lastStage: Int { 8 }
@@ -53,7 +54,8 @@ final class RepetitionTest: Sendable {
     var blocks: [UnsafeMutableRawPointer] = []
     blocks.reserveCapacity(8 * rounds)
     for round in 0..<rounds where agrees {
-      // The seed of a new set is its address, so each round takes away the addresses that the last one has used.
+      // A new set's hash seed is its address. Occupy the addresses that the last iteration freed, so that the seeds
+      // change.
       for step in 0..<8 { blocks.append(.allocate(byteCount: 88 + 16 * step, alignment: 8)) }
       ce_vary_hash_seeds(true)
       cache.order = 1 + (2 * sample + round) % orders

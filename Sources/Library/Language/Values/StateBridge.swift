@@ -225,7 +225,7 @@ struct StateBridge {
     _ first: Int, _ limit: Int, _ cache: ValueCache
   ) -> Int {
     codec.withValue(of: image, cache) { state in
-      // The caller's buffer advances last, so that it has no Swift values after an evaluation error.
+      // Advance the caller's buffer last, so that an evaluation error cannot leave unencoded Swift values in it.
       var own = buffer.pointee
       let next = expand(state, &own, first, limit)
       for index in 0..<buffer.pointee.room - own.room {

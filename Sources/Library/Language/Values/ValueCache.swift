@@ -101,7 +101,7 @@ struct ValueCache {
 
   var isEmpty: Bool { storage.pointee.byteCount == 0 }
 
-  /// The address of the value with a number. It is valid until the next call of `trim`.
+  /// The address of the Swift value for a pool entry. It is valid until the next call of `trim`.
   @inline(__always)
   func value(_ number: UInt64, _ coder: ValueCoder.Handle) -> UnsafeRawPointer {
     let order = order

@@ -32,7 +32,7 @@ class ValueCoder {
 
   // MARK: Requirements of subclasses
 
-  /// The type of the elements of a content, or nil if it has none.
+  /// The type of the elements in a pool entry with this tag, or nil if the entry has none.
   func elementType(tag: UInt64) -> Any.Type? { nil }
 
   func elementLayout(tag: UInt64) throws(LayoutError) -> Layout? {
@@ -144,7 +144,7 @@ extension ValueCoder {
   nonisolated(unsafe) private static var byKey: [Key: ValueCoder] = [:]
   nonisolated(unsafe) private static var byIdentifier: [ObjectIdentifier: ValueCoder] = [:]
 
-  /// The one coder of a type, or of a field of that type. Only the first call makes it.
+  /// The shared coder of a type, or of one of its fields. The first call creates it.
   static func shared(for type: Any.Type, field: String? = nil, _ make: @autoclosure () -> ValueCoder) -> ValueCoder {
     let key = Key(type: ObjectIdentifier(type), field: field)
     var found: ValueCoder?
