@@ -3,25 +3,23 @@ import TestSupport
 import Testing
 
 @testable import DistCheckCommandLine
+@testable import DistCheckDriver
 
 @Suite(.timed) struct ManualTests {
-  @Test(arguments: [
-    ("ValueSet", "func insert("), ("valueset", "# ValueSet\n"), ("Network.send", "Network: func send("),
-    ("mayStop", "func mayStop("), ("Always", "func Always<"), ("always", "func always<"),
-  ])
-  func declarations(name: String, text: String) throws {
-    let page = try Manual.page(name)
-    #expect(page.contains(text) && !page.contains("\n##"))
-  }
+  @Test func typesListSummariesAndMembersHaveWholeComments() {
+    let index = ReferenceIndex([
+      LibraryDeclaration(
+        path: ["Box", "open"], isType: false, signature: "func open()", comment: ["Opens.", "", "More."]),
+      LibraryDeclaration(path: ["Box"], isType: true, signature: "struct Box", comment: ["A box."]),
+    ])
 
-  @Test(arguments: [("ValeuSet", "ValueSet"), ("livenes", "liveness"), ("prvoe", "prove")])
-  func mistypedTopic(typed: String, meant: String) throws {
-    let error = try #require(throws: (any Error).self) { try Manual.page(typed) }
-    #expect(Main.refusal(for: error).message.hasSuffix("did you mean distcheck help \(meant)?"))
+    #expect(index.text(for: "box") == "# Box\n\nstruct Box\n\nA box.\n\nfunc open()\n  Opens.")
+    #expect(index.text(for: "open") == "# open\n\nBox: func open()\n  Opens.\n\n  More.")
+    #expect(index.text(for: "close") == nil)
   }
 
   /// Each page that some help names, and each topic of the releases.
-  @Test func topics() throws {
+  @Test func topics() async throws {
     let help = Command._dumpHelp()
     let named = Set(help.matches(of: /distcheck help ([\w-]+)/).map { String($0.1) }).subtracting(["topics"])
     #expect(named.count > 5 && !help.contains("Documentation/"))
@@ -32,7 +30,8 @@ import Testing
       Speed Storage Symmetry Testing Time
       """
     for topic in named.union(released.components(separatedBy: " ")) {
-      #expect(try !Command.names.contains(topic) && Manual.page(topic).hasPrefix("# "), "\(topic)")
+      let page = try await Manual.page(topic)
+      #expect(!Command.names.contains(topic) && page.hasPrefix("# "), "\(topic)")
     }
   }
 }

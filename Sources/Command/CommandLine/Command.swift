@@ -86,7 +86,7 @@ package enum Main {
         Terminal.put(text: script)
         return nil
       }
-      if try Manual.show(askedFor: arguments) { return nil }
+      if try await Manual.show(askedFor: arguments) { return nil }
 
       var command = try Command.parsed(arguments)
       if var command = command as? any AsyncParsableCommand {

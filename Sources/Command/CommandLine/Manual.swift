@@ -8,11 +8,11 @@ enum Manual {
   /// unless the name is capitalised like the page: `outcomes` is the command, and `Outcomes` is the page.
   ///
   /// - Returns: False for any other command line.
-  static func show(askedFor arguments: [String]) throws(CommandError) -> Bool {
+  static func show(askedFor arguments: [String]) async throws(CommandError) -> Bool {
     guard arguments.count == 2, arguments[0] == "help", case let topic = arguments[1], !topic.hasPrefix("-"),
       !Command.names.contains(topic)
     else { return false }
-    let text = topic == "topics" ? try index : try page(topic)
+    let text = topic == "topics" ? try index : try await page(topic)
     for line in text.trimmingCharacters(in: .newlines).components(separatedBy: "\n") { Terminal.print(line) }
     return true
   }
@@ -58,7 +58,7 @@ enum Manual {
 
   /// Returns the text of a topic. Pages link to each other as `Proofs.md` or `Engine/Tables.md`, so those forms are
   /// accepted too.
-  static func page(_ name: String) throws(CommandError) -> String {
+  static func page(_ name: String) async throws(CommandError) -> String {
     let wanted = name.lowercased().replacing(/^engine\/|\.md$/, with: "")
     let section = sections[wanted]
     let topic = section?.page.lowercased() ?? wanted
@@ -66,7 +66,7 @@ enum Manual {
       let file = try groups.flatMap(\.pages).first(where: { $0.topic.lowercased() == topic.replacing("-", with: "") })?
         .file
     else {
-      return try declaration(name)
+      return try await declaration(name)
     }
     let page = try text(of: file)
     guard let section, let start = page.range(of: "\n## \(section.heading)\n") else { return page }
@@ -75,16 +75,23 @@ enum Manual {
   }
 
   /// Returns the documentation of a type, a function or a member of the library.
-  private static func declaration(_ name: String) throws(CommandError) -> String {
-    let file = try Installation.shared("Documentation").appending(path: "Reference.md")
-    let reference = ReferenceIndex(page: try text(of: file))
+  private static func declaration(_ name: String) async throws(CommandError) -> String {
+    // A mistyped command or page gets its suggestion even without a working toolchain.
+    var reference = ReferenceIndex([])
+    var problem = "there is no such command, page or declaration"
+    do {
+      reference = ReferenceIndex(try await LibraryDeclaration.all())
+    } catch {
+      problem =
+        "there is no such command or page, and declarations cannot be looked up (\(CommandError(error).message))"
+    }
     if let text = reference.text(for: name) { return text }
 
     let pages = try groups.flatMap(\.pages).map { $0.topic.lowercased() }
     let topics = Command.names + ["topics"] + pages + Array(sections.keys)
     let meant = Spelling.closest(to: name, among: topics) ?? Spelling.closest(to: name, among: reference.names)
     let advice = meant.map { "did you mean distcheck help \($0)?" } ?? "run distcheck help topics to list the pages"
-    throw CommandError(.usage, "help \(name): there is no such command, page or declaration; \(advice)")
+    throw CommandError(.usage, "help \(name): \(problem); \(advice)")
   }
 
   private static func text(of file: URL) throws(CommandError) -> String {

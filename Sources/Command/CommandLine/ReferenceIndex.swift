@@ -1,35 +1,19 @@
-import Foundation
+import DistCheckDriver
 
-/// The declarations of the reference page by name, for `distcheck help ValueSet`.
+/// Looks up the library's declarations by name, for `distcheck help ValueSet`.
 struct ReferenceIndex {
-  /// The whole section of each type.
-  private var types: [String: String] = [:]
-  /// The descriptions of functions and members. A member is listed both as `send` and as `Network.send`.
-  private var members: [String: [String]] = [:]
+  /// Sorted by name. Among overloads, the shortest comes first.
+  private let declarations: [LibraryDeclaration]
 
-  init(page: String) {
-    var type: String?
-    for line in page.components(separatedBy: "\n") {
-      if line.hasPrefix("## ") || line.hasPrefix("### ") {
-        type = line.wholeMatch(of: /### `(.+)`/).map { String($0.1) }
-        continue
-      }
-      if let type { types[type, default: ""] += line + "\n" }
-
-      guard line.hasPrefix("| `"), let end = line.range(of: "` |"),
-        let name = line.prefixMatch(of: /\| `(?:\w+[. ])*?(?:func|var|let|case|typealias) (\w+)/)?.1
-      else { continue }
-
-      let signatures = line[..<end.lowerBound].dropFirst(3).replacing("`<br>`", with: "\n")
-      let summary = line[end.upperBound...].dropLast().trimmingCharacters(in: .whitespaces)
-      let entry = (type.map { "\($0): " } ?? "") + signatures + (summary.isEmpty ? "" : "\n  \(summary)")
-      members[String(name), default: []].append(entry)
-      if let type { members["\(type).\(name)", default: []].append(entry) }
-    }
+  init(_ declarations: [LibraryDeclaration]) {
+    let keyed = declarations.map { (key: ($0.qualifiedName, $0.signature.utf8.count, $0.signature), declaration: $0) }
+    self.declarations = keyed.sorted { $0.key < $1.key }.map(\.declaration)
   }
 
-  /// The names of the types, followed by those of the functions and members.
-  var names: [String] { types.keys.sorted() + members.keys.sorted() }
+  /// All names that can be looked up, beginning with the types.
+  var names: [String] {
+    declarations.filter(\.isType).map(\.qualifiedName) + declarations.flatMap(\.names)
+  }
 
   /// The documentation of a name. Case matters only if it tells two names apart, such as `Always` and `always`.
   func text(for wanted: String) -> String? {
@@ -37,6 +21,38 @@ struct ReferenceIndex {
     guard let name = names.contains(wanted) ? wanted : names.first(where: { $0.lowercased() == wanted.lowercased() })
     else { return nil }
 
-    return "# \(name)\n" + (types[name] ?? "\n" + members[name, default: []].joined(separator: "\n\n"))
+    var paragraphs = ["# \(name)"]
+    if let type = declarations.first(where: { $0.isType && $0.qualifiedName == name }) {
+      let members = declarations.filter { $0.path.count > type.path.count && $0.path.starts(with: type.path) }
+      paragraphs += [type.signature, type.comment.joined(separator: "\n")]
+      paragraphs += members.map { $0.entry(inside: type.path, comment: $0.summary) }
+    } else {
+      let matches = declarations.filter { $0.names.contains(name) }
+      paragraphs += matches.map { $0.entry(inside: [], comment: $0.comment) }
+    }
+
+    // A protocol requirement and its default implementation have the same text.
+    var seen: Set<String> = []
+    return paragraphs.filter { !$0.isEmpty && seen.insert($0).inserted }.joined(separator: "\n\n")
+  }
+}
+
+extension LibraryDeclaration {
+  fileprivate var qualifiedName: String { path.joined(separator: ".") }
+
+  /// The names that find this declaration: `Expectation.Outcome.holds`, `Expectation.holds` and `holds`.
+  fileprivate var names: [String] {
+    guard path.count > 1, let name = path.last else { return path }
+    return [qualifiedName, "\(path[0]).\(name)", name]
+  }
+
+  /// The first paragraph of the comment.
+  fileprivate var summary: [String] { Array(comment.prefix { !$0.isEmpty && !$0.hasPrefix("```") }) }
+
+  /// The signature above an indented comment. It begins with the enclosing types, except for those in `scope`.
+  fileprivate func entry(inside scope: [String], comment: [String]) -> String {
+    let owner = path.dropFirst(scope.count).dropLast().joined(separator: ".")
+    let heading = owner.isEmpty ? signature : "\(owner): \(signature)"
+    return ([heading] + comment.map { $0.isEmpty ? "" : "  \($0)" }).joined(separator: "\n")
   }
 }

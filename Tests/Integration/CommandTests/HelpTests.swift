@@ -38,6 +38,29 @@ import Testing
     #expect(unknown.code == 64 && unknown.errors.contains("help topics"))
   }
 
+  /// The lookups run one after another, so that only the first has to fill the cache.
+  @Test func declarationsAndMistypedTopics() async throws {
+    let expected = [
+      ("ValueSet", "A bounded set"), ("valueset", "func insert("), ("Network.send", "Network: mutating func send("),
+      ("mayStop", "func mayStop("), ("Always", "func Always<"), ("always", "func always<"), ("Fairness", " weak"),
+      ("LogMonitor", "var verdict"), ("LogValue", "var integer"), ("DriveReport", "var agrees"),
+      ("Expectation.holds", "Expectation.Outcome: case holds"),
+    ]
+    for (name, text) in expected {
+      #expect(try await workspace.run("help", name).output.contains(text), "\(name)")
+    }
+
+    for (typed, meant) in [("ValeuSet", "ValueSet"), ("livenes", "liveness"), ("prvoe", "prove")] {
+      #expect(try await workspace.run("help", typed).errors.contains("did you mean distcheck help \(meant)?"))
+    }
+  }
+
+  @Test func mistypedTopicWithoutAToolchain() async throws {
+    let outcome = try await workspace.run("help", "livenes", environment: ["PATH": "/nowhere"])
+    #expect(outcome.code == 64 && outcome.errors.contains("declarations cannot be looked up (swiftc is not on PATH"))
+    #expect(outcome.errors.contains("did you mean distcheck help liveness?"))
+  }
+
   @Test func versionIsThatOfTheChangelog() async throws {
     let changelog = try String(contentsOf: Checkout.root.appending(path: "CHANGELOG.md"), encoding: .utf8)
     let newest = try #require(changelog.firstMatch(of: /\n## (.*)/)).1
