@@ -35,7 +35,10 @@ package struct PagedMemory {
   package func release() { munmap(base, byteCount) }
 
   /// Makes any access to the first pages trap.
-  package func forbid(first byteCount: Int) { mprotect(base, byteCount, PROT_NONE) }
+  package func forbid(first byteCount: Int) {
+    assert(byteCount >= 0 && byteCount <= self.byteCount)
+    mprotect(base, byteCount, PROT_NONE)
+  }
 
   /// Releases the memory and then maps `wanted` bytes, or the old size again if the operating system refuses. The old
   /// and the new memory never exist at the same time.
@@ -64,6 +67,7 @@ package struct PagedMemory {
 
   /// Zeroes a range of bytes, and releases the pages that are entirely within it.
   package func clear(_ range: Range<Int>) {
+    assert(range.lowerBound >= 0 && range.upperBound <= byteCount)
     let page = Pages.size
     let first = min((range.lowerBound + page - 1) / page * page, range.upperBound)
     let last = max(range.upperBound / page * page, first)

@@ -46,6 +46,7 @@ struct Column<Element: BitwiseCopyable> {
 
   @inline(never)
   private func grow(to capacity: Int) {
+    assert(capacity >= count)
     guard let memory = realloc(header.pointee.elements, capacity * MemoryLayout<Element>.stride) else {
       fatalError("out of memory")
     }

@@ -185,6 +185,7 @@ package final class WordFile {
   ///
   /// Every block that overlaps the range is read and verified in full.
   package func read(at first: Int, into words: UnsafeMutableBufferPointer<UInt64>) throws(FileError) {
+    assert(words.isEmpty || first >= 0 && first + words.count <= count)
     var next = first
     let end = first + words.count
     while next < end {
@@ -212,6 +213,7 @@ package final class WordFile {
   }
 
   private func readBlock(_ block: Int, into words: UnsafeMutableBufferPointer<UInt64>) throws(FileError) {
+    assert(words.count <= Self.blockWords && block * Self.blockWords + words.count <= count)
     try readBytes(at: headerBytes + block * Self.blockWords * 8, into: words)
     guard Self.sum(UnsafeBufferPointer(words)) == expectedSum(block) else {
       throw FileError(path, reason: "has changed since it was written; another program or a disk error has damaged it")
@@ -238,6 +240,7 @@ package final class WordFile {
 
   /// Calls the body with the words of one part of the file, in batches.
   package func forEach(part: Int, of parts: Int, _ body: (UnsafeBufferPointer<UInt64>) -> Void) throws(FileError) {
+    assert(part >= 0 && part < parts)
     // Parts consist of whole blocks, so that no block is read twice.
     let blocks = (count + Self.blockWords - 1) / Self.blockWords
     let first = blocks * part / parts

@@ -47,6 +47,7 @@ package struct PooledContent {
 
   /// Overwrites a pooled field of `size` bytes with the number of this content.
   package func store(at field: UnsafeMutableRawPointer, size: Int) {
+    assert(size >= MemoryLayout<UInt64>.size)
     field.initializeMemory(as: UInt8.self, repeating: 0, count: size)
     field.storeBytes(of: number, as: UInt64.self)
   }

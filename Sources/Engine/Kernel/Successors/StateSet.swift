@@ -51,7 +51,10 @@ package final class StateSet {
   package subscript(index: Int) -> UnsafePointer<UInt64> { UnsafePointer(states + index &* words) }
 
   /// A copy of a state. Unlike the pointer, it stays valid when the set grows.
-  package func state(_ index: Int) -> [UInt64] { Array(UnsafeBufferPointer(start: self[index], count: words)) }
+  package func state(_ index: Int) -> [UInt64] {
+    assert(index >= 0 && index < capacity)
+    return Array(UnsafeBufferPointer(start: self[index], count: words))
+  }
 
   @inlinable
   package func note(_ index: Int) -> Note { notes[index] }

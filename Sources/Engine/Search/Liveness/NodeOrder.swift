@@ -43,7 +43,8 @@ struct NodeOrder {
 
   /// A view of the same nodes for one of the searches that share them.
   func shared(by search: Int) -> NodeOrder {
-    NodeOrder(memory, owner: UInt32(search + 1) << Self.positionBits, maxPosition: 1 << Self.positionBits - 1)
+    assert(search >= 0 && search < Self.mostSearches)
+    return NodeOrder(memory, owner: UInt32(search + 1) << Self.positionBits, maxPosition: 1 << Self.positionBits - 1)
   }
 
   func release() { memory.release() }

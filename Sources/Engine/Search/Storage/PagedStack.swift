@@ -45,6 +45,7 @@ struct PagedStack<Element: BitwiseCopyable> {
   }
 
   func removeLast(to newCount: Int) {
+    assert(newCount >= 0 && newCount <= count)
     counts.pointee.most = max(counts.pointee.most, count)
     counts.pointee.now = newCount
   }

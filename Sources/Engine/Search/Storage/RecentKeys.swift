@@ -26,6 +26,7 @@ struct RecentKeys {
   /// Fills in the labels of the block's successors that are in the cache. Lists each other successor either as a repeat
   /// of an earlier one, or as unknown and to be looked up in the store.
   func sort(_ block: SuccessorBlock, count: Int) -> (unknownCount: Int, repeatCount: Int) {
+    assert(count >= 0 && count <= block.capacity)
     var unknownCount = 0
     var repeatCount = 0
     ce_sort_keys(

@@ -74,6 +74,7 @@ final class WorkerBlock {
   }
 
   func position(ofSuccessor k: Int) -> Position {
+    assert(k >= 0 && k < block.capacity)
     var state = Array(UnsafeBufferPointer(start: block.successors + k * packing.stateWords, count: packing.stateWords))
     // A successor that the state constraint excludes may not have been canonicalised yet.
     canonicalizer?.canonicalize(&state)
@@ -81,7 +82,8 @@ final class WorkerBlock {
   }
 
   func transition(_ k: Int, in run: SuccessorRun) -> Position {
-    .transition(
+    assert(k >= 0 && k < block.capacity)
+    return .transition(
       from: packedSource(run.source), depth: workerState.pointee.depth,
       Path.Choice(action: run.action, ordinal: Int(block.ordinals[k])), parent(ofSource: run.source))
   }
