@@ -16,7 +16,7 @@ package struct SaturationFinding {
 ///
 /// Workers only read the store. The search adds the results of the chunks in order, so nothing depends on timing.
 final class Chunk {
-  /// A successor that the store did not cover, or whose step is new to the local graph.
+  /// A successor that the store did not cover, or whose step or sent messages are new to its local states.
   struct Candidate {
     var parent: Int
     var action: Int

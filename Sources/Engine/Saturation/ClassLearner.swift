@@ -10,6 +10,7 @@ final class ClassLearner {
   private(set) var version: Int32 = 0
 
   private let classes: MessageClasses
+  private let possible: PossibleMessages
   private let workers: [SaturationWorker]
   private let pool: WorkerPool
   private let control: UnsafeMutablePointer<SearchControl>
@@ -29,13 +30,15 @@ final class ClassLearner {
 
   /// For each core and receiver, whether the classes are known to be right there.
   private let isVerified: FlatList<Bool> = FlatList()
-  private var verifiedMessages: Int = 0
+  /// For each core, the number of messages that were possible when it was last verified.
+  private let possibleCounts: FlatList<Int32> = FlatList()
 
   init(
-    _ classes: MessageClasses, _ workers: [SaturationWorker], _ pool: WorkerPool,
+    _ store: CoverStore, _ workers: [SaturationWorker], _ pool: WorkerPool,
     _ control: UnsafeMutablePointer<SearchControl>
   ) {
-    self.classes = classes
+    classes = store.classes
+    possible = store.possible
     self.workers = workers
     self.pool = pool
     self.control = control
@@ -46,6 +49,7 @@ final class ClassLearner {
     starts.deallocate()
     splitVersions.deallocate()
     isVerified.deallocate()
+    possibleCounts.deallocate()
   }
 
   /// Each term only grows, so the sum changes whenever one of them does.
@@ -54,7 +58,7 @@ final class ClassLearner {
   /// About how many messages `learn()` has to receive.
   var cost: Int { (graph.localCount + exampleCount) * messages.count / graph.receiverCount }
   /// The memory for the labels and the classes after the next `learn()`.
-  var byteCount: Int { max(8 * cost, labels.byteCount + classes.byteCount) + isVerified.byteCount }
+  var byteCount: Int { max(8 * cost, labels.byteCount + classes.byteCount) + isVerified.byteCount + possibleCounts.byteCount }
 
   /// Whether the expansion of a state may have relied on an equivalence that has been withdrawn since.
   func isOutdated(_ state: CoverStore.State) -> Bool {
@@ -197,26 +201,42 @@ final class ClassLearner {
   ///
   /// - Returns: False if a core disagrees although it is an example already, so that there is nothing more to learn.
   func verify(onProgress: () -> Void) -> Bool {
-    // Without new messages, classes only get smaller, and so stay right.
-    if verifiedMessages != messages.count { isVerified.removeAll() }
-    verifiedMessages = messages.count
+    possible.propagate { control.pointee.isStopped }
     isVerified.append(repeating: false, count: graph.cores.count * graph.receiverCount - isVerified.count)
+    possibleCounts.append(repeating: 0, count: graph.cores.count - possibleCounts.count)
 
-    pool.forEachRange(of: isVerified.count, by: 128) { worker, pairs in
-      verify(pairs, by: workers[worker])
+    pool.forEachRange(of: graph.cores.count, by: 64) { worker, cores in
+      verify(cores, by: workers[worker])
       if worker == 0 { onProgress() }
       return !control.pointee.isStopped
     }
     return control.pointee.isStopped || addExamples()
   }
 
-  private func verify(_ pairs: Range<Int>, by worker: SaturationWorker) {
-    var pair = pairs.lowerBound
-    while pair < pairs.upperBound && !control.pointee.isStopped {
-      _ = worker.runner.guarded(isTrial: true) {
-        [isVerified, comparison = worker.comparison, count = graph.receiverCount] in
-        while pair < pairs.upperBound {
-          if !isVerified[pair] { isVerified[pair] = comparison.confirmsClasses(of: pair % count, in: pair / count) }
+  private func verify(_ cores: Range<Int>, by worker: SaturationWorker) {
+    let receiverCount = graph.receiverCount
+    let sets = MessageSets(messages)
+    defer { sets.deallocate() }
+    sets.extend(to: cores.count)
+
+    // Classes only get smaller, so they stay right unless more messages have become possible.
+    for (index, core) in cores.enumerated() {
+      possible.write(in: core, to: sets[index])
+      let count = Int32(sets[index].count)
+      if exchange(&possibleCounts[core], with: count) == count { continue }
+      for receiver in 0..<receiverCount { isVerified[core * receiverCount + receiver] = false }
+    }
+
+    // An evaluation error leaves its pair of a core and a receiver unverified.
+    var pair = cores.lowerBound * receiverCount
+    let end = cores.upperBound * receiverCount
+    while pair < end && !control.pointee.isStopped {
+      _ = worker.runner.guarded(isTrial: true) { [isVerified, comparison = worker.comparison] in
+        while pair < end {
+          let (core, receiver) = pair.quotientAndRemainder(dividingBy: receiverCount)
+          if !isVerified[pair] {
+            isVerified[pair] = comparison.confirmsClasses(of: receiver, in: core, among: sets[core - cores.lowerBound])
+          }
           pair += 1
         }
       }

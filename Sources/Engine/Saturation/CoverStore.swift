@@ -21,31 +21,32 @@ struct CoverStore {
   let states: FlatList<State> = FlatList()
   /// For each core, its first uncovered state.
   private let heads: FlatList<Int32> = FlatList()
-  private let sets: FlatList<UInt64> = FlatList()
+  private let sets: MessageSets
+  let possible: PossibleMessages
 
-  init(_ classes: MessageClasses) { self.classes = classes }
+  init(_ classes: MessageClasses) {
+    self.classes = classes
+    sets = MessageSets(classes.messages)
+    possible = PossibleMessages(classes)
+  }
 
   func deallocate() {
     states.deallocate()
     heads.deallocate()
     sets.deallocate()
+    possible.sets.deallocate()
   }
 
   /// The number of words in a set of messages.
-  var setWidth: Int { classes.messages.count &>> 6 &+ 1 }
-  var byteCount: Int { states.byteCount + heads.byteCount + sets.byteCount }
+  var setWidth: Int { sets.width }
+  var byteCount: Int { states.byteCount + heads.byteCount + sets.byteCount + possible.sets.byteCount }
 
-  func messages(of state: Int) -> MessageSet { MessageSet(words: sets.base + state &* setWidth, width: setWidth) }
+  func messages(of state: Int) -> MessageSet { sets[state] }
 
   /// Makes room in all sets, after messages have been added to the table.
   func widenSets(from oldWidth: Int) {
-    guard setWidth > oldWidth else { return }
-    _ = sets.extend(by: states.count * (setWidth - oldWidth))
-    for state in states.indices.reversed() {
-      let words = messages(of: state).words
-      words.update(from: sets.base + state * oldWidth, count: oldWidth)
-      (words + oldWidth).update(repeating: 0, count: setWidth - oldWidth)
-    }
+    sets.widen(from: oldWidth)
+    possible.sets.widen(from: oldWidth)
   }
 
   @inline(never)
@@ -62,11 +63,13 @@ struct CoverStore {
   func insert(_ state: State, _ set: MessageSet) -> Int? {
     let core = Int(state.core)
     if core == heads.count { heads.append(-1) }
+    possible.add(set, in: core)
     if covers(set, in: core) { return nil }
 
     let number = states.count
     states.append(state)
-    sets.append(set.words, count: set.width)
+    sets.extend(to: states.count)
+    sets[number].assign(set)
     states[number].next = heads[core]
     heads[core] = Int32(number)
     dropStates(coveredBy: number)

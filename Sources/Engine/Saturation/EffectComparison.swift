@@ -42,28 +42,46 @@ struct EffectComparison {
     }
   }
 
-  /// Whether all equivalent messages to a receiver have exactly the same effect in a core, and dead ones have none.
+  /// Whether the equivalent messages in a set have exactly the same effect in a core, and the dead ones have none.
   ///
-  /// Call it inside `StepRunner.guarded`.
-  func confirmsClasses(of receiver: Int, in core: Int) -> Bool {
+  /// Only messages to the receiver are compared. Call this method inside `StepRunner.guarded`.
+  func confirmsClasses(of receiver: Int, in core: Int, among possible: MessageSet) -> Bool {
     let inbox = classes.messages.inboxes[receiver]
     let ring = classes.ring(in: classes.graph.local(of: receiver, in: core))
+    if ring.isEmpty { return true }
+
     classes.graph.unpack(core, into: runner.core)
     runner.begin()
 
     // A ring descends, so only its smallest member is followed by a larger one.
-    for index in ring.indices where ring[index] == MessageClasses.dead || ring[index] > inbox[index] {
-      writeEffect(of: Int(inbox[index]), to: expected)
-      if ring[index] == MessageClasses.dead && expected.count == 0 { continue }
-
-      let areSame = classes.forEachEquivalent(of: Int(inbox[index]), in: core) { member in
-        writeEffect(of: member, to: actual)
-        return actual.count == expected.count
-          && (actual.count == 0 || equal(actual.base, expected.base, width: actual.count))
+    for index in ring.indices {
+      let message = Int(inbox[index])
+      if ring[index] == MessageClasses.dead && possible.contains(message) {
+        writeEffect(of: message, to: actual)
+        if actual.count > 0 { return false }
+      } else if ring[index] > message && !confirmsClass(of: message, in: core, among: possible) {
+        return false
       }
-      if !areSame { return false }
     }
     return true
+  }
+
+  private func confirmsClass(of message: Int, in core: Int, among possible: MessageSet) -> Bool {
+    var first = possible.contains(message) ? message : nil
+    var isEffectKnown = false
+
+    return classes.forEachEquivalent(of: message, in: core) { member in
+      guard possible.contains(member) else { return true }
+      guard let other = first else {
+        first = member
+        return true
+      }
+
+      if !exchange(&isEffectKnown, with: true) { writeEffect(of: other, to: expected) }
+      writeEffect(of: member, to: actual)
+      return actual.count == expected.count
+        && (actual.count == 0 || equal(actual.base, expected.base, width: actual.count))
+    }
   }
 
   /// Encodes the successor cores and the sent messages of all steps that receive a message.

@@ -3,6 +3,9 @@ import DistCheckRuntime
 import DistCheckSymmetry
 
 /// The cores that a search has reached, the local states of their receivers, and the steps between those local states.
+///
+/// The variables that belong to no node count as one more receiver. It gets no messages, but its state can tell much
+/// about which messages have been sent; see `PossibleMessages`.
 struct LocalGraph {
   /// A step changes one local state into another, after which a permutation makes the core canonical.
   struct Edge {
@@ -29,17 +32,20 @@ struct LocalGraph {
   init(_ networks: Networks, _ receivers: Receivers, _ group: SmallGroup?, in memory: ScratchMemory) {
     coreProjection = Projection(keeping: Array(networks.coreBits), in: memory)
     cores = KeyNumbers(width: coreProjection.width)
-    projections = memory.copy(of: receivers.all.map { Projection(keeping: networks.core(of: $0.bits), in: memory) })
+    let nodes = receivers.all.map(\.bits)
+    let shared = (0..<networks.stateWords).map { word in ~nodes.reduce(0) { $0 | $1[word] } }
+    projections = memory.copy(of: (nodes + [shared]).map { Projection(keeping: networks.core(of: $0), in: memory) })
     localKeys = KeyNumbers(width: 1 + projections.reduce(0) { max($0, $1.width) })
     state = memory.zeros(networks.stateWords)
     key = memory.zeros(localKeys.width)
 
-    var images = Array(receivers.all.indices)
+    var images = Array(0...nodes.count)
     for permutation in 0..<(group?.count ?? 0) {
       for (index, receiver) in receivers.all.enumerated() {
         let shift = receiver.identity.map { group!.image(of: $0.number, $0.kind, under: permutation) - $0.number }
         images.append(index + (shift ?? 0))
       }
+      images.append(nodes.count)
     }
     receiverImages = memory.copy(of: images)
   }

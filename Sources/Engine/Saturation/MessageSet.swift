@@ -3,10 +3,14 @@ struct MessageSet {
   let words: UnsafeMutablePointer<UInt64>
   let width: Int
 
+  var count: Int { (0..<width).reduce(0) { $0 &+ words[$1].nonzeroBitCount } }
+
   func contains(_ message: Int) -> Bool { words[message &>> 6] &>> UInt64(message & 63) & 1 == 1 }
   func insert(_ message: Int) { words[message &>> 6] |= 1 &<< UInt64(message & 63) }
   func removeAll() { words.update(repeating: 0, count: width) }
   func assign(_ other: MessageSet) { words.update(from: other.words, count: width) }
+  func formUnion(_ other: MessageSet) { for word in 0..<width { words[word] |= other.words[word] } }
+  func formIntersection(_ other: MessageSet) { for word in 0..<width { words[word] &= other.words[word] } }
 
   /// The smallest message that is in this set, but not in the other.
   func first(notIn other: MessageSet) -> Int? {
@@ -15,5 +19,36 @@ struct MessageSet {
       if difference != 0 { return 64 &* word &+ difference.trailingZeroBitCount }
     }
     return nil
+  }
+}
+
+/// A list of sets, each with room for all messages of a table.
+struct MessageSets {
+  let table: MessageTable
+  private let words: FlatList<UInt64> = FlatList()
+
+  init(_ table: MessageTable) { self.table = table }
+
+  func deallocate() { words.deallocate() }
+
+  /// The number of words in a set.
+  var width: Int { table.count &>> 6 &+ 1 }
+  var byteCount: Int { words.byteCount }
+
+  subscript(index: Int) -> MessageSet { MessageSet(words: words.base + index &* width, width: width) }
+
+  /// Appends empty sets until there is this number of sets.
+  func extend(to count: Int) { words.append(repeating: 0, count: count &* width &- words.count) }
+
+  /// Makes room in all sets, after messages have been added to the table.
+  func widen(from oldWidth: Int) {
+    guard width > oldWidth else { return }
+    let count = words.count / oldWidth
+    extend(to: count)
+
+    for index in (0..<count).reversed() {
+      self[index].words.update(from: words.base + index * oldWidth, count: oldWidth)
+      (self[index].words + oldWidth).update(repeating: 0, count: width - oldWidth)
+    }
   }
 }

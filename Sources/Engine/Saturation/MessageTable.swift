@@ -40,6 +40,13 @@ struct MessageTable {
 
   func image(of message: Int, under permutation: Int) -> Int { Int(images[message &* permutationCount &+ permutation]) }
 
+  func insertImages(of set: MessageSet, under permutation: Int, into target: MessageSet) {
+    if permutation == 0 { return target.formUnion(set) }
+    for word in 0..<set.width {
+      for bit in set.words[word].bits { target.insert(image(of: 64 &* word &+ bit, under: permutation)) }
+    }
+  }
+
   /// Adds a message and its orbit.
   ///
   /// - Parameter core: Any core. A message is permuted as a part of a state.

@@ -82,14 +82,15 @@ extension SaturatedSearch {
     return steps
   }
 
-  /// Whether a stored state covers this state, or one of its images.
+  /// Whether a stored state covers this state or one of its images, and the classes were verified for its messages.
   ///
   /// If several permutations give the same canonical core, the store may have the messages for only one of them.
   package func covers(_ state: [UInt64]) -> Bool {
     var isCovered = false
     for permutation in 0..<permutationCount where !isCovered {
       withStoredForm(of: images(of: [state], under: permutation)[0]) { packed, set, _ in
-        if let core = graph.cores.number(of: packed) { isCovered = store.covers(set, in: core) }
+        guard let core = graph.cores.number(of: packed), store.covers(set, in: core) else { return }
+        isCovered = (0..<messages.count).allSatisfy { !set.contains($0) || store.possible.contains($0, in: core) }
       }
     }
     return isCovered

@@ -70,9 +70,10 @@ package final class SaturatedSearch {
     networks = Networks(system.layout, in: memory)
     receivers = Receivers(system)
 
+    let graph = LocalGraph(networks, receivers, group, in: memory)
     let messages = MessageTable(
-      networks, receiverCount: receivers.all.count, permutationCount: 1 + (group?.count ?? 0), in: memory)
-    store = CoverStore(MessageClasses(messages: messages, graph: LocalGraph(networks, receivers, group, in: memory)))
+      networks, receiverCount: graph.receiverCount, permutationCount: 1 + (group?.count ?? 0), in: memory)
+    store = CoverStore(MessageClasses(messages: messages, graph: graph))
 
     var checks: [PropertyCheck] = []
     for index in properties {
@@ -90,7 +91,7 @@ package final class SaturatedSearch {
     var workers: [SaturationWorker] = []
     for _ in 0..<pool.count { workers.append(SaturationWorker(system, networks, store, self.checks, in: memory)) }
     self.workers = workers
-    learner = ClassLearner(store.classes, workers, pool, control)
+    learner = ClassLearner(store, workers, pool, control)
     chunks = (0..<4 * thresholds.saturationChunk).map { _ in Chunk() }
   }
 
@@ -235,6 +236,7 @@ package final class SaturatedSearch {
         store.states[state].version = learner.version
         expansionsSinceLearning += 1
       } else if !store.states[state].isCovered {
+        store.possible.add(store.messages(of: state), in: Int(store.states[state].core))
         store.dropStates(coveredBy: state)
       }
     }

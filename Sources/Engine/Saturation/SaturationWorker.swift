@@ -180,18 +180,15 @@ final class SaturationWorker {
     graph.coreProjection.pack(runner.target(of: index), into: packed)
 
     let set = MessageSet(words: packed + graph.cores.width, width: inFlight.width)
-    if permutation == 0 {
-      set.assign(inFlight)
-    } else {
-      set.removeAll()
-      for word in 0..<inFlight.width {
-        for bit in inFlight.words[word].bits { set.insert(messages.image(of: 64 &* word &+ bit, under: permutation)) }
-      }
-    }
+    set.removeAll()
+    messages.insertImages(of: inFlight, under: permutation, into: set)
     for record in runner.steps[index].sent { set.insert(messages.image(of: sent[record], under: permutation)) }
 
     if let target = graph.cores.number(of: packed), store.covers(set, in: target),
-      graph.hasEdges(from: core, to: target, permutation: permutation)
+      graph.hasEdges(from: core, to: target, permutation: permutation),
+      runner.steps[index].sent.allSatisfy({
+        store.possible.contains(messages.image(of: sent[$0], under: permutation), in: target)
+      })
     {
       return chunk.words.truncate(to: start)
     }

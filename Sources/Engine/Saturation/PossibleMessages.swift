@@ -1,0 +1,47 @@
+import DistCheckRuntime
+
+/// For each local state, all messages that may be in flight while a node is in that state, whoever they are sent to.
+///
+/// The stored states cannot tell this, because covering forgets dead and equivalent messages. A message can be in flight
+/// in a core only if it is possible in each local state of that core.
+struct PossibleMessages {
+  let sets: MessageSets
+  private let graph: LocalGraph
+
+  init(_ classes: MessageClasses) {
+    sets = MessageSets(classes.messages)
+    graph = classes.graph
+  }
+
+  func contains(_ message: Int, in core: Int) -> Bool {
+    (0..<graph.receiverCount).allSatisfy { sets[graph.local(of: $0, in: core)].contains(message) }
+  }
+
+  /// Records messages that are in flight in a core.
+  func add(_ set: MessageSet, in core: Int) {
+    sets.extend(to: graph.localCount)
+    for receiver in 0..<graph.receiverCount { sets[graph.local(of: receiver, in: core)].formUnion(set) }
+  }
+
+  /// Carries the messages along all edges of the local graph, since a message stays in flight forever.
+  func propagate(until isStopped: () -> Bool) {
+    let table = sets.table
+    var hasChanged = true
+    while hasChanged {
+      hasChanged = false
+      for index in 0..<graph.edgeCount where !isStopped() {
+        let edge = graph.edge(index)
+        let target = sets[Int(edge.target)]
+        let oldCount = target.count
+        table.insertImages(of: sets[Int(edge.source)], under: edge.permutation, into: target)
+        if target.count > oldCount { hasChanged = true }
+      }
+    }
+  }
+
+  /// Writes the messages that may be in flight in a core. Call `propagate` first.
+  func write(in core: Int, to set: MessageSet) {
+    set.assign(sets[graph.local(of: 0, in: core)])
+    for receiver in 1..<graph.receiverCount { set.formIntersection(sets[graph.local(of: receiver, in: core)]) }
+  }
+}
