@@ -121,7 +121,7 @@ extension RaftProtocol {
     ).nightly()
 
     // Among three servers, one vote besides its own is all that a candidate needs, however it counts.
-    Model("four servers elect a leader", Raft<4>(maxTerm: 1, maxEntries: 0)).symmetric()
+    Model("four servers elect a leader", small: Raft<4>(maxTerm: 1, maxEntries: 0)).symmetric()
     // A leader restarts and is elected again, while a reply to its earlier request is still on its way.
     Model("a reply outlives a term", Raft<3>(maxRestarts: 1, maxMessages: 2, transport: .unordered)).symmetric()
       .nightly()

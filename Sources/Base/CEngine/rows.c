@@ -136,7 +136,7 @@ static ce_answer evaluate_once(ce_descent *descent, size_t source, uint32_t outc
   const size_t slot = home(question, CE_SHARED_ANSWER_BITS + 1) / 2;
   if (answers != NULL && ce_load(answers + slot) == question) return CE_YES;
   const ce_answer answer = descent->evaluate(descent->context, source, outcome, question >> CE_PREDICATE_SHIFT);
-  if (answers != NULL && answer == CE_YES && !descent->hasWished) ce_store(answers + slot, question);
+  if (answers != NULL && answer == CE_YES && !descent->needsChange) ce_store(answers + slot, question);
   return answer;
 }
 

@@ -139,6 +139,7 @@ extension Checker {
   package var suggestions: [Suggestion] {
     var safetyChecker = self
     safetyChecker.options.checksLiveness = false
-    return ReductionAdvisor(system, wishes: wishes, safetyWishes: safetyChecker.wishes).suggestions
+    return ReductionAdvisor(system, wishes: wishes, safetyWishes: safetyChecker.wishes)
+      .suggestions(allowsAnyMessages: system.obstacleToAnyMessages == nil)
   }
 }

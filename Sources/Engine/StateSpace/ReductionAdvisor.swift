@@ -15,7 +15,8 @@ package struct ReductionAdvisor {
     self.safetyWishes = safetyWishes
   }
 
-  package var suggestions: [Suggestion] {
+  /// - Parameter allowsAnyMessages: Whether the state's types permit a search with any number of messages.
+  package func suggestions(allowsAnyMessages: Bool) -> [Suggestion] {
     let hasRoles = system.layout.has { if case .line = $0 { true } else { $0 == .service } }
     let receives = system.actions.contains { $0.networkOffset != nil }
     var found: [Suggestion?] = []
@@ -23,7 +24,7 @@ package struct ReductionAdvisor {
     if system.interchangeable.contains(where: { $0.count > 1 }) && system.flawOfSymmetry() == nil {
       found.append(suggest([.symmetry], "merge states that differ only in interchangeable identities"))
     }
-    if receives && !hasRoles && !Self.hasCountersInMessages(system.layout) {
+    if receives && allowsAnyMessages {
       let effect = "check invariants for any number of messages, unless the actions inspect the network"
       found.append(suggest([.anyMessages], effect))
     }
@@ -54,11 +55,5 @@ package struct ReductionAdvisor {
     for feature in features { wishes.demand(feature) }
     let plan = SearchPlan(wishes)
     return plan.refusal == nil && features.contains(where: plan.isOn) && checks.allSatisfy(plan.isOn)
-  }
-
-  /// Counters are renumbered together with the rest of a state, so their messages cannot be kept apart from it.
-  private static func hasCountersInMessages(_ layout: Layout) -> Bool {
-    if case .list(let list) = layout.kind { return list.links != nil && list.element.has(\.isCounter) }
-    return layout.storedFields.contains { hasCountersInMessages($0.layout) }
   }
 }

@@ -111,7 +111,7 @@ struct RowFiller {
   /// - Parameter isExploring: Whether the tables can be maintained afterwards.
   mutating func beginDescent(isExploring: Bool) {
     self.isExploring = isExploring
-    descent.pointee.hasWished = false
+    descent.pointee.needsChange = false
     hasFailed = false
     findings = []
     guard generation != tables.generation else { return }
@@ -259,7 +259,7 @@ struct RowFiller {
   }
 
   private mutating func wish(_ wish: TransitionTables.Wish) {
-    descent.pointee.hasWished = true
+    descent.pointee.needsChange = true
     tables.add(wish)
   }
 

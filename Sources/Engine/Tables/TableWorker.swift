@@ -169,7 +169,9 @@ package final class TableWorker {
     sourceCount += descent.pointee.sourceCount
     occasions.steps += descent.pointee.outcomeCount
     // The answers are invalid if a projection lacks an atom that its predicate reads, or has run out of bits.
-    if descent.pointee.isMisjudged && !descent.pointee.hasWished && !tables.isOutdated { tables.numberAllSuccessors() }
+    if descent.pointee.isMisjudged && !descent.pointee.needsChange && !tables.isOutdated {
+      tables.numberAllSuccessors()
+    }
     return outcome(isDone)
   }
 
@@ -211,7 +213,7 @@ package final class TableWorker {
 
   private func outcome(_ isDone: Bool) -> Outcome {
     if tables.isGivenUp { return .needsCode }
-    if descent.pointee.hasWished || tables.isOutdated { return .needsMaintenance }
+    if descent.pointee.needsChange || tables.isOutdated { return .needsMaintenance }
     return isDone ? .done : .needsCode
   }
 

@@ -62,6 +62,8 @@ public enum Event: ReflectedCodable, Sendable {
     /// Whether the model is a scenario, which needs no search.
     package var isScenario: Bool?
     package var isOnlyProved: Bool?
+    /// Whether the program has only generic code for the model's sizes.
+    package var isSmall: Bool?
     /// Whether `-D` can change the model's sizes. False for a model that is listed by another specification.
     package var isResizable: Bool?
     package var traits: ModelTraits?

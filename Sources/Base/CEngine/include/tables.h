@@ -174,7 +174,7 @@ typedef struct {
   ce_memo memo;                // the answers that are known, and what renumbering makes of values
   uint8_t *constraintAnswers;  // by key, where that is short
   bool isMisjudged;            // whether an outcome that has led outside does not do so from some source
-  bool hasWished;              // whether the tables have to change, so that the answers of this descent may be wrong
+  bool needsChange;            // whether the tables have to change, so that the answers of this descent may be wrong
 
   size_t outcomeCount, outsideCount;
   bool leadsOutside[CE_DESCENT_SOURCES];

@@ -93,9 +93,10 @@ struct ModelChoice: ParsableArguments {
   ///   - optimization: Overrides the command line.
   func compile(
     for command: String, faults: String? = nil, prefersHolding: Bool = false, optimization: Optimization? = nil,
-    start: String? = nil
+    start: String? = nil, isForProofs: Bool = false
   ) async throws -> (chosen: CompiledModel, all: [ModelRunner.Model]) {
-    let file = try SpecificationFile.file(at: path, with: compilation.companions, command: command)
+    var file = try SpecificationFile.file(at: path, with: compilation.companions, command: command)
+    file.isForProofs = isForProofs
     let values = try ConstantSetting.values(constants.settings, command: command)
     let runner = try ModelRunner(
       file, optimization: optimization ?? compilation.optimization.value, faults: faults, start: start)

@@ -16,16 +16,20 @@ struct ModelRunner: Sendable {
   /// The scenario or replay token whose last state the models start from.
   private let start: String?
 
+  /// Whether an unchanged small model may run generic code, which is slow and cannot be analysed.
+  private let acceptsGenericCode: Bool
+
   typealias Model = Event.ModelDescription
 
   init(
     _ file: SpecificationFile, optimization: Optimization, faults: String? = nil, shownValues: [String] = [],
-    start: String? = nil
+    start: String? = nil, acceptsGenericCode: Bool = false
   ) throws(CommandError) {
     builds = try Builds(of: file)
     kind = optimization == .never ? .unoptimized : .optimized
     self.faults = faults
     self.start = start
+    self.acceptsGenericCode = acceptsGenericCode
     self.shownValues = shownValues
   }
 
@@ -103,8 +107,12 @@ struct ModelRunner: Sendable {
       }
     }
 
-    let isResized = sizes != model.sizes.members.compactMap(\.value.integer)
-    let build = Build(kind ?? self.kind, sizes: isResized ? Build.Sizes(of: model.specification, sizes) : nil)
+    let kind = kind ?? self.kind
+    let lacksOwnCode = model.isSmall == true && model.isResizable != false && kind != .unoptimized
+    let needsOwnBuild =
+      sizes != model.sizes.members.compactMap(\.value.integer)
+      || lacksOwnCode && (subject.isChanged || !acceptsGenericCode)
+    let build = Build(kind, sizes: needsOwnBuild ? Build.Sizes(of: model.specification, sizes) : nil)
     let program = try await builds.program(build, manner)
     return CompiledModel(runner: self, model: model, values: values, program: program, subject: subject)
   }

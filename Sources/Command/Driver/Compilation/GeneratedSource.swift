@@ -13,6 +13,30 @@ enum GeneratedSource {
       + (importsPackage ? TrapMessages.source : "")
   }
 
+  /// Shadows `Inductive` with a function that discards its closure, so that the optimiser does not compile it.
+  ///
+  /// Only proofs evaluate these lemmas. A file with few of them keeps them, so that a search and a proof share one build.
+  static func omissionOfLemmas(in file: SpecificationFile) -> String {
+    let texts = file.sources.map(\.source).filter { $0[...].has("Inductive") }
+    let count = texts.reduce(0) { $0 + $1.components(separatedBy: "Inductive(").count - 1 }
+    guard !file.isForProofs, count >= 20, !texts.contains(where: { $0.contains(/(func|struct|enum) +Inductive\b/) })
+    else { return "" }
+
+    return """
+      @_transparent public func Inductive<State>(
+        _ name: String, file: String = #fileID, line: Int = #line, holds: @escaping (borrowing State) -> Bool
+      ) -> DistCheck.Property<State> {
+        distcheckOmittedLemma(name, file, line)
+      }
+      @inline(never) public func distcheckOmittedLemma<State>(_ name: String, _ file: String, _ line: Int)
+        -> DistCheck.Property<State>
+      {
+        DistCheck.Inductive(name, file: file, line: line) { _ in Swift.fatalError("this build is not for proofs") }
+      }
+
+      """
+  }
+
   /// Whether the word `set` occurs before a brace or a parenthesis, as it does in every setter.
   static func hasSetter(_ source: String) -> Bool {
     var rest = source[...]

@@ -10,6 +10,8 @@ package struct SpecificationFile: Sendable {
   /// The companions that are named in `// distcheck: continued in` comments. They count as part of the main file.
   private var continuations: [SourceFile] = []
   package var specifications: [Declaration]
+  /// Whether every build needs the code of the `Inductive` properties.
+  package var isForProofs: Bool = false
   let dialect: KnownDialect = KnownDialect()
   let packageBuild: PackageBuild = PackageBuild()
 

@@ -160,8 +160,10 @@ extension FileResults {
     if property.vacuousCount == 0 { return counted(count, "model") }
     if property.isAlwaysVacuous { return "\(counted(count, "model")) (trivially: its condition is never true)" }
 
-    let share = "\(property.isUnevenlyVacuous ? "up to " : "")\(property.vacuousCount)"
-    return "\(counted(count, "model")) (trivially in \(share): its condition is never true)"
+    if property.isUnevenlyVacuous {
+      return "\(counted(count, "model")) (trivially for some N: the condition is never true)"
+    }
+    return "\(counted(count, "model")) (trivially in \(property.vacuousCount): its condition is never true)"
   }
 
   /// The settings that are meant to violate a property.

@@ -69,8 +69,8 @@ package struct SearchThresholds: Equatable, Sendable {
   package mutating func fitBatches(into memory: Int, workers: Int, ranks: Int, width: Int) -> Int {
     // The sender keeps four steps and an index with each state. While a batch is in flight, each side has a copy.
     let kept = 8 * width + 36
-    let underWay = credits(workers: workers, ranks: ranks) * (kept + 16 * width)
-    let bytesPerState = (ranks - 1) * (workers * (kept + 8 * width) + underWay)
+    let inFlight = credits(workers: workers, ranks: ranks) * (kept + 16 * width)
+    let bytesPerState = (ranks - 1) * (workers * (kept + 8 * width) + inFlight)
     sentCacheBytes = min(sentCacheBytes, memory / 2 / workers)
     batchBytes = min(batchBytes, memory / 2 / max(1, bytesPerState) * 8 * width)
     return workers * sentCacheBytes + batchStates(width: width) * bytesPerState

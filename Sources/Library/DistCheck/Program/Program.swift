@@ -112,6 +112,7 @@ struct Program {
       if failure == nil { ignoringTraps { description.traits = model.traits } }
       description.isScenario = model.script != nil
       description.isOnlyProved = model.isOnlyProved
+      description.isSmall = model.isSmall
       description.isResizable = entry.owns(model)
       channel.send(.model(description))
     }
@@ -141,7 +142,7 @@ struct Program {
 
     for search in distribution.searches {
       guard world.sum(ce_interrupted() ? 1 : 0) == 0 else { break }
-      ProgramNumbers.beginAnew()
+      ProgramNumbers.reset()
       do {
         try run(.check(search.subject, search.check), in: world)
       } catch  where world.rank > 0 {

@@ -125,7 +125,7 @@ struct LineTable {
     }
   }
 
-  /// Does what `ProgramNumbers.beginAnew()` does, for only one type of processes, so that other tests can run meanwhile.
+  /// Does what `ProgramNumbers.reset()` does, for only one type of processes, so that other tests can run meanwhile.
   static func forgetPrograms(of type: Any.Type) {
     for program in UInt8.min...UInt8.max {
       guard let table = ce_find_type(key(type, program))?.pointee.blanks else { return }
@@ -171,5 +171,5 @@ package enum ProgramNumbers {
   nonisolated(unsafe) fileprivate static var era = 0
 
   /// Restarts the numbering when this process moves on to another model. Earlier systems must not be used afterwards.
-  package static func beginAnew() { era += 1 }
+  package static func reset() { era += 1 }
 }

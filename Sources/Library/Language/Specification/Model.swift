@@ -21,6 +21,8 @@ public struct Model {
   /// Whether the model is too slow for everyday runs, and is checked only on request.
   public private(set) var isNightly = false
   package private(set) var isOnlyProved: Bool = false
+  /// Whether the model runs generic code, which is not specialised for its sizes.
+  package private(set) var isSmall: Bool = false
   /// Overrides of the fairness that the actions declare. If several name the same action, the last one wins.
   package private(set) var fairness: [(actions: [String], fairness: Fairness)] = []
   /// How often faults may happen.
@@ -55,6 +57,21 @@ public struct Model {
       try withUnsafeMutablePointer(to: &copy) { constants throws(SpecificationError) in try change.apply(constants) }
       return try copy.loweredForProofs()
     }
+  }
+
+  /// Creates a model that has at most a few thousand states, and sizes that no other model has.
+  ///
+  /// ```swift
+  /// Model("four servers elect a leader", small: Raft<4>(maxTerm: 1, maxEntries: 0))
+  /// ```
+  /// The compiler normally optimises the whole specification again for each combination of sizes. A small model skips
+  /// that step, so its file compiles faster, and its own search is much slower. If you change its constants, or run
+  /// anything but an ordinary check, `distcheck` optimises it after all.
+  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+  public init<S: ValueSpecification>(_ name: String, small specification: S, file: String = #fileID, line: Int = #line)
+  {
+    self.init(name, specification, file: file, line: line)
+    isSmall = true
   }
 
   @usableFromInline @inline(never)
@@ -166,6 +183,7 @@ public struct Model {
     model.expectation = other.expectation.withoutCounts
     model.isSymmetric = other.isSymmetric
     model.hasAnyMessages = other.hasAnyMessages
+    model.isOnlyProved = other.isOnlyProved
     model.fairness = other.fairness
     model.mayStop = other.mayStop
     model.faultBudget = other.faultBudget

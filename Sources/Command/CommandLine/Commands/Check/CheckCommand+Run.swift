@@ -62,6 +62,12 @@ extension CheckCommand {
 
   var demandsTables: Bool { tables == .always || tableRows != nil }
 
+  /// Whether the options analyse the compiled code, or can make a small model large.
+  var needsSpecializedCode: Bool {
+    let analyzesCode = reduce || coverage.isSet || whyNot != nil || explainGuards || sieveUse == .always
+    return analyzesCode || demandsTables || anyMessages
+  }
+
   /// Chooses the models to check.
   func choose(from all: [ModelRunner.Model], _ runner: ModelRunner) throws -> [ModelRunner.Model] {
     // A replay token can belong to any model, even with -D.

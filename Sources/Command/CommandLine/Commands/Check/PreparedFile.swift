@@ -24,7 +24,7 @@ struct PreparedFile {
     let settings = try ConstantSetting.all(options.constants.settings)
     let runner = try ModelRunner(
       file, optimization: optimization, faults: options.environment.faults, shownValues: options.show.names,
-      start: options.start.name)
+      start: options.start.name, acceptsGenericCode: !options.needsSpecializedCode)
 
     let manner: Builds.Manner = isAhead ? .background : .quiet
     // A search that writes files must not be started twice, and lossy and distributed searches are meant for large
