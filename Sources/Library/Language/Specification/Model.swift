@@ -193,6 +193,14 @@ public struct Model {
     return model
   }
 
+  /// A copy of the model that expects all that another does, including its counts and its claims about quantities.
+  package func withExpectations(of other: Model) -> Model {
+    var model = self
+    model.expectation = other.expectation
+    model.claims = other.claims
+    return model
+  }
+
   /// Converts the model to the untyped transition system that the engine searches.
   public func lowered() throws(SpecificationError) -> TransitionSystem {
     var system = try lower(ConstantChange())
