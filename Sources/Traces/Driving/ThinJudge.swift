@@ -96,8 +96,10 @@ final class ThinJudge: Judge {
 
         let current = all.baseAddress! + all.count - words
         if let key = decoder.lostKey(in: state, of: reply, current, initial: initialState) { coverage.noteLostKey(key) }
-        if coverage.keptStruct == nil, decoder.hasMapOfStructs {
-          coverage.keptStruct = decoder.lostKey(in: state, of: reply, current, initial: initialState, ofStructs: true)
+        if decoder.hasMapOfStructs,
+          let key = decoder.lostKey(in: state, of: reply, current, initial: initialState, ofStructs: true)
+        {
+          coverage.noteLostKey(key)
         }
       }
     } catch {
