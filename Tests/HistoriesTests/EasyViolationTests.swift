@@ -39,6 +39,11 @@ import Testing
         findings[index] += 1
         #expect(check.search { false } == .impossible, "check \(index): \(script)")
       }
+      let models =
+        objects.hasRegisters ? ["causal-memory", "causal-convergence", "processor", "causal", "pram", "cache"] : []
+      for cheap in [CheapCheck.singleSession, .weakerModel, .singleKey] + models.map(RegisterCheck.cheapCheck) {
+        #expect(cheap.verdict(objects) { false }?.isOpen != true, "\(script)")
+      }
       for model in objects.hasRegisters ? ["linearizable", "pram", "cache"] : ["linearizable"] where found[0] != nil {
         #expect(
           ObjectChecks().verdict(of: objects.history, for: ConsistencyModel(model)).holds == false,
@@ -46,6 +51,28 @@ import Testing
       }
     }
     #expect(findings.prefix(type.hasSuffix("register") ? 3 : 2).allSatisfy { $0 >= 10 }, "\(findings)")
+  }
+
+  /// Each history satisfies its model, and is close to one that a cheap check refutes.
+  @Test(arguments: [
+    ("0 write 1; 1 write 1; 1 write 2; 1 read nil -> 1", "sequential"),
+    ("0 write 1 :key 1; 0 read nil :key 2", "sequential"), ("0 write 1 ?; 1 read nil -> 1", "sequential"),
+    ("0 cas [nil 1]; 0 read nil -> 1", "sequential"), ("0 cas [7 1] ?; 1 read nil", "sequential"),
+    ("0 add 1; 1 remove 1; 0 read nil -> []", "sequential"), ("0 add 2; 1 add -1; 0 read nil -> 1", "sequential"),
+    ("0 write 1 :key 1; 1 read nil :key 1 -> 1 :key 1; 1 write 1 :key 2", "sequential"),
+    ("0 read nil -> 1; 0 write 2; 1 read nil -> 2; 1 write 1", "pram"),
+  ]) func aGoodHistoryPassesTheCheapChecks(script: String, model: String) throws {
+    let objects = try #require(ObjectHistory(try Script.history(script)))
+    let checks: [CheapCheck] =
+      model == "pram" ? [RegisterCheck.cheapCheck(for: model)] : [.singleSession, .weakerModel, .singleKey]
+    for check in checks { #expect(check.verdict(objects) { false } == nil) }
+  }
+
+  @Test func aWrongCheapCheckIsNoticedInTheRun() throws {
+    let script = (1...50).map { "\($0) write \($0)" } + ["0 write 99", "0 read nil -> 3"]
+    let objects = try #require(ObjectHistory(try Script.history(script.joined(separator: ";"))))
+    let wrong = CheapCheck { objects, _ in Violation(core: Array(objects.operations.indices.suffix(2)), summary: "") }
+    #expect(wrong.verdict(objects) { false }?.isOpen == true)
   }
 
   /// Forty other clients make the search of the whole history hopeless.

@@ -14,10 +14,10 @@ struct LinearizabilityCheck {
 
     // The search explains a violation best, so the cheap check runs only once the search has turned out to be hard.
     var patience = 100 + objects.operations.count / 10
-    var easy: Violation?
+    var easy: Verdict?
     func givesUp() -> Bool {
       patience -= 1
-      if patience == 0 { easy = SingleSessionCheck(objects: objects).violation() }
+      if patience == 0 { easy = CheapCheck.singleSession.verdict(objects) { false } }
       return easy != nil || isStopped()
     }
 
@@ -38,7 +38,7 @@ struct LinearizabilityCheck {
       effort *= 16
     }
 
-    if let easy { return .violated(easy) }
+    if let easy { return easy }
     guard let first else {
       return open.isEmpty
         ? .holds : .unknown("there was not enough time to find a valid order of the operations or to rule one out")

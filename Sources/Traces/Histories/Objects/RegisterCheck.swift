@@ -34,7 +34,12 @@ struct RegisterCheck {
 
   func verdict(isStopped: () -> Bool) -> Verdict {
     if let violation = accesses.unwritten, model != "safe" { return .violated(violation) }
-    if let violation = easyViolation(isStopped: isStopped) { return .violated(violation) }
+    if !accesses.isUnique, objects.operations.count >= SingleSessionCheck.fewestOperations,
+      let verdict = Self.cheapCheck(for: model).verdict(objects, isStopped: isStopped)
+    {
+      return verdict
+    }
+
     switch finding(isStopped: isStopped) {
     case .holds: return .holds
     case .stopped: return .unknown(Verdict.noTime)
@@ -45,15 +50,22 @@ struct RegisterCheck {
     }
   }
 
+  static func cheapCheck(for model: String) -> CheapCheck {
+    CheapCheck { objects, isStopped in
+      easyViolation(of: model, in: objects, isStopped: isStopped)
+    } holds: { sample, isStopped in
+      let check = RegisterCheck(sample, model: model)
+      return check.accesses.unwritten == nil && check.finding(isStopped: isStopped).isViolated == false
+    }
+  }
+
   /// Runs the cheap checks that the model implies, if the model itself needs an exponential search.
-  private func easyViolation(isStopped: () -> Bool) -> Violation? {
+  private static func easyViolation(of model: String, in objects: ObjectHistory, isStopped: () -> Bool) -> Violation? {
     func implies(_ weaker: String) -> Bool {
       Lattice.objects.implies(ConsistencyModel(model), ConsistencyModel(weaker))
     }
     let ordersSessions = implies("pram") || implies("cache")
-    guard !accesses.isUnique, ordersSessions || model == "causal",
-      objects.operations.count >= SingleSessionCheck.fewestOperations
-    else { return nil }
+    guard ordersSessions || model == "causal" else { return nil }
 
     for weaker in ["read-your-writes", "monotonic-reads", "writes-follow-reads"] where implies(weaker) {
       if let violation = RegisterCheck(objects, model: weaker).verdict(isStopped: isStopped).violation {

@@ -9,7 +9,7 @@ struct SequentialCheck {
     if objects.hasRegisters, !objects.hasAnswers { return registerVerdict(isStopped: isStopped) }
     let sets = GrowingSetOrder(history: objects.history, operations: objects.operations)
     if objects.type == .set, let verdict = sets.verdict(isStopped: isStopped) { return verdict }
-    if isLong, let violation = SingleSessionCheck(objects: objects).violation() { return .violated(violation) }
+    if let verdict = cheapVerdict([.singleSession], isStopped: isStopped) { return verdict }
 
     // Most histories are linearizable, which is far easier to check for queues and stacks.
     var patience = 50_000
@@ -18,24 +18,24 @@ struct SequentialCheck {
       return patience < 0 || isStopped()
     }
     if stronger.isHolding { return .holds }
-    if let violation = violationOfPart(isStopped: isStopped) { return .violated(violation) }
+    if let verdict = cheapVerdict([.weakerModel, .singleKey], isStopped: isStopped) { return verdict }
     return explained(search(isStopped: isStopped), isStopped: isStopped)
   }
 
-  private var isLong: Bool { objects.operations.count >= SingleSessionCheck.fewestOperations }
-
-  private func violationOfPart(isStopped: () -> Bool) -> Violation? {
-    isLong ? weakerModelViolation(isStopped: isStopped) ?? singleKeyViolation(isStopped: isStopped) : nil
+  private func cheapVerdict(_ checks: [CheapCheck], isStopped: () -> Bool) -> Verdict? {
+    guard objects.operations.count >= SingleSessionCheck.fewestOperations else { return nil }
+    for check in checks {
+      if let verdict = check.verdict(objects, isStopped: isStopped) { return verdict }
+    }
+    return nil
   }
 
   private func registerVerdict(isStopped: () -> Bool) -> Verdict {
     let accesses = RegisterAccesses(objects)
     if let violation = accesses.unwritten { return .violated(violation) }
     guard accesses.isUnique, CausalOrder.fits(accesses) else {
-      if isLong,
-        let violation = SingleSessionCheck(objects: objects).violation() ?? violationOfPart(isStopped: isStopped)
-      {
-        return .violated(violation)
+      if let verdict = cheapVerdict([.singleSession, .weakerModel, .singleKey], isStopped: isStopped) {
+        return verdict
       }
       return explained(accesses.searchOrder(of: Array(accesses.all), isStopped: isStopped), isStopped: isStopped)
     }

@@ -1,0 +1,65 @@
+/// A check that can refute a model without its exponential search.
+///
+/// A cheap check relies on one fact: every history that it refutes is also refuted by the search. Whenever it finds a
+/// violation, that fact is tested on small samples of the history, for which the search is quick.
+struct CheapCheck {
+  static let bug: String =
+    "a quick check and the full search disagree about a part of this history; this is a bug in distcheck, please report it"
+
+  private static let sampleSizes: [Int] = [4, 10]
+  /// The search of a sample gives up after it has polled this many times.
+  private static let patience: Int = 50
+
+  /// Runs the cheap check.
+  var violation: (ObjectHistory, _ isStopped: () -> Bool) -> Violation?
+  /// Whether the search shows that the model holds. By default, the model is sequential consistency.
+  var holds: (ObjectHistory, _ isStopped: () -> Bool) -> Bool = {
+    SequentialCheck(objects: $0).search(isStopped: $1) == .possible
+  }
+
+  static var singleSession: CheapCheck { CheapCheck { objects, _ in SingleSessionCheck(objects: objects).violation() } }
+  static var weakerModel: CheapCheck { CheapCheck { SequentialCheck(objects: $0).weakerModelViolation(isStopped: $1) } }
+  static var singleKey: CheapCheck { CheapCheck { SequentialCheck(objects: $0).singleKeyViolation(isStopped: $1) } }
+
+  /// The verdict, or nil if the check finds nothing, so that the search has to decide.
+  func verdict(_ objects: ObjectHistory, isStopped: () -> Bool) -> Verdict? {
+    guard let found = violation(objects, isStopped) else { return nil }
+
+    for sample in Self.samples(of: objects, around: found.core) where violation(sample, isStopped) != nil {
+      var polls = 0
+      let isContradicted = holds(sample) {
+        polls += 1
+        return polls > Self.patience
+      }
+      if isContradicted { return .unknown(Self.bug) }
+    }
+    return .violated(found)
+  }
+
+  /// Histories that consist of the end of a violation, and of the operations that are most likely to explain it.
+  private static func samples(of objects: ObjectHistory, around core: [Int]) -> [ObjectHistory] {
+    guard let last = core.last else { return [] }
+    let operations = objects.operations
+    let kept = core.suffix(4)
+    let values = Set(kept.map { KeyedValue(operations[$0].key, Effect(operations[$0]).value) })
+
+    func rank(_ index: Int) -> Int {
+      if kept.contains(index) { return 0 }
+      let effect = Effect(operations[index])
+      let key = operations[index].key
+      if effect.isQuery { return 4 }
+      if values.contains(KeyedValue(key, effect.kind == .compareAndSet ? effect.other : effect.value)) { return 1 }
+      return key == operations[last].key ? 2 : 3
+    }
+    let ranked = operations.indices.map { (rank($0), abs($0 - last), $0) }.sorted { $0 < $1 }.map(\.2)
+    // The check of single keys needs a second key.
+    let otherKey = ranked.first { operations[$0].key != operations[last].key }
+
+    return sampleSizes.compactMap { size in
+      var history = objects.history
+      let indices = Set(ranked.prefix(size)).union([otherKey ?? last]).sorted()
+      history.content = .operations(indices.map { operations[$0] })
+      return ObjectHistory(history)
+    }
+  }
+}
