@@ -22,8 +22,9 @@ struct EtcdLog<let nodes: Int, let terms: Int>: LogMapping {
 
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
     guard let found = try Self.parts(line) else { return event.skip() }
+    let node = try found["node"].as(Spec.Node.self)
     // A new node logs term 0 on its way to term 1.
-    let (node, term) = (try found["node"].as(Spec.Node.self), Spec.Term(max(1, try found["term"].integer)))
+    let term = Spec.Term(max(1, try found["term"].integer))
     switch (try found["verb"].string, try found["peer"].optional(Spec.Node.self)) {
     case ("peers", _): event.is("Restart", node)
     case ("became follower", _): event.is("BecomeFollower", node, term)

@@ -9,7 +9,7 @@ import Testing
   /// One client writes 1 and then 12, and reads twice. In the bad file, the first read returns 1.
   enum Format: CaseIterable {
     case jsonLines, jsonArray, indentedJSON, edn, indentedEDN, csv, jepsenTable, jepsenLog
-    case jsonRecords, csvRecords, plume, sessions, dbcop
+    case jsonRecords, csvRecords, porcupine, plume, sessions, dbcop
 
     var model: String { [.plume, .sessions, .dbcop].contains(self) ? "strong-session-serializable" : "linearizable" }
 
@@ -54,6 +54,11 @@ import Testing
       case .jepsenTable: events(null: "nil") { "0\t:\($0)\t:\(function)\t\($1)" }
       case .jepsenLog: events(null: "nil") { "INFO jepsen.util - 0\t:\($0)\t:\(function)\t\($1)" }
       case .jsonRecords: #"{"client":0,"op":"\#(function)","start":\#(start),"end":\#(start + 1),"value":\#(value)}"#
+      case .porcupine:
+        #"{"ClientId":0,"Call":\#(start),"Return":\#(start + 1),"#
+          + (index < 2
+            ? #""Input":{"Op":"put","Value":\#(value)},"Output":{}}"#
+            : #""Input":{"Op":"get"},"Output":{"Value":\#(value)}}"#)
       case .csvRecords: "0,\(function),\(start),\(start + 1),\(value)"
       case .plume: "\(letter)(7,\(value),0,\(index))"
       case .sessions: "\(letter) 7 \(value)\n--"
@@ -81,15 +86,18 @@ import Testing
     }
   }
 
-  /// A writer crashes in the middle of a line, and continues with the next line after its restart.
-  @Test(arguments: Format.allCases.filter { ![.indentedJSON, .indentedEDN, .dbcop].contains($0) }, [true, false])
+  /// A writer crashes in the middle of a line, and continues with the next event after its restart.
+  @Test(arguments: Format.allCases, [true, false])
   func cutInTheMiddle(format: Format, isGood: Bool) {
     let (bytes, ends) = format.file(isGood: isGood)
     let range = isGood ? ends[0]..<ends[2] : ends[2]..<ends[3]
     let step = range.count < 50 ? 1 : Scale.size(5, nightly: 1)
     for length in stride(from: range.lowerBound, to: range.upperBound, by: step)
     where bytes[length - 1] != 10 && bytes[length] != 10 {
-      let lineEnd = bytes[length...].firstIndex(of: 10)!
+      let isIndented = format == .indentedJSON || format == .indentedEDN
+      let lineEnd = (length..<bytes.count).first {
+        bytes[$0] == 10 && (!isIndented || bytes[$0 - 1] == UInt8(ascii: "}"))
+      }!
       // Without brackets, a line with a shortened value and a line break looks complete. So does a longer first word.
       let hasBrackets = bytes[..<lineEnd].suffix(2).contains(where: "})".utf8.contains)
       var continuations: [Int] = []

@@ -24,7 +24,8 @@ import Testing
     ("java.net.SocketTimeoutException: slow", "info"), ("rpc error: code = Unavailable desc = key not found", "info"),
     ("API key not found", ""), ("auth: key not found", ""), ("TLS: no keystore configured", ""),
     ("key file not found", ""), ("node /service/leader does not exist", ""), ("timeout; precondition failed", ""),
-    ("rpc error: code = Unknown desc = gone", ""), ("404 Not Found", ""),
+    ("rpc error: code = Unknown desc = gone", ""), ("404 Not Found", ""), ("-ERR unknown", ""), ("UnknownError", ""),
+    ("ERR: unknown", ""), ("2 UNKNOWN: gone", ""), ("unknown", "info"), ("[unknown x]", "info"),
   ]) func codesAreComparedAsAWhole(text: String, meaning: String) {
     #expect(ErrorCodes.meaning(of: text) == ErrorMeaning(rawValue: meaning))
   }

@@ -49,6 +49,65 @@ import Testing
     #expect(!history.report().canAcceptGaps)
   }
 
+  private func history(_ lines: String..., isTruncated: Bool = false) throws -> RecordedHistory {
+    var options = ReadingOptions()
+    options.mayBeTruncated = isTruncated
+    return try RecordedHistory(parsing: lines.joined(separator: "\n"), options: options)
+  }
+
+  @Test(arguments: [
+    (":delete", "nil", "inconclusive"), (":del", "nil", "inconclusive"), (":delete", "1", "violated"),
+    (":write :value 1", "1", "inconclusive"), (":cas :value [2 1", "1", "inconclusive"),
+    (":write :value nil", "nil", "inconclusive"), (":write :value 3", "1", "violated"), ("", "nil", "violated"),
+  ]) func theRemainsOfAnUpdate(remains: String, read: String, answer: String) throws {
+    let text = [
+      Script.edn("0 write 1; 0 write 2"), "{:process 0 :type :invoke :f \(remains)",
+      Script.edn("1 read nil -> \(read)"),
+    ]
+    .joined(separator: "\n")
+    let report = try history(text).report("linearizable")
+    #expect(report.summary.rawValue == answer)
+    #expect(report.notes.contains { $0.hasSuffix("pass --truncated.") } == (answer == "violated"))
+    #expect(try history(text, isTruncated: true).answer("linearizable") == "inconclusive")
+  }
+
+  @Test(arguments: [
+    ("r(1,5,0,0)", "serializable"), ("client,op,value,start,end\n0,read,5,2,3", "linearizable"),
+    (Script.edn("0 add 1; 0 add 2; 1 read nil -> [1]"), "set-full"),
+  ]) func aFileThatMayBeCutBetweenLines(text: String, model: String) throws {
+    let report = try history(text).report(model)
+    #expect(report.summary == .violated && report.notes.contains { $0.contains("assumes that the file is complete") })
+    #expect(try history(text, isTruncated: true).answer(model) == "inconclusive")
+  }
+
+  @Test func noLaterLineExplainsAStaleRead() throws {
+    let text = Script.edn("0 write 1; 1 read nil")
+    #expect(try history(text).report("linearizable").notes.isEmpty)
+    #expect(try history(text, isTruncated: true).answer("linearizable") == "violated")
+  }
+
+  @Test(arguments: [("0 write 2", false), ("0 read nil -> 1", true)])
+  func optionsAreOfferedOnlyIfTheyGiveAVerdict(last: String, helps: Bool) throws {
+    let damaged = try history(Script.edn("0 write 1"), "{:process 1, :ty", Script.edn(last))
+    #expect(damaged.report("linearizable").canAcceptGaps == helps && damaged.report().canAcceptGaps == helps)
+  }
+
+  @Test(arguments: [("0 write 1", false), ("0 read nil -> 2", true)])
+  func aLostWriteIsNoInitialValue(first: String, hasHint: Bool) throws {
+    let damaged = try history(Script.edn(first), "{:process 1, :ty", Script.edn("0 read nil -> 2"))
+    #expect(damaged.remarks.contains { $0.contains("--initial 2") } == hasHint)
+  }
+
+  @Test(arguments: [#"{"events":[["w",9"#, #"{"eve"#, #",9]],"committed":true},"#, #"{"events":[]},"#])
+  func aViolationAfterDamageInADbcopFile(remains: String) throws {
+    func transaction(_ access: String) -> String { #"{"events":[[\#(access)]],"committed":true}"# }
+    for (value, answer) in [(1, "violated"), (2, "inconclusive")] {
+      let rest = [#""w",7,1"#, #""w",7,2"#, #""r",7,\#(value)"#].map(transaction).joined(separator: ",\n")
+      let damaged = try history("[[" + transaction(#""w",8,1"#) + ",", remains, rest + "]]")
+      #expect(damaged.answer("strong-session-serializable") == answer)
+    }
+  }
+
   @Test func aCutLineInANewerJepsenLog() throws {
     let lines = [":invoke\t:read\tnil", ":ok\t:read\tnil", ":invoke\t:read\tnil", ":o"]
       .map { "INFO [2022-03-13 03:19:15,958] jepsen worker 0 - jepsen.util 0\t\($0)" }

@@ -54,7 +54,7 @@ import Testing
     }
   }
 
-  @Test func dbcop() throws {
+  @Test(.needs(.tool("gzip", isMandatoryInCI: true))) func dbcop() async throws {
     func words(_ numbers: UInt8...) -> [UInt8] { numbers.flatMap { [$0, 0, 0, 0, 0, 0, 0, 0] } }
     func session(reads: UInt8, writes: UInt8) -> [UInt8] {
       [words(1, 2), [0], words(reads, 0), [1, 1], words(writes, 10), [1, 1]].flatMap { $0 }
@@ -77,6 +77,11 @@ import Testing
     for length in bytes.count..<longer.count {
       #expect(try read(Array(longer.prefix(length))).answer("serializable") == "violated")
     }
+
+    _ = try read(longer)
+    _ = try await Outcome.of(URL(filePath: "/usr/bin/env"), ["gzip", "h"], in: workspace.folder)
+    let packed = try Data(contentsOf: workspace.folder.appending(path: "h.gz"))
+    for lost in 0..<12 { #expect(try read(Array(packed.dropLast(lost))).answer("serializable") == "violated") }
   }
 
   @Test(arguments: [

@@ -1,6 +1,7 @@
 import DistCheck
 import DistCheckMessages
 import DistCheckReporting
+import Foundation
 import TestSupport
 import Testing
 
@@ -16,8 +17,8 @@ import Testing
     var event: String
     /// A line of other text, with the placeholder TEXT, or QUOTED for a JSON string.
     var text: String = "TEXT"
-    /// The number of bytes that a cut line needs to be told from other text.
-    var shortestCut: Int = 1
+    /// The lengths at which a cut line looks like a prefix with an empty message.
+    var barePrefixes: [Int] = []
     /// Whether the file is one document, to which no program appends after a crash.
     var isDocument: Bool { !tail.isEmpty }
     var isTelemetry: Bool { event.contains("TICK000") }
@@ -44,7 +45,13 @@ import Testing
       Format(testDescription: "JSON", event: json),
       Format(testDescription: "pretty JSON", event: "{\n  \"step\": \"STEP\",\n  \"client\": \"CLIENT\"\n}"),
       Format(testDescription: "JSON array", head: "[\n", tail: "]\n", event: json),
-      Format(testDescription: "prefixed JSON", event: "web | " + json, text: "web | TEXT", shortestCut: 7),
+      Format(testDescription: "prefixed JSON", event: "web | " + json, text: "web | TEXT", barePrefixes: [5, 6]),
+      Format(testDescription: "kubectl", event: "[pod/a] 12:00:0TICK " + json, barePrefixes: [7, 8, 16, 17]),
+      Format(testDescription: "prefixed logfmt", event: "12:00:0TICK step=STEP client=CLIENT", barePrefixes: [8, 9]),
+      Format(
+        testDescription: "timed pattern", pattern: #"^\S+ \S+ (?<step>\w+) (?<client>\w+);"#,
+        event: "2026-01-02 12:00:0TICK STEP CLIENT;", barePrefixes: [19, 20]),
+      Format(testDescription: "lines of arrays", event: #"["STEP","CLIENT"]"#),
       Format(testDescription: "escaped JSON", event: "got \"\(escaped)\""),
       Format(testDescription: "logfmt", event: #"step=STEP msg="a b" client=CLIENT"#),
       Format(testDescription: "CSV", head: "step,msg,client\n", event: #"STEP,"a b",CLIENT"#),
@@ -56,7 +63,9 @@ import Testing
       Format(
         testDescription: "journald", event: #"{"__CURSOR":"TICK","MESSAGE":"\#(escaped)"}"#,
         text: #"{"__CURSOR":"0","MESSAGE":QUOTED}"#),
-      Format(testDescription: "CRI", event: "TICK stdout F " + json, text: "0 stderr F TEXT", shortestCut: 12),
+      Format(
+        testDescription: "CRI", event: "2026-01-02T12:00:0TICKZ stdout F " + json,
+        text: "2026-01-02T12:00:00Z stderr F TEXT", barePrefixes: [30]),
       Format(testDescription: "ITF", name: "log.itf.json", head: "{\"states\":[\n", tail: "]}\n", event: json),
       Format(
         testDescription: "OTLP logs",
@@ -92,11 +101,13 @@ import Testing
   init() throws { verify = try LockVerifier() }
 
   /// The verdict, or the error as text.
-  private func verdict(_ text: some StringProtocol, _ format: Format, allowsGaps: Bool = false) -> String {
+  private func verdict(
+    _ text: some StringProtocol, _ format: Format, allowsGaps: Bool = false, isTruncated: Bool = false
+  ) -> String {
     do {
       return try verify(
         String(text), names: [format.name], pattern: format.pattern,
-        allowing: allowsGaps ? Request.Verification.Gap.allCases : []
+        allowing: allowsGaps ? Request.Verification.Gap.allCases : [], isTruncated: isTruncated
       ).verdict.rawValue
     } catch { return "\(error)" }
   }
@@ -111,7 +122,8 @@ import Testing
       let firstEnd = format.head.count + events[0].count
       let evidenceEnd = isUnordered ? text.count - 1 : firstEnd + events[1].count
 
-      for length in 0...text.count {
+      // The two files have the same first event, unless it was swapped.
+      for length in (steps == Self.good || isUnordered ? 0 : firstEnd)...text.count {
         let found = verdict(text.prefix(length), format)
         let label: Comment = "\(text.prefix(length).debugDescription)"
         if steps == Self.good { try #require(found != "rejected", label) }
@@ -130,15 +142,45 @@ import Testing
     let early = format.events(["Take a", "Take b", "Take a", "Give a", "Take a"])
     let late = format.events(["Take a", "Give a", "Take a", "Give a", "Take a", "Give a", "Give a"])
 
-    for length in format.shortestCut..<good[3].count - 1 {
+    for length in 1..<good[3].count - 1 {
       func cut(_ events: [String]) -> String {
         format.head + events[..<3].joined() + events[3].prefix(length) + joint + events[4...].joined()
       }
       let label: Comment = "\(cut(good).debugDescription.suffix(300))"
+      if joint == "\n", format.barePrefixes.contains(length) {
+        try #require(verdict(cut(good), format, isTruncated: true) == "inconclusive", label)
+        try #require(verdict(cut(early), format, isTruncated: true) == "rejected", label)
+        continue
+      }
+
       let found = verdict(cut(good), format, allowsGaps: true)
       try #require(found == "accepted" || format.isTelemetry && found == "inconclusive", "\(found) \(label)")
       try #require(verdict(cut(early), format) == "rejected", label)
       if !format.isTelemetry { try #require(verdict(cut(late), format) == "rejected", label) }
+    }
+  }
+
+  @Test(arguments: formats.filter(\.isDocument)) func aLineOfADocumentThatEndsAtAnyByte(format: Format) throws {
+    for second in ["Give a", "Take b"] {
+      let events = format.events(["Take a", second, "Take a", "Give a", "Take a"])
+      for length in 2..<events[3].count - 2 {
+        let text = format.head + events[..<3].joined() + events[3].prefix(length) + "\n" + events[4] + format.tail
+        let expected = second == "Take b" && !format.isTelemetry ? "rejected" : "inconclusive"
+        try #require(verdict(text, format) == expected, "\(text.suffix(400))")
+      }
+    }
+  }
+
+  /// The second node can take the lock only because the first node's last line gives it back.
+  @Test(arguments: formats) func oneOfTwoFilesEndsAtAnyByte(format: Format) throws {
+    let events = format.events(["Take a", "Give a", "Take b"])
+    let first = format.head + events[0] + events[1]
+    let second = format.head + events[2] + format.tail
+    let names = [format.name, "other-" + format.name]
+    for length in stride(from: first.count - events[1].count, to: first.count, by: Scale.size(7, nightly: 1)) {
+      let cut = String(first.prefix(length))
+      let report = try verify(cut, second, names: names, pattern: format.pattern, isTruncated: true)
+      try #require(report.verdict != .rejected, "\(cut)")
     }
   }
 
@@ -155,6 +197,32 @@ import Testing
           #expect(verdict(mixed.joined(separator: "\n") + "\n", format) == expected, "\(foreign[0]) at \(index)")
         }
       }
+    }
+  }
+
+  @Test(
+    .needs(.tool("gzip", isMandatoryInCI: true), .tool("iconv", isMandatoryInCI: true)),
+    arguments: ["cat", "gzip", "iconv -f UTF-8 -t UTF-16"], ["Give", "Take"])
+  func aNativeLogInAnyEncodingEndsAtAnyByte(encoder: String, second: String) async throws {
+    let lines = ["Take", second, "Take"].map { #"{"action":"\#($0)"}"# + "\n" }
+    let folder = verify.workspace.folder
+    try verify.workspace.write("plain", lines.joined())
+    _ = try await Outcome.of(URL(filePath: "/bin/sh"), ["-c", "\(encoder) < plain > encoded"], in: folder)
+    let bytes = try Data(contentsOf: folder.appending(path: "encoded"))
+
+    let verdicts = (0...bytes.count).map { try? verify.native(bytes.prefix($0)).verdict }
+    #expect(!verdicts[(bytes.count / 2)...].contains(nil))
+    let rejections = verdicts.drop { $0 != .rejected }
+    #expect(second == "Give" ? rejections.isEmpty : rejections.count > 8 && Set(rejections) == [.rejected])
+  }
+
+  @Test(arguments: foreignTexts, ["Give", "Take"]) func otherTextInANativeLog(foreign: [String], second: String) throws
+  {
+    for index in 0...2 {
+      var lines = ["Take", second].map { #"{"action":"\#($0)"}"# }
+      lines.insert(contentsOf: foreign, at: index)
+      let report = try verify.native((lines.joined(separator: "\n") + "\n").utf8)
+      #expect(report.verdict == (second == "Give" ? .accepted : .rejected))
     }
   }
 

@@ -1,4 +1,5 @@
 import DistCheck
+import DistCheckKernel
 import DistCheckMessages
 import DistCheckReporting
 import Foundation
@@ -30,11 +31,13 @@ struct LockLog: LogMapping {
 
   var order: LogOrder = .file
   var body: (LogValue, inout LogEvent<Lock>) throws -> Void = { line, event in
+    if line.kind == .array { return event.is(try line[0].string, try line[1].as(Lock.Client.self)) }
     if line["t"].isPresent { event.time = try line["t"].time(in: .seconds) }
     if line["clock"].isPresent {
       event.process = try line["client"].string
       event.clock = Dictionary(uniqueKeysWithValues: try line["clock"].fields.map { ($0, try $1.integer) })
     }
+    if line["receives"].isPresent { event.receives(try line["receives"].string) }
     guard line["step"].isPresent else { return event.skip() }
     event.is(try line["step"].string, try line["client"].as(Lock.Client.self))
   }
@@ -45,12 +48,26 @@ struct LockLog: LogMapping {
 /// Verifies logs of a lock within the test process.
 struct LockVerifier {
   let workspace: Workspace
+  private let system: TransitionSystem
 
-  init() throws { workspace = try Workspace() }
+  init() throws {
+    workspace = try Workspace()
+    system = try Lock().lowered()
+  }
+
+  /// Verifies a log in the format of `distcheck log`, which needs no mapping.
+  func native(_ bytes: some Sequence<UInt8>) throws -> VerificationReport {
+    let file = workspace.folder.appending(path: "native")
+    try Data(bytes).write(to: file)
+    var request = Request.Verification(log: .init(paths: [file.path], names: ["a"], configurations: []), mapping: nil)
+    request.memory = 1 << 40
+    return try LogVerification.report(of: system, request, specification: "s", pattern: nil) { NativeLog(system) }
+  }
 
   func callAsFunction(
     _ logs: String..., names: [String] = ["a", "b", "c"], pattern: String? = nil, by mapping: LockLog = LockLog(),
-    allowing gaps: [Request.Verification.Gap] = [], strategy: Request.Verification.Strategy = .automatic
+    allowing gaps: [Request.Verification.Gap] = [], strategy: Request.Verification.Strategy = .automatic,
+    isTruncated: Bool = false
   ) throws -> VerificationReport {
     let paths = try zip(names, logs).map { name, text in
       let file = workspace.folder.appending(path: name)
@@ -61,8 +78,9 @@ struct LockVerifier {
       log: .init(paths: paths, names: Array(names.prefix(paths.count)), configurations: []), mapping: "m")
     request.allowedGaps = gaps
     request.strategy = strategy
+    request.mayBeTruncated = isTruncated
     request.memory = 1 << 40
-    return try LogVerification.report(of: try Lock().lowered(), request, specification: "s", pattern: pattern) {
+    return try LogVerification.report(of: system, request, specification: "s", pattern: pattern) {
       MappedLog(mapping)
     }
   }

@@ -87,6 +87,42 @@ import Testing
     #expect(try verify(take, other + cut, by: mapping).verdict == .rejected)
   }
 
+  @Test func aLogThatMayBeCutBetweenLines() throws {
+    let mapping = LockLog(order: .partial(skew: 0.1))
+    let take = line("Take", "a", #""t":1"#)
+    let other = line("Take", "b", #""t":3"#)
+    let report = try verify(take, other, by: mapping)
+    #expect(report.verdict == .rejected && report.hasNote("lost at the end of a; otherwise, pass --truncated"))
+    #expect(try verify(take, other, by: mapping, isTruncated: true).verdict == .inconclusive)
+
+    let longer = take + line("Give", "a", #""t":4"#)
+    #expect(try !verify(longer, other, by: mapping).hasNote("--truncated"))
+    #expect(try verify(longer, other, by: mapping, isTruncated: true).verdict == .rejected)
+    #expect(try verify(take + other, isTruncated: true).verdict == .rejected)
+    #expect(try verify(longer, isTruncated: true).verdict == .accepted)
+  }
+
+  @Test(arguments: [(#""clock":{"a":1}"#, #""clock":{"a":2,"b":1}"#), ("", #""receives":"m""#)])
+  func anotherLogShowsACutBetweenLines(first: String, second: String) throws {
+    for (own, other) in [(line("Take", "a", first), line("Take", "b", second)), ("", line("Give", "b", second))] {
+      let report = try verify(own, other)
+      #expect(report.verdict == .inconclusive && report.hasNote("a log seems to be cut off"))
+      #expect(try verify(own, other, allowing: [.missingLines]).verdict == .rejected)
+    }
+  }
+
+  @Test func aPrefixAloneMayBeAnEmptyLine() throws {
+    let log = "web | " + line("Take", "a") + "web | \nweb | " + line("Take", "b")
+    #expect(try verify(log).verdict == .rejected && verify(log).hasNote("after the prefix at a:2"))
+    #expect(try verify(log, isTruncated: true).verdict == .inconclusive)
+    #expect(try verify("web | " + line("Take", "a") + "web | ").files[0].cutOff?.line == 2)
+  }
+
+  @Test(arguments: [["9 | ", "10 | "], ["9:59:59 ", "10:00:00 "], ["12:00:01 12:00:01 ", "12:00:02 12:00:02 "]])
+  func prefixesThatAreNotCut(prefixes: [String]) throws {
+    #expect(try verify(prefixes[0] + line("Take", "a") + prefixes[1] + line("Give", "a")).verdict == .accepted)
+  }
+
   @Test func aCutTimestampIsNoClockError() throws {
     let report = try verify("step=Take client=a t=11\nstep=Give client=a t=1", by: LockLog(order: .partial(skew: 0)))
     #expect(report.verdict == .inconclusive && report.files[0].cutOff?.line == 2)

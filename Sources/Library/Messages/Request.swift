@@ -242,6 +242,8 @@ public struct Request: ReflectedCodable, Sendable {
     package var wantsTimeline = false
     package var memory: Int?
     package var allowedGaps: [Gap] = []
+    /// Whether logs that look complete may have lost their last lines.
+    package var mayBeTruncated: Bool = false
     /// If set, no log is read. The answer says why these instances are not enabled.
     package var guards: Guards?
 

@@ -98,7 +98,12 @@ final class HistoryChecker {
   /// The reason why a verdict of "holds" would be meaningless: no reply could have been wrong, or a reply was not
   /// checked. It is nil if the verdict is meaningful.
   func vacuity(of model: ConsistencyModel, isStopped: () -> Bool) -> String? {
-    if let reason = history.gaps.first?.reason ?? lackOfEvidence { return reason }
+    history.gaps.first?.reason ?? vacuityDespiteGaps(of: model, isStopped: isStopped)
+  }
+
+  /// The reason why a verdict of "holds" would be meaningless even if the user accepted all gaps.
+  func vacuityDespiteGaps(of model: ConsistencyModel, isStopped: () -> Bool) -> String? {
+    if let lackOfEvidence { return lackOfEvidence }
     guard Lattice.workloads[model] != nil else {
       return history.hasUncheckedDrain
         ? "a value is enqueued twice, so the order within a drain was not checked; "

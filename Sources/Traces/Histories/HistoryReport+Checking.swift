@@ -85,10 +85,33 @@ extension HistoryReport {
       gaps.append(gap)
     }
 
+    noteObstacles(checker, isStopped: isLate)
+    let violations = findings.filter { $0.follows == nil }.compactMap(\.verdict.violation)
+    if let assumption = violations.lazy.compactMap(history.assumption).first { notes.append(assumption) }
+
     let questions = findings.undecided.compactMap { checker.openQuestions[$0.model] }
     refusal =
       questions.first { $0.isEssential || isSelective && summary != .violated && history.damage.loss == nil }?.question
     seconds = (ContinuousClock.now - start) / .seconds(1)
+  }
+
+  /// Finds out whether the models would stay open if the user accepted the gaps, and says why.
+  private mutating func noteObstacles(_ checker: HistoryChecker, isStopped: () -> Bool) {
+    guard !gaps.isEmpty, summary == .inconclusive else { return }
+    var obstacles: [String] = []
+    var hidden: String?
+    for finding in findings {
+      guard case .unknown(let reason) = finding.verdict else { continue }
+      if !gaps.contains(where: { $0.reason == reason }) {
+        obstacles.append(reason)
+      } else if let vacuity = checker.vacuityDespiteGaps(of: finding.model, isStopped: isStopped) {
+        obstacles.append(vacuity)
+        hidden = vacuity
+      }
+    }
+
+    isOpenDespiteGaps = isSelective ? !obstacles.isEmpty : obstacles.count == findings.count
+    if isOpenDespiteGaps, let hidden { notes.append("Accepting the gaps would not give a verdict: \(hidden).") }
   }
 
   /// Decides the models that are still open from stronger and weaker ones, as a run without `--model` would.

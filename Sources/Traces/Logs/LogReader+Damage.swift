@@ -18,21 +18,43 @@ extension LogReader {
   package func noteComplete(_ record: LogRecord) {
     guard record.isText, record.doubt != .unfinished else { return }
     shapes.add(lastLine)
+    prefixes.add(lastLine, length: lastForm == .pattern ? nil : record.extras?.prefix.count ?? 0)
     if lastForm == .logfmt { eventKeys = lastKeys }
     if lastForm == .csv, lastLine.contains(0x20), isProse(lastLine) { hasSpacedRows = true }
+  }
+
+  /// Whether a line can only be the beginning of an event.
+  func isCutEvent(_ line: [UInt8]) -> Bool {
+    !line.isBlank && (shapes.isBeginning(line) && !LinePrefix(line).isUsual || prefixes.isCutWithinWord(line))
+  }
+
+  /// Whether a line is a prefix alone, which is also how Docker Compose and journald show an empty line.
+  func isBarePrefix(_ line: [UInt8]) -> Bool {
+    (shapes.isBeginning(line) || prefixes.begin(with: line)) && LinePrefix(line).isUsual && !isCutEvent(line)
+  }
+
+  package var firstBarePrefix: Int? { earlyText.first { isBarePrefix($0.bytes) }?.line ?? barePrefixLine }
+
+  /// If a line was appended to a cut prefix, puts that line back and returns the error for the lost event.
+  func separateCutPrefix(of line: ProgramOutput.Line, before following: [ProgramOutput.Line] = []) -> LogError? {
+    guard let offset = prefixes.restart(in: line.bytes, key: eventKeys.first ?? "") else { return nil }
+    var rest = line
+    rest.bytes.removeFirst(offset)
+    lines.putBack([rest] + following)
+    return LogError(Self.joinedLines, file: name, line: line.number).losing(events: 1)
   }
 
   /// Whether the last line looks like the beginning of an event, given what the mapping has made of it.
   package func looksCut(_ record: LogRecord, isUnreadable: Bool = false, isSkipped: Bool = false) -> Bool {
     guard record.isText else { return false }
-    guard lastForm == .logfmt else { return isUnreadable && shapes.isBeginning(lastLine) }
+    guard lastForm == .logfmt else { return isUnreadable && isCutEvent(lastLine) }
 
     let equals = UInt8(ascii: "=")
     let lacksValue =
       lastLine.last != UInt8(ascii: "\"") && !lastLine.reversed().prefix { !$0.isSpace }.dropFirst().contains(equals)
     // A key that was cut from its value reads as `true`.
-    guard isUnreadable else { return lacksValue && shapes.isBeginning(isSkipped ? lastLine : lastLine + [equals]) }
-    return shapes.isBeginning(lastLine)
+    guard isUnreadable else { return lacksValue && isCutEvent(isSkipped ? lastLine : lastLine + [equals]) }
+    return isCutEvent(lastLine)
       || record.extras?.wasFound == true && Logfmt.keys(lastKeys, begin: eventKeys)
         && (lastKeys != eventKeys || lacksValue)
   }
@@ -41,7 +63,7 @@ extension LogReader {
   /// first complete event of their kind.
   package var lateLosses: [LogError] {
     lostBatches
-      + earlyText.filter { shapes.isBeginning($0.bytes) || shapes.isJoined($0.bytes) }.map {
+      + earlyText.filter { isCutEvent($0.bytes) || shapes.isJoined($0.bytes) }.map {
         LogError(Self.cutLine, file: name, line: $0.line)
       }
   }

@@ -46,6 +46,13 @@ extension LogReader {
       return nil
     }
 
+    if let loss = separateCutPrefix(of: line) { throw loss }
+    // The beginning of a prefix such as `[pod/web]` can look like JSON.
+    if prefixes.begin(with: line.bytes) || lines.isCutEnvelope(line.bytes) {
+      noteOther(line.bytes, line: line.number)
+      return nil
+    }
+
     lastLine = line.bytes
     let text = line.bytes.trimmed
     let second = text.dropFirst().first { !$0.isSpace && $0 != text.first }

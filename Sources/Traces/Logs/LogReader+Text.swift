@@ -80,6 +80,8 @@ extension LogReader {
         continue
       }
 
+      if let loss = separateCutPrefix(of: line, before: Array(window.dropFirst())) { throw loss }
+
       line.bytes = LinePrefix.withoutColours(window.map(\.bytes).joined(separator: [10]).map { $0 })
       line.isUnfinished = window.last!.isUnfinished
       lastLine = line.bytes

@@ -48,6 +48,9 @@ public final class LogReader {
   var pendingLosses: ArraySlice<LogError> = []
   var stackTraces: StackTraces = StackTraces()
   var shapes: EventShapes = EventShapes()
+  var prefixes: KnownPrefixes = KnownPrefixes()
+  /// The first line that was known to be only a prefix when it was read.
+  private(set) var barePrefixLine: Int?
   /// The text of the last line, unless it was plain JSON.
   var lastLine: [UInt8] = []
   /// The keys of the last line of logfmt, and those of the last such line that was an event.
@@ -108,6 +111,7 @@ public final class LogReader {
   package func resume(after earlier: LogReader) throws(LogError) -> Bool {
     earlierTable = earlier.table.map { ($0.csv, $0.header) } ?? earlier.earlierTable
     shapes = earlier.shapes
+    prefixes = earlier.prefixes
     guard pattern == nil, let start = earlier.lines.unfinishedBytes,
       let offset = LinePrefix.objectStart(in: start[...]),
       parse(Array(start[offset...]), into: LogRecord(), line: 0) != nil, let bytes = try lines.next()
@@ -230,12 +234,14 @@ public final class LogReader {
   }
 
   func noteOther(_ bytes: [UInt8], line: Int) {
-    if bytes.isBlank { return emptyLines += 1 }
-    if shapes.isBeginning(bytes) {
-      let isUnfinished = lines.isUnfinished && line == lines.number
+    let isUnfinished = lines.isUnfinished && line == lines.number
+    let isBare = bytes.isBlank ? lines.wrapping == .cri && lines.envelope != nil : isBarePrefix(bytes)
+    if isCutEvent(bytes) || isBare && isUnfinished || lines.isCutEnvelope(bytes) {
       return pendingLosses.append(damage(Self.cutLine, in: .init(bytes: [], number: line, isUnfinished: isUnfinished)))
     }
 
+    if isBare { barePrefixLine = barePrefixLine ?? line }
+    if bytes.isBlank { return emptyLines += 1 }
     if pattern == nil { suspects.add(bytes, line: line) }
     if earlyText.count < 1_000, bytes.count < 1_000 { earlyText.append((line, bytes)) }
     countOther(bytes, line: line)

@@ -15,6 +15,11 @@ struct ClockAudit {
   /// Whether the clocks so far count the event with this clock.
   func hasMentioned(_ clock: [String: Int]) -> Bool { clock.allSatisfy { $1 <= mentioned[$0] ?? -1 } }
 
+  /// Whether another line's clock counts an event after the last line of a process.
+  func lacksEnd(of process: String) -> Bool {
+    mentioned[process, default: 0] >= logged[process]?.ranges.last?.upperBound ?? .max
+  }
+
   /// Describes the first missing event of each process, or returns nil if no event is missing.
   ///
   /// - Parameter includesStart: Whether the log should begin with the first event of each process.

@@ -226,7 +226,9 @@ final class LineVerification {
     let trustsSubstitutes = !interpreter.remembersLines && !interpreter.context.hasSequences
     let position = source.position(file: line.place.file, line: line.place.line)
     pass.doubtFailure(
-      after: source.lostLines.filter { $0.position <= position && !($0.isBounded && trustsSubstitutes) })
+      after: (source.lostLines + source.possibleLosses).filter {
+        $0.position <= position && !($0.isBounded && trustsSubstitutes)
+      })
   }
 
   /// Adds the notes, graph and timeline to the draft, and then builds the report.

@@ -34,11 +34,28 @@ extension LogVerification {
       return inconclusive(report)
     }
 
+    if let places = placesAssumedComplete, report.verdict != .inconclusive {
+      guard !request.mayBeTruncated else {
+        report.notes.append("events that were lost \(places) may be the cause")
+        return inconclusive(report)
+      }
+      report.notes.append("this verdict assumes that no events were lost \(places); otherwise, pass --truncated")
+    }
+
     let kinds = gaps.map(\.kind) + (isCutOff ? [.cutOff] : [])
     let open = kinds.withoutRepetitions.filter { !request.allowedGaps.contains($0) }
     guard report.verdict == .accepted, !open.isEmpty else { return report }
     report.notes.append(Request.Verification.Gap.advice + open.map { "--allow \($0.rawValue)" }.joined(separator: " "))
     return inconclusive(report)
+  }
+
+  private var placesAssumedComplete: String? {
+    guard !assumedComplete.isEmpty else { return nil }
+    let places = assumedComplete.prefix(3).map { lost -> String in
+      let file = lost.error.file ?? ""
+      return lost.kind == .end ? "at the end of \(file)" : "after the prefix at \(file):\(lost.error.line ?? 1)"
+    }
+    return (places + (assumedComplete.count > 3 ? ["in other files"] : [])).joined(separator: " or ")
   }
 
   private func addGaps(of source: LogSource, isAccepted: Bool) {
@@ -76,7 +93,10 @@ extension LogVerification {
   /// Records that a failure is not certain if any of these lines held an event.
   func doubtFailure(after lines: [LostLine]) {
     let allowsSuspects = request.allowedGaps.contains(.missingLines)
-    guard let line = lines.first(where: { $0.kind == .damaged || !allowsSuspects }) else { return }
+    assumedComplete += lines.filter { $0.kind == .end || $0.kind == .barePrefix }
+    guard let line = lines.first(where: { $0.kind == .damaged || $0.kind == .suspect && !allowsSuspects }) else {
+      return
+    }
     let advice =
       line.kind == .damaged ? "repair or remove that line" : "pass --allow missing-lines if it is not an event"
     possibleCause =

@@ -19,6 +19,8 @@ package final class LogVerification {
   private(set) var firstBlankLine: String?
   /// A gap that may be the cause of a rejection or a violation, with advice.
   var possibleCause: String?
+  /// The places where a cut that left no trace would make a failure uncertain.
+  var assumedComplete: [LostLine] = []
 
   /// The parts of the log that the pass could not check.
   var gaps: [(kind: Request.Verification.Gap, text: String)] = []

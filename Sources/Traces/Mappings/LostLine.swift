@@ -7,6 +7,10 @@ struct LostLine {
     case damaged
     /// A line in another format that has the mapping's fields.
     case suspect
+    /// The end of a file that looks complete, but may have been cut between two lines.
+    case end
+    /// A prefix without a message, which is either an empty line or a cut event.
+    case barePrefix
   }
 
   var kind: Kind
@@ -30,6 +34,20 @@ struct LogPosition: Comparable {
 extension LogSource {
   func position(file: String, line: Int) -> LogPosition {
     LogPosition(part: files.firstIndex { $0.counts.name == file } ?? 0, line: line)
+  }
+
+  /// The places where a cut would have left no trace.
+  var possibleLosses: [LostLine] {
+    var all: [LostLine] = []
+    for (part, file) in files.enumerated() {
+      guard let line = file.reader?.firstBarePrefix else { continue }
+      let error = LogError("", file: file.counts.name, line: line)
+      all.append(LostLine(kind: .barePrefix, error: error, position: LogPosition(part: part, line: line)))
+    }
+
+    let batchLine = files.last?.reader?.firstLine(affectedByLossAt: .max)
+    let end = LogPosition(part: files.count - 1, line: batchLine ?? .max)
+    return all + [LostLine(kind: .end, error: LogError("", file: name), position: end, isBatch: batchLine != nil)]
   }
 
   /// The losses in the lines that were read so far, in their order.

@@ -144,7 +144,7 @@ final class ProcessVerification {
       }
       let isSorted = skew != nil && !unsortedLogs.contains(source.name)
 
-      let reachable = source.lostLines.filter { lost in
+      let reachable = (source.lostLines + source.possibleLosses).filter { lost in
         let stopped = stops.count { $0.map { $0 < lost.position } ?? false }
         if stopped == 0 || events.firstMisplaced != nil { return true }
         // A span is written when it ends, so a lost batch can hold the parents of earlier spans.
@@ -153,6 +153,28 @@ final class ProcessVerification {
       }
       pass.doubtFailure(after: reachable)
     }
+
+    guard !pass.request.allowedGaps.contains(.missingLines), let sign = signOfLostEnd(events) else { return }
+    pass.possibleCause =
+      pass.possibleCause ?? "\(sign), so a log seems to be cut off; if no step is missing, pass --allow missing-lines"
+  }
+
+  /// Evidence that a process has more events than its log, although the search has used up that log.
+  private func signOfLostEnd(_ events: ConcurrentEvents) -> String? {
+    guard events.isComplete else { return nil }
+    let frontier = events.frontier
+    let finished = events.finishedProcesses
+    let hasEmptyLog = Set(frontier.map(\.source)).count < pass.sources.count
+    if let name = finished.first(where: clocks.lacksEnd) ?? (hasEmptyLog ? events.unknownClockKeys.first : nil) {
+      return "the vector clocks count more events of \(name) than were logged"
+    }
+
+    // A parent span is also missing if its service was not sampled or exported.
+    guard !hasSpans, hasEmptyLog || !finished.isEmpty else { return nil }
+    let reached = events.unsentMessages.first { message in
+      !frontier.contains { $0.event?.file == message.file && $0.event?.line ?? .max < message.line }
+    }
+    return reached.map { "no line sends the message that \($0.file):\($0.line) receives" }
   }
 
   private func noteOrder(of events: ConcurrentEvents, isRejected: Bool) {

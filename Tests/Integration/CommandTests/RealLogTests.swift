@@ -176,7 +176,7 @@ import Testing
         "the clock of a jumps from 1 to 3 at a:2"
       ),
       (
-        [#"Take a clock={"a":1}"#], [#"Take b clock={"a":2,"b":1}"#], 12,
+        [#"Take a clock={"a":1}"#], [#"Take b clock={"a":2,"b":1}"#], 20,
         "the clock of a ends at 1, but b:1 refers to its event 2"
       ),
       (

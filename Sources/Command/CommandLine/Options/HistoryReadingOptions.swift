@@ -72,6 +72,9 @@ struct HistoryReadingOptions: ParsableArguments {
     help: ArgumentHelp("Let a model hold even if the history has this kind of gap. Repeatable.", valueName: "gap"))
   var allowedGaps: [HistoryGap.Kind] = []
 
+  @Flag(help: "The file may have lost its last lines. Report only violations that no lost line can explain.")
+  var truncated: Bool = false
+
   @Flag(help: "In a bank history, allow accounts to be overdrawn.")
   var negativeBalances = false
 
@@ -120,6 +123,7 @@ struct HistoryReadingOptions: ParsableArguments {
     options.acknowledged = Set(acknowledged)
     options.errors = errors.map { ($0, $1) }
     options.allowedGaps = Set(allowedGaps)
+    options.mayBeTruncated = truncated
     return options
   }
 

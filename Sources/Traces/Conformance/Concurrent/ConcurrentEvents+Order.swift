@@ -95,6 +95,8 @@ extension ConcurrentEvents {
   package var activeProcessCount: Int { processes.count(where: \.hasSteps) }
   /// For each process, the number of its log, and its first event that no order has explained.
   package var frontier: [(source: Int, event: LoggedEvent?)] { processes.map { ($0.source, $0[$0.explained]) } }
+  /// The processes whose last event some order has explained.
+  package var finishedProcesses: [String] { processes.filter { $0.explained == $0.count }.map(\.name) }
   /// The highest entry for each process in the clocks of the others.
   package var mentionedTicks: [(process: String, tick: Int)] {
     names.compactMap { name in name.mention.map { (name.text, $0.tick) } }

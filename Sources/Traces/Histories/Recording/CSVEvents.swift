@@ -63,9 +63,12 @@ struct CSVEvents {
     guard cells.count <= names.count else {
       let reason = "the row has \(cells.count) cells, but the header has \(names.count)"
       let isSplit = cells.contains { $0.first == UInt8(ascii: "[") && $0.last != UInt8(ascii: "]") }
-      return events.skipDamagedLine(first, reason + (isSplit ? "; put quotes around a cell that contains a list" : ""))
+      return events.skipDamagedLine(
+        first, reason + (isSplit ? "; put quotes around a cell that contains a list" : ""), remains: row)
     }
-    guard !isCut(cells, events.builder.options) else { return events.skipDamagedLine(first, "the row is incomplete") }
+    guard !isCut(cells, events.builder.options) else {
+      return events.skipDamagedLine(first, "the row is incomplete", remains: row)
+    }
 
     let members = zip(names, cells).filter { !$0.0.isEmpty }.map { "\(JSON.string($0)) \(Self.edn($1))" }
     do {
@@ -73,7 +76,7 @@ struct CSVEvents {
     } catch {
       // A short record may end in the middle of a time.
       guard hasRecords, cells.count < names.count else { throw error }
-      return events.skipDamagedLine(first, error.reason)
+      return events.skipDamagedLine(first, error.reason, remains: row)
     }
 
     let last = cells[cells.count - 1]
@@ -134,7 +137,9 @@ struct CSVEvents {
     guard isFullRow || hasKeyword || words.first.flatMap({ Double($0) }) != nil else {
       return events.skipForeignLine(line)
     }
-    events.skipDamagedLine(line, isFullRow ? "the column \(names[anchor]) has an invalid value" : reason)
+    events.skipDamagedLine(
+      line, isFullRow ? "the column \(names[anchor]) has an invalid value" : reason,
+      remains: Array(cells.joined(separator: [0x20])))
   }
 
   private static func edn(_ cell: [UInt8]) -> String {

@@ -16,20 +16,47 @@ struct DbcopDocument {
     self.data = data
   }
 
-  /// Shortens a document that is cut off to its complete transactions, and closes its brackets.
-  static func closing(_ text: [UInt8]) -> [UInt8]? {
-    let isWrapped = text.first == UInt8(ascii: "{")
-    let session = Array((isWrapped ? "{[[" : "[[").utf8)
-    var strings = BracketCounter(allowsEDN: false)
-    var open: [UInt8] = []
-    var end: Int?
-    for (offset, byte) in text.enumerated() {
-      _ = strings.take(byte)
-      if strings.isQuoted { continue }
-      if "{[".utf8.contains(byte) { open.append(byte) }
-      if "}]".utf8.contains(byte), open.popLast() == UInt8(ascii: "{"), open == session { end = offset }
+  /// Whether a text begins like a document, whatever follows.
+  static func begins(_ text: some Collection<UInt8>) -> Bool {
+    let start = Array(text.prefix(4096).filter { $0 > 0x20 })
+    let hasSessions =
+      start.starts(with: "[[".utf8) || start.starts(with: #"{"params""#.utf8) || start.contains(#""data":[["#.utf8)
+    return hasSessions && start.contains(eventsKey)
+  }
+
+  private static let eventsKey: [UInt8] = Array(#""events""#.utf8)
+
+  /// Builds a document from the complete transactions of a damaged one.
+  ///
+  /// The damage may hide the end of a session, so a new session begins wherever more than a comma separates two
+  /// transactions. That can only remove order.
+  static func repairing(_ text: [UInt8]) -> [UInt8]? {
+    guard begins(text) else { return nil }
+    var starts: [Int] = []
+    var brace: Int?
+    for offset in text.indices {
+      if text[offset] == UInt8(ascii: "{") { brace = offset }
+      if text[offset] == eventsKey[0], text[offset...].starts(with: eventsKey), let start = brace.take() {
+        starts.append(start)
+      }
     }
-    return end.map { Array(text[...$0]) + (isWrapped ? "]]}" : "]]").utf8 }
+
+    var json = JSONText()
+    var document: [UInt8] = []
+    var previousEnd: Int?
+    for (start, limit) in zip(starts, Array(starts.dropFirst()) + [text.count]) {
+      var brackets = BracketCounter(allowsEDN: false)
+      guard let end = text[start..<limit].firstIndex(where: { brackets.take($0) }),
+        text[start...end].withUnsafeBytes({ (try? json.parse($0)) != nil })
+      else { continue }
+
+      let between: [UInt8]? = previousEnd.map { text[$0..<start].filter { $0 > 0x20 } }
+      let separator: String = between.map { $0 == [UInt8(ascii: ",")] ? "," : "],[" } ?? "[["
+      document += separator.utf8
+      document += text[start...end]
+      previousEnd = end + 1
+    }
+    return document.isEmpty ? nil : document + "]]".utf8
   }
 
   func read(into builder: inout HistoryBuilder, isCutOff: Bool) throws(LogError) {
@@ -38,20 +65,28 @@ struct DbcopDocument {
       builder.error("\(text.json(value).prefix(60)) is not a valid dbcop \(what)", text.line)
     }
 
+    var damage: (error: LogError, number: Int)?
     for (number, session) in text.elements(data).enumerated() {
       guard text.kind(session) == .array else { throw damaged(session, "session") }
       for transaction in text.elements(session) {
-        guard let events = text.member("events", of: transaction), text.kind(events) == .array,
-          let isCommitted = flag("committed", of: transaction) ?? flag("success", of: transaction)
-        else { throw damaged(transaction, "transaction") }
-        all.append((number, isCommitted, []))
-        for event in text.elements(events) where flag("success", of: event) != false {
-          guard let access = access(event), !access.isWrite || text.kind(access.version) != .null else {
-            throw damaged(event, "event")
+        do throws(LogError) {
+          guard let events = text.member("events", of: transaction), text.kind(events) == .array,
+            let isCommitted = flag("committed", of: transaction) ?? flag("success", of: transaction)
+          else { throw damaged(transaction, "transaction") }
+          var accesses: [Access] = []
+          for event in text.elements(events) where flag("success", of: event) != false {
+            guard let access = access(event), !access.isWrite || text.kind(access.version) != .null else {
+              throw damaged(event, "event")
+            }
+            accesses.append(access)
           }
-          all[all.count - 1].accesses.append(access)
-        }
+          all.append((number, isCommitted, accesses))
+        } catch { damage = damage ?? (error, all.count + 1) }
       }
+    }
+    if let damage {
+      guard !all.isEmpty else { throw damage.error }
+      builder.skipDamagedLine(damage.number, damage.error.reason)
     }
 
     let zeroed = Set(
@@ -63,7 +98,7 @@ struct DbcopDocument {
         let key = builder.number(ofKey: name, text)
         // The write of version 0 may be in the part that was cut off.
         let isInitial =
-          text.integer(version) == 0 && !isCutOff && !zeroed.contains(text.shown(name))
+          text.integer(version) == 0 && !isCutOff && damage == nil && !zeroed.contains(text.shown(name))
           && builder.options.initial == nil
         accesses.append(
           .init(

@@ -62,12 +62,12 @@ struct DbcopFile {
 
     do throws(LogError) {
       for session in 0..<(try number()) { try read(session: session) }
+      guard try input.bytes(1).isEmpty else { throw damaged("has extra bytes") }
     } catch {
       guard error.isCutOff, !builder.transactions.isEmpty, !isStopped() else { throw error }
       builder.skipDamagedLine(builder.transactions.count + 1, "the transaction is incomplete")
     }
 
-    guard try input.bytes(1).isEmpty else { throw damaged("has extra bytes") }
     builder.remarks.append("The file is binary, so line numbers refer to transactions.")
     var history = try builder.finish()
     if options.initial == nil {

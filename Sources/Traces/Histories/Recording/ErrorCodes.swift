@@ -28,7 +28,7 @@ enum ErrorCodes {
     SessionExpired, broken pipe, EOF, unexpected EOF, network, unreachable, network is unreachable, no route to host,
     no such host, ETIMEDOUT, ECONNREFUSED, ECONNRESET, EHOSTUNREACH, EPIPE, unavailable, temporarily unavailable,
     NoHostAvailable, CLUSTERDOWN, no leader, not leader, not the leader, not a leader, wrong leader, leader changed,
-    not primary, crash, abort, aborted, txn conflict, maybe, indeterminate, unknown, true, unauthorized, forbidden,
+    not primary, crash, abort, aborted, txn conflict, maybe, indeterminate, true, unauthorized, forbidden,
     Unauthenticated, PermissionDenied, ResourceExhausted, too many requests, internal server error, bad gateway,
     service unavailable, gateway timeout, 401, 403, 408, 429, 500, 502, 503, 504
     """)
@@ -41,6 +41,10 @@ enum ErrorCodes {
 
   static func meaning(of text: String) -> ErrorMeaning? {
     if let meaning = meaning(ofCode: text[...]) { return meaning }
+    // Jepsen's `:unknown` is an unknown outcome. A server's `ERR unknown` or `UnknownError` can mean anything.
+    if text.trimmingPrefix(":") == "unknown" || text.hasPrefix("[") && embeddedCode(in: text) == "unknown" {
+      return .info
+    }
 
     // In `key "leader" not found`, the second word is the name of the key.
     let words = text.lowercased().split(separator: " ", maxSplits: 2)
@@ -64,7 +68,7 @@ enum ErrorCodes {
       "maybe", "indeterminate", "unexpectedeof", "network", "noroute",
     ]
     let letters = normalised(text[...])
-    return words.contains { letters.contains($0) }
+    return letters == "unknown" || words.contains { letters.contains($0) }
   }
 
   /// Whether an unknown error sounds like an answer. This only ever decides whether to ask the user.
@@ -83,9 +87,7 @@ enum ErrorCodes {
     if text.hasPrefix("[") { return word(text.dropFirst()) }
     for marker in text.hasPrefix("{") ? ["{code ", ", code "] : markers {
       guard let range = text.firstRange(of: marker) else { continue }
-      let code = word(text[range.upperBound...])
-      // gRPC uses the code Unknown for any error that the server's own code returns.
-      return code.lowercased() == "unknown" ? nil : code
+      return word(text[range.upperBound...])
     }
 
     let parts = text.trimmingPrefix("HTTP ").split(separator: " ", maxSplits: 2)

@@ -14,7 +14,9 @@ struct EventParser {
   /// Whether no event has been read yet.
   private(set) var isFirst: Bool = true
   private(set) var shape: EventShape = EventShape()
-  /// Whether the next item is a document whose end was cut off, and whose brackets the splitter has closed.
+  /// Whether the first item is a dbcop document that is not valid JSON. The rest of the file then belongs to it too.
+  private(set) var hasBrokenDocument: Bool = false
+  /// Whether the next item is a document that the splitter has put together from the remains of a damaged one.
   var isRepaired: Bool = false
   private var json = JSONText()
   private var edn = EDNText()
@@ -34,10 +36,11 @@ struct EventParser {
     do throws(JSONText.Failure) {
       if isJSON { try json.parse(event) } else { try edn.parse(event) }
     } catch {
+      if isFirst, isJSON, !isRepaired, DbcopDocument.begins(event) { return hasBrokenDocument = true }
       let before = event[..<min(error.place, event.count)]
       let column = before.count - (before.lastIndex(of: 10).map { $0 + 1 } ?? 0) + 1
       guard shape.resembles(event) || before.contains(10) else { return skipForeignLine(line) }
-      return skipDamagedLine(line + before.count { $0 == 10 }, "\(error.reason) (column \(column))")
+      return skipDamagedLine(line + before.count { $0 == 10 }, "\(error.reason) (column \(column))", remains: event)
     }
     // A value that #_ discards is not an event.
     if !isJSON && edn.tokens.isEmpty { return }
@@ -55,6 +58,14 @@ struct EventParser {
   mutating func skipForeignLine(_ line: Int) {
     builder.skipForeignLine(line)
     keyed?.skipForeignLine(line)
+  }
+
+  /// - Parameter remains: The text that is left of the event.
+  mutating func skipDamagedLine(_ line: Int, _ reason: String, remains: some Collection<UInt8>) {
+    let options = builder.options
+    builder.skipped.lostUpdates.add(remains, options)
+    keyed?.skipped.lostUpdates.add(remains, options)
+    skipDamagedLine(line, reason)
   }
 
   mutating func skipDamagedLine(_ line: Int, _ reason: String) {

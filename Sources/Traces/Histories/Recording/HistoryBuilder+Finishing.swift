@@ -64,6 +64,7 @@ extension HistoryBuilder {
 
   private func complete(_ history: inout RecordedHistory) throws(LogError) {
     if history.count > 0 { try setInitialValue(of: &history) }
+    history.damage.lostValues.formUnion(skipped.lostUpdates.values(in: history))
     if namesProcesses == false, options.fields[.process] != ReadingOptions.absent, history.count > 1 {
       let question =
         "the events name no process; \(processAdvice), or --field process=none if each operation has its own process"

@@ -43,14 +43,16 @@ extension HistoryBuilder {
     default: return history.reading.initial = "empty"
     }
     guard hasEvents, let value = history.onlyValueReadBeforeItsWrite().map({ names[$0] }) else { return }
+    let mayBeLostWrite = history.mayHaveLostWrite(of: value)
     // Jepsen's multi-register tests begin with 0, and their histories do not say so.
     if value == "0", history.type == .rwRegister, !isStrict {
       history.begin(with: value)
+      if mayBeLostWrite { history.damage.lostValues.insert(Names.none) }
       history.reading.initial = "0 (inferred)"
       history.remarks.append(
         "The initial value is assumed to be 0, because 0 was read before it was written and nil was never read. "
           + "See --initial.")
-    } else {
+    } else if !mayBeLostWrite {
       history.remarks.append(
         "\(value) was read before it was written. If it is the store's initial value, pass --initial \(value).")
     }
@@ -79,6 +81,18 @@ extension RecordedHistory {
       }
     }
     content = .operations(operations)
+  }
+
+  /// Whether a damaged line may have written a value before its first read ended.
+  fileprivate func mayHaveLostWrite(of value: String) -> Bool {
+    guard case .from(let event) = damage.loss else { return damage.loss == .anywhere }
+    var isReadEarlier = false
+    forEachAccess { access, span in
+      if access.kind == .read, span.outcome == .ok, span.end < event, names[access.value] == value {
+        isReadEarlier = true
+      }
+    }
+    return !isReadEarlier
   }
 
   /// The value that was read before a write of it began, if there is exactly one, and nil was never read.

@@ -10,7 +10,13 @@ struct HistoryDamage: Sendable {
   }
 
   var loss: Loss?
-  /// The first damaged line.
+  /// Whether the file lists invocations and completions in the order in which they happened.
+  var isInTimeOrder: Bool = true
+  /// Whether the user has said that the file may be truncated.
+  var isDeclared: Bool = false
+  /// The values that a lost update may have written again.
+  var lostValues: Set<Int32> = []
+  /// The first damaged line, or 0 if the file shows no damage.
   var line: Int = 0
   /// The operations whose results may have been misread, identified by the lines in which they begin.
   var doubtfulLines: Set<Int32> = []
@@ -26,10 +32,13 @@ struct HistoryDamage: Sendable {
 
   /// The gap to report for a violation that could not be confirmed.
   var question: HistoryGap {
-    doubt
-      ?? HistoryGap(
-        "the remaining operations violate the model, but the operations that were lost at line \(line) may explain "
-          + "that; repair or remove the damaged line")
+    if let doubt { return doubt }
+    guard line > 0 else {
+      return HistoryGap("the operations in the file violate the model, but lines lost at its end may explain that")
+    }
+    return HistoryGap(
+      "the remaining operations violate the model, but the operations that were lost at line \(line) may explain "
+        + "that; repair or remove the damaged line")
   }
 }
 
@@ -40,7 +49,7 @@ extension RecordedHistory {
   var reliableParts: [(history: RecordedHistory, isWhole: Bool)] {
     var base = self
     base.rivals = []
-    base.damage = HistoryDamage(loss: damage.loss == nil ? nil : .end, line: damage.line)
+    base.damage = HistoryDamage(loss: damage.loss == nil ? nil : .end, lostValues: damage.lostValues, line: damage.line)
     base.forgetResults { damage.doubtfulLines.contains($0.line) }
 
     guard let loss = damage.loss, loss != .end else {
@@ -49,9 +58,30 @@ extension RecordedHistory {
     var parts: [(history: RecordedHistory, isWhole: Bool)] = []
     if case .from(let event) = loss { parts.append((base.prefix(before: event), false)) }
     if damage.mayRepeatValue { return parts }
-    if let explained = base.withoutReadsOfLostWrites() { parts.append((explained, damage.doubt == nil)) }
+    let isWhole = damage.doubt == nil && damage.lostValues.isEmpty && damage.line > 0
+    if let explained = base.withoutReadsOfLostWrites() { parts.append((explained, isWhole)) }
     return parts
   }
+
+  /// What a violation assumes about lines that the file may have lost, or nil if it assumes nothing worth reporting.
+  func assumption(of violation: Violation) -> String? {
+    guard !damage.isDeclared else { return nil }
+    let spans = violation.core.map(span)
+    switch damage.loss {
+    case .end: return nil
+    case .from(let event) where spans.allSatisfy({ $0.begin < event }): return nil
+    case .from, .anywhere:
+      guard !hasTransactions else { return nil }
+      return "This verdict assumes that the operations lost at line \(damage.line) did not delete a value or write one "
+        + "again. Otherwise, pass --truncated."
+    case nil:
+      let lacksFinalRead = ["lost", "torn"].contains(violation.anomaly) && !spans.contains(where: \.isFinal)
+      guard lacksFinalRead || !damage.isInTimeOrder && (!hasTransactions || readsUnwrittenValue) else { return nil }
+      return "This verdict assumes that the file is complete. If it may have lost its last lines, pass --truncated."
+    }
+  }
+
+  private var readsUnwrittenValue: Bool { withoutReadsOfLostWrites()?.accesses.count != accesses.count }
 
   /// The history as it was known just before an event.
   private func prefix(before event: Int32) -> RecordedHistory {
@@ -109,7 +139,9 @@ extension RecordedHistory {
     guard !repeats else { return nil }
 
     var history = self
-    func isLost(_ key: Int32, _ value: Int32) -> Bool { value >= 0 && !written.contains(KeyedValue(key, value)) }
+    func isLost(_ key: Int32, _ value: Int32) -> Bool {
+      damage.lostValues.contains(value) || value >= 0 && !written.contains(KeyedValue(key, value))
+    }
     switch content {
     case .operations(var operations):
       for (index, operation) in operations.enumerated() {

@@ -123,7 +123,7 @@ struct HistoryReader {
     where !PossibleCuts.isCut(after: function, lacksArgument: isInvocation, events.builder.options):
       try events.take(event[...], number, isJSON: false)
       cuts.addShortLine(number, operation: events.builder.latestOperationLine)
-    case .short, .damaged: return events.skipDamagedLine(number, Self.brokenOperation)
+    case .short, .damaged: return events.skipDamagedLine(number, Self.brokenOperation, remains: line)
     case .foreign:
       guard line.contains(where: { $0 > 0x20 }) else { return }
       if format == .jepsenTable, case .event = JepsenLog.parse(line, isTable: false) {
@@ -154,7 +154,7 @@ struct HistoryReader {
         }
         return try trial.finish()
       } catch {
-        events.skipDamagedLine(number, error.reason)
+        events.skipDamagedLine(number, error.reason, remains: bytes)
       }
     }
 

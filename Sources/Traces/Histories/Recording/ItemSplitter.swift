@@ -39,6 +39,8 @@ struct ItemSplitter {
   mutating func take(
     _ line: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser
   ) throws(LogError) {
+    if events.hasBrokenDocument { return carried += [10] + line }
+
     var offset = 0
     var start = 0
     if isInItem, beginsNextEvent(line, events.shape) { try abandonItem(Self.notClosed, &events) }
@@ -104,6 +106,11 @@ struct ItemSplitter {
         carried.append(contentsOf: part)
         try passCarried(&events)
       }
+      if events.hasBrokenDocument {
+        isInItem = true
+        let rest = line[(carried.isEmpty ? start : offset)...]
+        return carried += rest
+      }
     }
 
     guard isInItem else { return }
@@ -128,7 +135,7 @@ struct ItemSplitter {
 
   private mutating func passCarried(_ events: inout EventParser) throws(LogError) {
     try events.take(carried[...], firstLine, isJSON: notation == .json)
-    carried.removeAll(keepingCapacity: true)
+    if !events.hasBrokenDocument { carried.removeAll(keepingCapacity: true) }
   }
 
   /// Whether a text begins like an event or a list of events, unlike `[INFO] ready` or `#3 main.c:12`.
@@ -144,7 +151,7 @@ struct ItemSplitter {
 
   private func skip(_ text: UnsafeRawBufferPointer, _ number: Int, _ events: inout EventParser) {
     guard events.shape.resembles(text) else { return events.skipForeignLine(number) }
-    events.skipDamagedLine(number, "\"\(word(text, 0))\" is not an event")
+    events.skipDamagedLine(number, "\"\(word(text, 0))\" is not an event", remains: text)
   }
 
   /// Whether a line begins a new event, although the current event is not closed.
@@ -156,13 +163,13 @@ struct ItemSplitter {
   }
 
   private mutating func abandonItem(_ reason: String, _ events: inout EventParser) throws(LogError) {
-    if events.isFirst, notation == .json, let document = DbcopDocument.closing(carried) {
+    if events.isFirst, notation == .json, let document = DbcopDocument.repairing(carried) {
       events.isRepaired = true
       try events.take(document[...], firstLine, isJSON: true)
       events.isRepaired = false
     }
-    events.skipDamagedLine(firstLine, reason)
-    if let event = events.shape.appendedEvent(in: carried) {
+    events.skipDamagedLine(firstLine, reason, remains: carried)
+    if events.builder.hasEvents, let event = events.shape.appendedEvent(in: carried) {
       if events.isFirst { event.withUnsafeBytes { recogniseNotation($0, after: 1, &events) } }
       try events.take(event, firstLine, isJSON: notation == .json)
     }
@@ -177,7 +184,9 @@ struct ItemSplitter {
 
   /// Reports the file as cut off if it ends in the middle of an event or of the outer list.
   mutating func finish(_ events: inout EventParser) throws(LogError) {
-    if isInItem {
+    if events.hasBrokenDocument {
+      try abandonItem("the document that begins here is not valid JSON", &events)
+    } else if isInItem {
       try abandonItem("the file ends in the middle of the event that begins here", &events)
     } else if let wrapper, !isClosed {
       events.skipDamagedLine(wrapper.line, "the list that begins here is not closed")

@@ -23,6 +23,8 @@ public struct ReadingOptions: Sendable {
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
   /// The kinds of gap in spite of which a model can hold.
   package var allowedGaps: Set<HistoryGap.Kind> = []
+  /// Whether a file that looks complete may have lost its last lines, and whether lost lines may repeat values.
+  package var mayBeTruncated: Bool = false
   /// Whether a bank lets its accounts be overdrawn.
   public var allowsNegativeBalances = false
   /// The models that will be checked. They decide between types that fit the file equally well.

@@ -17,6 +17,7 @@ struct SkippedLines {
   private(set) var lastDamage: (place: Place, reason: String)?
   /// Whether the completion of an update was left out, because its invocation is lost.
   var hasDroppedUpdate: Bool = false
+  var lostUpdates: LostUpdates = LostUpdates()
   /// The error to throw if the file has no events at all, because it is then probably not a history.
   var refusal: LogError?
 
@@ -63,6 +64,10 @@ extension HistoryBuilder {
 
   /// Records in a history which of its events may be missing.
   func reportDamage(in history: inout RecordedHistory) {
+    history.damage.isInTimeOrder = collectedCount == nil && hasEvents && firstCompletion == nil
+    history.damage.mayRepeatValue = (skipped.hasDroppedUpdate || options.mayBeTruncated) && !history.hasTransactions
+    history.damage.isDeclared = options.mayBeTruncated
+    if options.mayBeTruncated { history.damage.loss = history.damage.isInTimeOrder ? .end : .anywhere }
     guard let first = skipped.firstDamage, let last = skipped.lastDamage else { return }
 
     func report(_ kind: HistoryGap.Kind, _ description: String) {
@@ -77,9 +82,8 @@ extension HistoryBuilder {
     if isInMiddle { report(.missingLines, "line \(first.place.line) is damaged (\(first.reason))") }
     if last.place.event == position { report(.cutOff, "the file is cut off (line \(last.place.line): \(last.reason))") }
 
-    history.damage.mayRepeatValue = skipped.hasDroppedUpdate && !history.hasTransactions
     history.damage.line = first.place.line
-    if collectedCount != nil || !hasEvents || firstCompletion != nil {
+    if !history.damage.isInTimeOrder {
       history.damage.loss = .anywhere
     } else {
       history.damage.loss = isInMiddle ? .from(event: first.place.event) : .end

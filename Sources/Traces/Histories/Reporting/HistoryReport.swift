@@ -17,8 +17,9 @@ public struct HistoryReport: Sendable {
   public var refusal: String?
   /// The parts of the file that were not checked, and the open questions that decide a verdict.
   package var gaps: [HistoryGap] = []
-  /// Whether options can accept all the gaps, so that the file need not be repaired.
-  package var canAcceptGaps: Bool { gaps.allSatisfy { !$0.options.isEmpty } }
+  /// Whether options can accept all the gaps, and whether that would give a verdict.
+  package var canAcceptGaps: Bool { !isOpenDespiteGaps && gaps.allSatisfy { !$0.options.isEmpty } }
+  var isOpenDespiteGaps: Bool = false
   /// Whether the report has only the first violation, while other models are still being checked.
   var isEarly = false
 

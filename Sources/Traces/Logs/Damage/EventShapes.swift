@@ -21,8 +21,7 @@ struct EventShapes {
     // Any number has the shape of the beginning of a timestamp.
     if line.allSatisfy(\.isDigit) { return lastEvent.starts(with: line) }
     let shape = Self.shape(of: line)
-    // A prefix alone is how Docker Compose and journald show an empty line.
-    return shapes.contains { $0.count > shape.count && $0.starts(with: shape) } && !LinePrefix(line).isUsual
+    return shapes.contains { $0.count > shape.count && $0.starts(with: shape) }
   }
 
   /// Whether a line is the beginning of one event followed by a whole event. A program writes such a line when it

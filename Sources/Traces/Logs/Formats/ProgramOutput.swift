@@ -33,6 +33,8 @@ final class ProgramOutput {
   @exclusivity(unchecked) private var returned: [Line] = []
   /// For each stream, the beginning of a long line that the runtime has cut into pieces.
   private var pieces: [String: Line] = [:]
+  /// The time, stream and tag with which a container runtime begins its lines.
+  private var criPrefixes: KnownPrefixes = KnownPrefixes()
   private var memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 1, alignment: 1)
 
   init(_ input: LogInput) { self.input = input }
@@ -65,6 +67,10 @@ final class ProgramOutput {
       }
       if isUnfinished { unfinishedBytes = Array(bytes) }
       if wrapping == nil || wrapping == Wrapping.none { return bytes }
+      if let offset = criPrefixes.restart(in: bytes), try unwrap(UnsafeRawBufferPointer(rebasing: bytes[offset...])) {
+        returned.append(Line(bytes: Array(bytes[..<offset]), number: number, isUnfinished: false))
+        break
+      }
       guard try unwrap(bytes) else { return bytes }
     }
 
@@ -105,6 +111,9 @@ final class ProgramOutput {
 
   // MARK: Envelopes
 
+  /// Whether the line that was read last is only the beginning of a container runtime's envelope.
+  func isCutEnvelope(_ line: [UInt8]) -> Bool { envelope == nil && criPrefixes.begin(with: line) }
+
   static func wrapping(of bytes: UnsafeRawBufferPointer) -> Wrapping {
     if criParts(bytes) != nil { return .cri }
     guard let root = object(bytes, file: "", line: 0)?.root, let names = try? root.fields.map(\.name) else {
@@ -137,6 +146,7 @@ final class ProgramOutput {
     let isLast: Bool
     if wrapping == .cri {
       guard let parts = Self.criParts(bytes) else { return false }
+      criPrefixes.add(bytes, length: parts[2].endIndex)
       text = Array(parts[3])
       stream = parts[1].text
       isLast = parts[2].text == "F" && !isUnfinished

@@ -83,7 +83,11 @@ public final class LogInput {
 
   /// The next bytes of a binary file; fewer at its end, or if reading was stopped. They are valid until the next call.
   package func bytes(_ count: Int, advances: Bool = true) throws(LogError) -> UnsafeRawBufferPointer {
-    do { while end - first < count, !isAtEnd, try fill() {} } catch { throw LogError(error.reason, file: name) }
+    do { while end - first < count, !isAtEnd, try fill() {} } catch {
+      var located = error
+      located.file = name
+      throw located
+    }
     let bytes = UnsafeRawBufferPointer(start: buffer.baseAddress! + first, count: min(count, end - first))
     if advances {
       first += bytes.count

@@ -177,6 +177,7 @@ struct FileVerification {
     request.countsCoverage = options.coverage || options.coverageFile != nil
     request.memory = options.memory.size?.bytes
     request.allowedGaps = options.allowedGaps
+    request.mayBeTruncated = options.truncated
     request.explains = options.explain
     request.triesAllOrders = options.allOrders
     request.wantsTimeline = options.html != nil

@@ -86,6 +86,9 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
     help: ArgumentHelp("Accept the log even if it has this kind of gap. Repeatable.", valueName: "gap"))
   var allowedGaps: [Request.Verification.Gap] = []
 
+  @Flag(help: "The logs may have lost their last lines. Reject them only if those lines cannot be the cause.")
+  var truncated: Bool = false
+
   @Flag(help: "Draw the behaviours that fit the last lines.")
   var explain = false
 
