@@ -22,8 +22,8 @@ struct EtcdLog<let nodes: Int, let terms: Int>: LogMapping {
 
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws {
     guard let found = try Self.parts(line) else { return event.skip() }
-    // A new node logs term 0 on its way to term 1.
     let node = try found["node"].as(Spec.Node.self)
+    // A new node logs term 0 on its way to term 1.
     let term = Spec.Term(max(1, try found["term"].integer))
     switch (try found["verb"].string, try found["peer"].optional(Spec.Node.self)) {
     case ("peers", _): event.is("Restart", node)
