@@ -38,7 +38,7 @@ import Testing
     #expect(wrong.code != 0 && wrong.output.contains("expected 9 distinct states, found 8"), "\(wrong)")
   }
 
-  @Test(.needsZ3) func aProofGetsTheLemmasAndSpecializedCode() async throws {
+  @Test(.needs(.z3)) func aProofGetsTheLemmasAndSpecializedCode() async throws {
     let outcome = try await run("prove lamps.swift --model three --json")
     #expect(outcome.code == 0, "\(outcome)")
     #expect(outcome.output.contains(#""name":"below 23","strengthening":true,"verdict":"proved""#), "\(outcome)")
