@@ -7,7 +7,7 @@ struct Attempt {
     case own
     /// The claim, and the lemmas that read no other fields than the claim and the step do.
     case related
-    /// The claim, and the lemmas that count nothing.
+    /// The claim, and the lemmas that contain no counts.
     case uncounted
     case lemmas, lemmasAndProperties, all
   }
@@ -20,7 +20,8 @@ struct Attempt {
   /// Whether a counterexample is sought at large sizes if the attempt fails.
   var searches: Bool = false
   var needsPatience: Bool = false
-  /// The longest chain of instances in which each creates a term for the next. Nil keeps Z3's limits.
+  /// The maximum depth of quantifier instantiation, where each instance creates a term that triggers the next. Nil
+  /// keeps Z3's limits.
   var depth: Int?
 
   var hasAllAxioms: Bool { style.extras.isSuperset(of: [.quorums, .smallCounts]) }

@@ -42,7 +42,7 @@ package final class GenericInduction {
     var splits: [(whole: Violation, cases: [Violation])] = []
   }
 
-  /// An answer "unsat" to one of several queries.
+  /// Z3's "unsat" answer to one query of a batch, with its unsat core.
   private struct Refutation {
     var index: Int
     var core: [Substring]
@@ -55,9 +55,9 @@ package final class GenericInduction {
   private let builder: QueryBuilder = QueryBuilder()
   private let isStopped: () -> Bool
   package let validation: QueryValidation
-  /// The argument that excludes each claim-breaking step, by the step's formula.
+  /// The proofs found so far. Each shows that a step cannot break a claim, and is keyed by the step's formula.
   private var arguments: [Term: Argument] = [:]
-  /// The premises with which the quick attempts have failed, by the step's formula.
+  /// For each step that the quick attempts could not exclude, the premises that they used.
   private var failures: [Term: Set<Term>] = [:]
   private var hasHesitated: Bool = false
   /// The claim and the action that `run` has examined last.
@@ -170,7 +170,8 @@ package final class GenericInduction {
   package func hasInitialStates() throws -> Bool? {
     let exists = system.hasInitialState
     if try !isPossible([system.premise, !exists], 500) { return true }
-    // Z3 could choose a map that is not initial although another map is. With maps, only single sizes can decide.
+    // If the initial states choose a map, "sat" may only mean that Z3 chose the wrong map. In that case, each size has
+    // to be checked separately.
     if exists.first(where: { $0.symbol != nil }) == nil,
       try solvers.ask(Query([system.premise, !exists]).script, effort: 500) == .possible
     {
@@ -344,7 +345,7 @@ package final class GenericInduction {
     var isDone: Bool { open.isEmpty || isImplied }
     func makeAll(_ attempts: [Attempt], for wanted: [Obligation]) throws {
       for (seed, attempt) in attempts.enumerated() where !isDone {
-        // An implication has no premise of its own.
+        // Skip the implication if the attempt assumes only the claim itself, which an implication must not assume.
         let asked = wanted.filter {
           argument(for: $0) == nil && (attempt.premises != .own || $0.step != alternative?.step)
         }
@@ -396,14 +397,14 @@ package final class GenericInduction {
 
   /// Splits an obligation by the branches of its action, until every case is excluded or one cannot be split further.
   ///
-  /// - Returns: That case, or nil if the obligation now has an argument.
+  /// - Returns: The case that remains undecided, or nil if the obligation is now proved.
   private func undecidedBranch(of obligation: Obligation) throws -> Violation? {
     guard !isStopped(), obligation.violation.path.count < 4,
       let sides = obligation.violation.sides?.map(obligation.restricted)
     else { return obligation.violation }
 
     try tryParts(of: sides)
-    // The attempts for cases do not use models, so they can fail on a side that is easy.
+    // The attempts above do not use model-based quantifier instantiation, so they can fail on an easy branch.
     try make(Attempt(effort: 300), seed: 0, for: sides.filter { argument(for: $0) == nil })
     for side in sides where argument(for: side) == nil {
       if let open = try undecidedBranch(of: side) { return open }
@@ -450,8 +451,8 @@ package final class GenericInduction {
 
   /// The sizes at which a counterexample is sought before any slow attempt.
   ///
-  /// A wrong quorum often fails only with a few more nodes than the model has. A query is too large if all sizes grow
-  /// that far, so each size that the step counts also grows alone.
+  /// A wrong quorum often fails only with a few more nodes than the model has. Raising all sizes that far would make
+  /// the query too large. So if the step counts the elements of a type, that type's size is also raised on its own.
   private func firstSizes(for obligation: Obligation, _ formula: Term) -> [Sizes] {
     let small = Array(system.ladder.prefix(4))
     guard obligation.gap.claim.kind != .inferred, system.openSizes.count > 1 else { return small }

@@ -5,7 +5,7 @@ struct Obligation {
   var context: Term
   var violation: Violation
   var premises: [Term]
-  /// The premises that are properties, and not lemmas as well.
+  /// The premises that are properties, excluding those that are also lemmas.
   var properties: Set<Term> = []
   /// The conjuncts of the guard. `safeties` has the conjuncts that only say that some code does not trap.
   var guards: Set<Term> = []

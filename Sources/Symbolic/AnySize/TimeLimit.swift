@@ -1,7 +1,7 @@
-/// Turns a limit on processor time into a timeout for Z3, which knows only the clock.
+/// Turns a limit on processor time into a timeout for Z3, which measures only wall-clock time.
 struct TimeLimit {
   let processorTime: Duration
-  /// The seconds that pass on the clock for each second of processor time. It is above 1 on a busy machine.
+  /// The ratio of wall-clock time to processor time. It is above 1 on a busy machine.
   var slowdown: Double
 
   var timeout: Duration { processorTime * slowdown * 1.5 }

@@ -8,7 +8,7 @@ public final class LogCoverage {
   public struct Action {
     public var name: String
     public var isOptional: Bool
-    /// The number of lines that may have been this action, or before which it may have been a hidden step.
+    /// The number of lines at which this action may have been taken, either as the logged step or as a hidden step.
     public var taken = 0
     /// The number of states in which an instance was enabled. `disabled` counts the states in which none was.
     public var enabled = 0

@@ -76,7 +76,7 @@ public final class LogTracker {
   @exclusivity(unchecked) private var stopPolls = 0
   /// Whether coverage is counted in all states that fit, rather than along one behaviour at the end.
   @exclusivity(unchecked) private var countsCoverage: Bool
-  /// The first evaluation error in a line that other steps still fitted.
+  /// The first evaluation error that did not end the verification, because another step matched the same line.
   package private(set) var firstError: (fault: EvaluationError, part: String, line: Int)?
   /// The disabled instances in the last explanation, keyed by title, each with a state in which it was disabled.
   package private(set) var disabledInstances: [String: (state: [UInt64], choice: Path.Choice)] = [:]
@@ -347,7 +347,7 @@ public final class LogTracker {
     return target
   }
 
-  /// The work of following a line from one state. It retains no references, since one is created for every state.
+  /// The work of following a line from one state. A job is created for every state, so it avoids reference counting.
   private struct Job {
     let tracker: Unmanaged<LogTracker>
     let observation: UnsafePointer<Observation>

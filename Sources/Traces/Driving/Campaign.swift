@@ -11,7 +11,7 @@ import Synchronization
 /// Model-based testing of one implementation. It runs the scenarios and counterexamples, a tour and random walks, until
 /// a run fails.
 package final class Campaign {
-  /// A scenario, or a model that must fail.
+  /// The source of a planned run: a scenario, or a model that is expected to have a counterexample.
   package struct Source {
     var name: String
     var isScenario: Bool

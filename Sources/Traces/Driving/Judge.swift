@@ -37,7 +37,7 @@ extension Finding {
 }
 
 extension Reply {
-  /// The step that the code has taken in place of the one that was asked.
+  /// The step that the implementation took instead of the requested step, if the reply names one.
   func step(insteadOf asked: Step) throws(Halt) -> Step? {
     guard fields.action != nil || fields.args != nil else { return nil }
     guard fields.args.map(kind) ?? .array == .array else { throw .malformed("\"args\" must be an array") }

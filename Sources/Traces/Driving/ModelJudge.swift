@@ -20,7 +20,8 @@ final class ModelJudge: Judge {
   /// Whether each action is hidden, and whether the driver can refuse the action.
   @exclusivity(unchecked) private(set) var isHidden: [Bool] = []
   @exclusivity(unchecked) private(set) var isRefusable: [Bool] = []
-  /// Whether a refusable step may be requested even if no run has met it. This is true for the steps of a saved run.
+  /// Whether a refusable step may be requested before any run has encountered it. This is true when replaying a saved
+  /// run.
   var trustsSteps: Bool = false
   private let decoder: PlainDecoder
   private let hasMapOfStructs: Bool
@@ -35,14 +36,14 @@ final class ModelJudge: Judge {
   /// The step that is being followed. The closures in `usual` read this property and the reply, so they are built only
   /// once.
   @exclusivity(unchecked) private var asked: Step = Step("", [])
-  /// For each action, the observation that the asked step leads to the reported state.
+  /// For each action, the observation that the requested step leads to the reported state.
   @exclusivity(unchecked) private var usual: [Observation] = []
   @exclusivity(unchecked) private var stateAlone: Observation = Observation()
   @exclusivity(unchecked) private var reported: JSON?
   @exclusivity(unchecked) private var lastCounted: [Int] = []
-  /// A state in which the last step was asked.
+  /// A state in which the last step was requested.
   @exclusivity(unchecked) private(set) var source: [UInt64]
-  /// A cache of hashes of a state and a reply that agree. Runs visit the same states many times.
+  /// Hashes of the (state, reply) pairs that are known to agree. They are cached because runs revisit states often.
   @exclusivity(unchecked) private var agreed: [UInt64] = Array(repeating: 0, count: 1 << 16)
   private var knownProbes: (steps: [Step], count: Int) = ([], 0)
 
@@ -115,7 +116,7 @@ final class ModelJudge: Judge {
     return json
   }
 
-  // MARK: Steps that can be asked
+  // MARK: Steps that can be requested
 
   var stateHash: UInt64 { hash(tracker.current[0], width: words) }
   private var hasHidden: Bool { isHidden.contains(true) }
@@ -286,7 +287,7 @@ final class ModelJudge: Judge {
     if let lost { coverage.noteLostKey(lost) }
   }
 
-  /// - Parameter named: The step that the code has taken in place of the one that was asked.
+  /// - Parameter named: The step that the implementation took instead of the requested step.
   private func followStep(_ action: Int, named: Step?) throws(Halt) {
     let taken = named ?? asked
     let hasResult = try results.expect(taken, asked: asked)
@@ -405,7 +406,7 @@ final class ModelJudge: Judge {
     case .tooMany: throw .unchecked("more than \(grouped(tracker.options.maxStates)) states match the replies")
     case .fails(let error, _): throw halt(error)
     case .broken(let property):
-      // If the code has not followed the specification into the violating state, the finding is a difference.
+      // If the implementation did not reach the violating state, report a state mismatch rather than a violation.
       if mapping == nil, !hasHidden, !(0..<tracker.stateCount).contains(where: { agrees(tracker.current[$0]) }) {
         return true
       }

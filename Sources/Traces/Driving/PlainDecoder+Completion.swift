@@ -15,7 +15,7 @@ extension PlainDecoder {
     form == .map && isStruct || (form == .record || form == .hidden) && parts.contains { $0?.hasMapOfStructs == true }
   }
 
-  /// The path of a key that a map lacks, although its value is no longer the initial one.
+  /// The path of a map entry that the reply omits, although the entry no longer has its initial value.
   ///
   /// - Parameter ofStructs: Whether to look at the maps of structs, instead of the maps of plain values.
   func lostKey(

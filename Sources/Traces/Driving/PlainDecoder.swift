@@ -151,6 +151,7 @@ final class PlainDecoder {
   /// - Parameter isNew: Whether there is no earlier value, in which case the JSON must be complete.
   func decode(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool = false) throws(Failure) {
     if reply.kind(value) == .null, isCollection { return empty(target) }
+
     switch form {
     case .integer, .ordinal:
       var number = try number(value, of: reply)
@@ -171,6 +172,7 @@ final class PlainDecoder {
       guard reply.kind(value) == .array, let part = parts[0], part.size <= 8, let domain = layout.domain else {
         throw typeMismatch(value, reply)
       }
+
       var bits: UInt64 = 0
       for element in reply.children(value) {
         var word: UInt64 = 0

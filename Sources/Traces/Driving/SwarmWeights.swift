@@ -14,8 +14,8 @@ struct SwarmWeights {
   private let spread: Double
   private let sparesFaults: Bool
   private let rareActions: Set<UInt64>
-  /// The walk holds back a third of the steps, like a slow link, and chooses another third after this many steps. Nil
-  /// means that no steps are held back.
+  /// To imitate a slow link, the walk holds back a third of the possible steps. It picks a new third every `period`
+  /// steps. Nil means that no steps are held back.
   private let period: Int?
   private var known: [(key: UInt64, weight: Double)] = []
 

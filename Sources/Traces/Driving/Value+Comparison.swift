@@ -85,6 +85,7 @@ extension Value {
     case (.sequence(let own), .array(let all)): return own.elementsEqual(all) { $0.agrees(with: $1, isWhole: isWhole) }
     case (.set(let own), .array(let all)):
       guard own.count == all.count else { return false }
+
       // An element with parts left out may fit several elements, so augmenting paths find a bipartite matching.
       var partners = [Int?](repeating: nil, count: own.count)
       func place(_ element: Int, _ tried: inout Set<Int>) -> Bool {
@@ -96,10 +97,12 @@ extension Value {
         }
         return false
       }
+
       return all.indices.allSatisfy { element in
         var tried: Set<Int> = []
         return place(element, &tried)
       }
+
     case (.links(let links), .array(let all)):
       // A partial message may match the head of several links. Each element of `ways` is one possible assignment, and
       // counts the messages matched on each link.
@@ -113,6 +116,7 @@ extension Value {
           })
       }
       return ways.contains(links.map(\.count))
+
     // The field is ignored, or is a constant whose content is hidden.
     case (.name("…"), _): return true
     case (.variant, .number(let number)): return asDouble == number

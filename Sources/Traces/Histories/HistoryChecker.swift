@@ -11,7 +11,7 @@ final class HistoryChecker {
   /// For each model whose verdict depends on something that the file leaves open, a question for the user.
   private(set) var openQuestions: [ConsistencyModel: (question: String, isEssential: Bool)] = [:]
 
-  /// For each model that is open because of gaps which matter only to some verdicts, those gaps.
+  /// The gaps that make each model's verdict inconclusive. Gaps that affect all verdicts are not listed here.
   private(set) var decisiveGaps: [ConsistencyModel: [HistoryGap]] = [:]
 
   private lazy var reliableParts: [(checker: HistoryChecker, isWhole: Bool)] =
@@ -28,7 +28,7 @@ final class HistoryChecker {
     self.history = history
     lattice = .models(of: history)
     rivals = history.rivals.map { rival in
-      // The order of the timestamps is tried once, for the main interpretation.
+      // Only the main interpretation is also checked in timestamp order.
       var other = rival.history
       other.unusedTimes = nil
       return (HistoryChecker(other), rival)

@@ -95,7 +95,7 @@ extension HistoryReport {
     seconds = (ContinuousClock.now - start) / .seconds(1)
   }
 
-  /// Finds out whether the models would stay open if the user accepted the gaps, and says why.
+  /// Finds out whether the verdicts would remain inconclusive even if the user accepted the gaps, and records why.
   private mutating func noteObstacles(_ checker: HistoryChecker, isStopped: () -> Bool) {
     guard !gaps.isEmpty, summary == .inconclusive else { return }
     var obstacles: [String] = []
@@ -114,7 +114,7 @@ extension HistoryReport {
     if isOpenDespiteGaps, let hidden { notes.append("Accepting the gaps would not give a verdict: \(hidden).") }
   }
 
-  /// Decides the models that are still open from stronger and weaker ones, as a run without `--model` would.
+  /// Infers the verdicts of undecided models from stronger and weaker models, as a run without `--model` would.
   private mutating func settleByRelatives(
     _ checker: HistoryChecker, limit: Duration?, memory: Int?, isStopped: () -> Bool
   ) {

@@ -36,7 +36,8 @@ struct DerivedModel {
   var forbids: [String] = []
   /// The name of a stronger model. If that one holds, so does this one.
   var impliedBy: String
-  /// The model also holds if its needs are met and none of these anomalies occurs. Nil means that this is not enough.
+  /// The model also holds if all models in `needs` hold and none of these anomalies occurs. Nil if the model has no
+  /// such sufficient condition.
   var clearOf: [String]?
 
   static let all = levels + reads + cycles + unlisted

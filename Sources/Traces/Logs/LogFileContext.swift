@@ -1,6 +1,6 @@
-/// The facts about a log that outlast a line, and that the rotated files of the log share.
+/// The state that is kept from one line of a log to the next, and across the log's rotated files.
 package final class LogFileContext {
-  /// The facts that all logs of one verification share.
+  /// The state that all logs of one verification share.
   package final class Shared {
     var firstTime: (seconds: Double, extent: Timestamp.Extent)?
     let delivered: OpenTelemetry.Delivered = OpenTelemetry.Delivered()
@@ -22,7 +22,7 @@ package final class LogFileContext {
   /// Converts a timestamp to seconds. A missing year or date continues from the log's previous timestamp, or is chosen
   /// so that the log begins close to the first log.
   ///
-  /// - Returns: Nil if the timestamp omits other parts than the first timestamp, so that they cannot be compared.
+  /// - Returns: Nil if this timestamp cannot be compared with the first, because only one of them has a year or a date.
   func seconds(of stamp: Timestamp) -> Double? {
     let first = shared.firstTime ?? (stamp.seconds, stamp.extent)
     shared.firstTime = first

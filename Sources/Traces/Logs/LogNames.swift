@@ -105,7 +105,7 @@ public final class LogNameTables {
     return byType[byType.count - 1].table
   }
 
-  /// The table of a type, if a name of it has appeared.
+  /// The name table of a type, or nil if the log has not named any value of that type yet.
   public func existing(_ type: ObjectIdentifier) -> LogNames? {
     for index in byType.indices where byType[index].type == type { return byType[index].table }
     return nil
@@ -142,7 +142,7 @@ extension LogValue {
     return number
   }
 
-  /// The number of a name that belongs to this value, such as its key.
+  /// Returns the number of a name, such as this value's key. An error is reported at this value's location.
   public func number(of name: String, in names: LogNames) throws(LogError) -> Int {
     do { return try names.number(of: name) } catch { throw self.error(error.reason) }
   }

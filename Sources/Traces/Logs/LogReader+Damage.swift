@@ -44,7 +44,7 @@ extension LogReader {
     return LogError(Self.joinedLines, file: name, line: line.number).losing(events: 1)
   }
 
-  /// Whether the last line looks like the beginning of an event, given what the mapping has made of it.
+  /// Whether the last line looks like a truncated event, given whether the mapping skipped it or failed to read it.
   package func looksCut(_ record: LogRecord, isUnreadable: Bool = false, isSkipped: Bool = false) -> Bool {
     guard record.isText else { return false }
     guard lastForm == .logfmt else { return isUnreadable && isCutEvent(lastLine) }

@@ -1,4 +1,4 @@
-/// The lines after the start of an unfinished JSON object that may not belong to it.
+/// The lines that follow the start of an unfinished JSON object, but may not be part of that object.
 ///
 /// A cut line looks like the start of an object that spans several lines. If that object never ends, the reader reads
 /// these lines again.
@@ -8,13 +8,13 @@ struct Backlog {
   var offset: Int = 0
   /// Whether one of the lines may begin an event. Otherwise, none of them is JSON.
   var hasObject: Bool = false
-  /// Whether the object is in another syntax than JSON, so that any line can belong to it.
+  /// Whether the object uses a syntax other than JSON, in which case any line can belong to it.
   var hasOtherSyntax: Bool = false
 }
 
 // Reads JSON objects that span or share lines, and finds the next event after an object that was cut off.
 extension LogReader {
-  /// An object counts as cut off if more lines of other text than this interrupt it.
+  /// The maximum number of unrelated lines that may interrupt an object before it counts as truncated.
   private static let longestInterruption: Int = 1_000
 
   /// Takes a line within an object or an array.
@@ -73,7 +73,7 @@ extension LogReader {
     if splitter.isInString { try giveUpObject() }
   }
 
-  /// Counts the other text within an object that has turned out to continue.
+  /// Empties the backlog once the object turns out to continue, and counts the unrelated lines that interrupted it.
   private func releaseBacklog() {
     for line in backlog.lines where JSONFragment.isForeign(line.bytes) { noteInterruption(line) }
     backlog.lines = []

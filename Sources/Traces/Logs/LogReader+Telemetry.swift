@@ -8,7 +8,7 @@ extension LogReader {
     isCollectingTelemetry = true
 
     var added = 0
-    // The records of a cut batch are unusable if the cut has taken their resource. The batch is a gap either way.
+    // Ignore errors, since a truncated batch may have lost its `resource` field. It is reported as a gap in any case.
     func addCutBatches() {
       for batch in cutBatches[added...] { try? batches.add(batch) }
       added = cutBatches.count
@@ -50,7 +50,7 @@ extension LogReader {
     cutBatches.append(batch)
   }
 
-  /// If the file is telemetry, the first line whose records may be later than those that were lost in a given line.
+  /// The first line whose records may have happened after the records lost at `line`. Nil unless the file is telemetry.
   ///
   /// The records within a batch are in no order. The batches are taken to be in order of time unless some overlap.
   package func firstLine(affectedByLossAt line: Int) -> Int? {

@@ -13,7 +13,7 @@ public final class LogReader {
 
     var hasPrefix: Bool { if case .prefixedJSON = self { true } else { false } }
     var isJSON: Bool { hasPrefix || self == .json || self == .splitJSON }
-    /// Whether a cut line of this form can pass for other text.
+    /// Whether a truncated line of this form can be mistaken for unrelated text.
     var isText: Bool { hasPrefix || self == .logfmt || self == .csv || self == .pattern || self == .jsonValue }
   }
 
@@ -189,7 +189,7 @@ public final class LogReader {
 
   // MARK: Other text
 
-  /// Whether a line of a form that no event has had yet may be other text that happens to have fields.
+  /// Whether a line may be unrelated text that happens to have fields. This applies to forms that no event has had yet.
   private func isDoubtful(_ form: Form, _ record: LogRecord) -> Bool {
     switch form {
     case .json, .pattern, .itf, .openTelemetry: false

@@ -40,7 +40,8 @@ public final class LogRecord {
   @exclusivity(unchecked) private var memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 128, alignment: 1)
   @exclusivity(unchecked) private var count = 0
   @exclusivity(unchecked) private var json = JSONText()
-  /// The length of the line itself. In a line that is not JSON, the names and values of the fields follow it in `bytes`.
+  /// The length of the line itself. In a line that is not JSON, the names and values of the fields follow it in
+  /// `bytes`.
   @exclusivity(unchecked) private var textLength = 0
   /// Whether some object may have two fields of one name.
   @exclusivity(unchecked) private(set) var mayRepeatNames = false

@@ -12,7 +12,8 @@ extension LogValue {
     }
   }
 
-  /// A time, in seconds since 1970: a date, or a number of seconds, milliseconds, microseconds or nanoseconds since 1970.
+  /// A time, in seconds since 1970: a date, or a number of seconds, milliseconds, microseconds or nanoseconds since
+  /// 1970.
   ///
   /// A date can be in RFC 3339, or in the default format of Redis, syslog, glog, log4j, Python or Go. If the format has
   /// no year or no day, the result is good only for comparing the lines with each other.

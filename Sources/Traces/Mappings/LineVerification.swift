@@ -221,7 +221,8 @@ final class LineVerification {
   private func doubtFailure(at line: Line) {
     if line.isUnfinished { pass.doubtFailure(atUnfinishedLine: line.place.line, of: line.place.file) }
 
-    // One step cannot replace a line that stands for several steps, or that the mapping would have remembered.
+    // A lost line is replaced with one arbitrary step. That is not enough if lines can stand for several steps, or if
+    // the mapping keeps state between lines.
     let interpreter = pass.follower.interpreter
     let trustsSubstitutes = !interpreter.remembersLines && !interpreter.context.hasSequences
     let position = source.position(file: line.place.file, line: line.place.line)
@@ -264,7 +265,8 @@ final class LineVerification {
 private struct LineLocations {
   private var runs: [(first: Int, file: String, line: Int)] = []
 
-  /// The part of a rotated log that contained the last line, and that line's position in the file minus its number.
+  /// The rotated file that contained the last line (`part`), and the offset from the number of a followed line to its
+  /// line number in that file (`lead`).
   private var last = (part: -1, lead: 0)
 
   /// Records a location. The file name is not evaluated while the current run continues.

@@ -10,7 +10,7 @@ package final class LogContext {
   let names = LogNameTables()
   @exclusivity(unchecked) private var actions: [Parameters] = []
   private var numbers: [String: Int] = [:]
-  /// Whether the states that the tracker stores are images, which differ from their Swift values.
+  /// Whether the tracker stores states in an encoded form (images), which must be decoded to get their Swift values.
   @usableFromInline @exclusivity(unchecked) var hasPooledStates: Bool = false
   /// Whether some line has stood for several steps.
   @exclusivity(unchecked) var hasSequences: Bool = false
@@ -116,7 +116,7 @@ package final class LogContext {
     _ value: UnsafeRawPointer, _ given: Any.Type, _ kind: ArgumentKind, _ position: Int, of action: Parameters
   ) -> StepPattern.Argument {
     guard position < action.types.count else {
-      // A surplus argument that the line leaves out may be meant for another action.
+      // Allow an extra argument if it is nil, because the mapping may pass it for the sake of another action.
       if kind.optional?.isNil(value) == true { return .unknown }
       note(
         "the mapping passes too many arguments to action \(action.action): "

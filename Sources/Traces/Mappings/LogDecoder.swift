@@ -12,6 +12,7 @@ struct LogDecoder {
     if let identity = layout.identity {
       return target.storeBytes(of: UInt8(try value.number(in: table(identity))), as: UInt8.self)
     }
+
     switch layout.kind {
     case .integer where layout.isReal, .record where layout.isReal:
       try store(value.kind == .string ? value.string : "\(value.number)", from: value, as: layout, to: target)
@@ -33,6 +34,7 @@ struct LogDecoder {
       guard let domain = layout.domain else {
         throw value.error("a value of type \(layout.typeName) cannot be read from a log")
       }
+
       var bits: UInt64 = 0
       for element in try value.elements { bits |= 1 << UInt64(try ordinal(of: element, in: domain)) }
       target.storeBytes(of: bits, as: UInt64.self)
@@ -45,6 +47,7 @@ struct LogDecoder {
       guard elements.count <= list.capacity else {
         throw value.error("the array has \(elements.count) elements, but the capacity is \(list.capacity)")
       }
+
       target.storeBytes(of: UInt16(elements.count), toByteOffset: list.countOffset, as: UInt16.self)
       for (index, element) in elements.enumerated() {
         try decode(element, as: list.element, to: target + list.offset(of: index))

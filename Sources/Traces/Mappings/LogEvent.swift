@@ -93,7 +93,7 @@ public struct LogEvent<Spec: ValueSpecification> {
     _ name: String, is value: V, _ read: @escaping (borrowing State) -> V
   ) { shows(name, value, isBefore: true, read) }
 
-  /// - Parameter answer: Reads the states of a question as Swift values.
+  /// - Parameter answer: Answers queries about the field. It receives states as Swift values, not in encoded form.
   @inlinable @inline(__always)
   mutating func addField(_ name: String, isBefore: Bool, _ answer: @escaping (StateField.Question) -> StateField.Answer)
   {

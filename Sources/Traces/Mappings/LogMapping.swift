@@ -20,7 +20,8 @@ import DistCheckLogs
 /// ```
 /// Lines come in the order of the log. The mapping can remember things from line to line in stored properties.
 ///
-/// With the command, and with `import DistCheckSwift`, you can write `LogMapping` for this protocol.
+/// You can also call this protocol `LogMapping`, in files that the `distcheck` command compiles and in files that
+/// import `DistCheckSwift`.
 public protocol ValueLogMapping {
   associatedtype Spec: ValueSpecification
 
@@ -46,11 +47,11 @@ public protocol ValueLogMapping {
   /// The order in which the lines of several processes happened. By default, that is their order in the file.
   var order: LogOrder { get }
 
-  /// Whether the mapping knows identities only by names in the lines. False by default.
+  /// Whether every identity that the mapping uses comes from a name in a log line. False by default.
   ///
-  /// It has to be false if a closure names a certain identity, such as `s.role[0]`. If it is true, the log cannot tell
-  /// interchangeable identities apart that no line has named, and states that differ only by an exchange of them count
-  /// as one. For a log that has only event names, that leaves far fewer states to follow.
+  /// This must be false if a closure refers to a specific identity, as in `s.role[0]`. If it is true, symmetry
+  /// reduction applies to the interchangeable identities that no line has named: states that differ only by a
+  /// permutation of them count as one. For a log that has only event names, that leaves far fewer states to follow.
   var identitiesComeFromLines: Bool { get }
 
   /// Called before the first line, for example to read names and constants from a configuration.
@@ -139,7 +140,7 @@ public struct LogPreview {
     try forEachLine { line in
       if let value = try field(line), value.isPresent, seen.insert(try value.name).inserted {
         names.append(try value.name)
-        // Reading on would take minutes for millions of names, and no size can hold them.
+        // Stop early: no type can have this many identities, and reading millions of names would take minutes.
         if names.count > 65_535 {
           throw value.error("the field has more than 65,535 distinct names, which is the maximum size")
         }

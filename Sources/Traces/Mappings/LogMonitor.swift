@@ -12,10 +12,11 @@ import DistCheckLogs
 /// ```
 /// If an event says exactly which step was taken, it takes one or a few evaluations of guard and effect. Otherwise the
 /// time grows with the number of states that fit, which is never more than `maxStates`. Memory does not grow with the
-/// number of events, except that each distinct string or Swift collection is kept. Use a monitor from one thread at a time.
+/// number of events, except that each distinct string or Swift collection is kept. Use a monitor from one thread at a
+/// time.
 ///
-/// Events count in the order in which they are observed, whatever ``ValueLogMapping/order`` says. ``ValueLogMapping/begin(_:)``
-/// is not called, because there is no log to look at beforehand.
+/// Events count in the order in which they are observed, whatever ``ValueLogMapping/order`` says.
+/// ``ValueLogMapping/begin(_:)`` is not called, because there is no log to look at beforehand.
 public final class LogMonitor<Mapping: ValueLogMapping> {
   /// The result of the events so far.
   public enum Verdict: Equatable {
@@ -27,10 +28,10 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
     case broken(property: String)
     /// More states fit than `maxStates`, so nothing is known any more.
     case tooManyStates
-    /// The specification failed.
+    /// The specification had an evaluation error.
     case failed(String)
 
-    /// Whether nothing is wrong as far as is known.
+    /// Whether the monitor has found no problem so far. This is also true after it has given up with too many states.
     public var fits: Bool {
       switch self {
       case .fits, .tooManyStates: true
@@ -85,8 +86,8 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
     return follow(event.observation, shown: record.text(limit: 600))
   }
 
-  /// Observes an event without a line. The closure says what the event means, as ``ValueLogMapping/read(_:_:)`` does for a
-  /// line.
+  /// Observes an event without a line. The closure says what the event means, as ``ValueLogMapping/read(_:_:)`` does
+  /// for a line.
   @discardableResult
   public func observe(_ say: (inout LogEvent<Mapping.Spec>) throws -> Void) throws -> Verdict {
     guard case .fits = verdict else { return verdict }

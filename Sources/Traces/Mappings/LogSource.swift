@@ -148,7 +148,7 @@ package final class LogSource {
     noteDamage(error)
   }
 
-  /// Whether a doubtful line should be treated as no event, now that the mapping has tried to read it.
+  /// Whether to discard a doubtful line as truncated or unrelated text, now that the mapping has tried to read it.
   private func dismisses(_ record: LogRecord, after failure: LogFailure?, isSkipped: Bool = false) -> Bool {
     guard let reader else { return false }
     if let error = failure?.error, record.doubt == .unfinished || reader.looksCut(record, isUnreadable: true) {

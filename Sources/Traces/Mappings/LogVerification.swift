@@ -19,7 +19,7 @@ package final class LogVerification {
   private(set) var firstBlankLine: String?
   /// A gap that may be the cause of a rejection or a violation, with advice.
   var possibleCause: String?
-  /// The places where a cut that left no trace would make a failure uncertain.
+  /// The places where the log is assumed to be complete. Undetected truncation there could explain a failure.
   var assumedComplete: [LostLine] = []
 
   /// The parts of the log that the pass could not check.

@@ -159,7 +159,8 @@ final class ProcessVerification {
       pass.possibleCause ?? "\(sign), so a log seems to be cut off; if no step is missing, pass --allow missing-lines"
   }
 
-  /// Evidence that a process has more events than its log, although the search has used up that log.
+  /// Describes evidence that a process's log lacks its last events. It applies only to logs that the search has
+  /// followed to the end.
   private func signOfLostEnd(_ events: ConcurrentEvents) -> String? {
     guard events.isComplete else { return nil }
     let frontier = events.frontier

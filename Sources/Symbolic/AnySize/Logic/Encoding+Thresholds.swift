@@ -82,7 +82,8 @@ extension Encoding {
       }
     }
 
-    // Each intersection creates an element, for which the premises then speak of further large sets.
+    // Each intersection axiom introduces an element, and instantiating the premises for it yields more large sets. A
+    // directed query limits this growth by concentrating on the sets in its last formula.
     let goals = style.isDirected ? polarities(in: formulas.suffix(1)) : nil
     func isWanted(_ quorum: Quorum) -> Bool {
       goals == nil || goals?[[quorum.threshold.least, quorum.threshold.set.pattern]] != nil

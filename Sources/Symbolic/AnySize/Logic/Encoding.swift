@@ -1,6 +1,6 @@
 /// Encodes one query in SMT-LIB, either for all sizes using quantifiers and axioms, or for given sizes without them.
 final class Encoding {
-  /// A binder that has become a function of its free parts.
+  /// A binder, such as a count or a sum, that is encoded as a function of its free subterms (lambda lifting).
   struct Lifted {
     let name: String
     let variables: [Term]
@@ -26,7 +26,8 @@ final class Encoding {
     /// Whether instances are directed at the last formula: every read of the state is a trigger, and large sets are
     /// intersected only with the sets of that formula. `weight` then applies only to axioms.
     var isDirected: Bool = false
-    /// Whether a directed query also offers the keys that occur only under a quantifier, where no trigger matches them.
+    /// Whether a directed query also instantiates quantifiers with keys that occur only inside a quantifier. Triggers
+    /// cannot match such keys.
     var exposesKeys: Bool = false
     /// The quantifier weight. A greater weight makes Z3 delay instances for terms that other instances have created.
     var weight: Int = 1

@@ -133,7 +133,7 @@ extension Term {
     return .make(.atMost, [self, other], .boolean)
   }
 
-  /// The comparison of a count with a small literal, as a formula that names that many elements.
+  /// Rewrites the comparison of a count with a small literal as a formula with one quantified variable per element.
   private func isAtMost(_ other: Term, namingUpTo most: Int) -> Term? {
     if let literal, literal <= most, other.operation == .bind(.count) { return other.hasElements(literal) }
     if let limit = other.literal, limit < most, operation == .bind(.count) { return !hasElements(limit + 1) }
@@ -177,8 +177,8 @@ extension Term {
   /// variables of its payload.
   private static func splitting(_ variables: [Term], in body: Term) -> Term? {
     let few = variables.filter { $0.sort.literals != nil && body.free.contains($0) }
-    // Use a lower limit for several variables or for counts, because the combinations of a message's numbers, or the
-    // pairs of counts, would multiply.
+    // Expand fewer values if there are several variables or if the body has counts. Otherwise the number of value
+    // combinations, or of pairs of counts, would explode.
     let most = variables.count == 1 && !body.hasCounts ? 8 : 3
     return few.first { if case .range = $0.sort { false } else { true } }
       ?? (few.reduce(1) { min(99, $0 * $1.sort.literals!.count) } <= most ? few.first : nil)
@@ -200,7 +200,8 @@ extension Term {
         return (value.isVariable && value.sort == variable.sort ? yes : variable.sort.contains(value))
           & body.substituting([variable], by: [value])
       }
-      // "Some y is f(x) for some x" needs no y, and the solver is bad at guessing numbers.
+      // Swap the quantifiers in "there are y and x with y = f(x)", so that y can be eliminated. The solver is bad at
+      // guessing numbers.
       if let nested = body.conjuncts.first(where: { $0.determines(variable) }) {
         let (inner, rest) = nested.opened
         return bind(.exists, inner, bind(.exists, variable, rest & all(body.conjuncts.filter { $0 != nested })))

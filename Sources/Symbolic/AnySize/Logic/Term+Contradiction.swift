@@ -1,5 +1,5 @@
 extension Term {
-  /// Whether the formula is false because it denies one of its own conjuncts.
+  /// Whether the formula is false because it contradicts one of its own conjuncts.
   ///
   /// The condition under which `log.indices.allSatisfy { log[$0] > 0 }` traps has this form. Recognising it removes a
   /// second copy of the claim from every query.

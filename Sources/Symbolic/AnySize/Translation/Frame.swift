@@ -244,7 +244,8 @@ final class Frame {
     case ("load", 1), ("load_borrow", 1): return try machine.load(values[0])
     case ("store", 2), ("assign", 2), ("store_borrow", 2): try machine.store(values[0], at: values[1])
     case ("tuple_addr_constructor", 3...):
-      // SIL flattens nested tuples into one list, so only the old value can show that the new tuple is flat.
+      // SIL flattens nested tuples into one operand list, so inspect the old value to check that the tuple is not
+      // nested.
       guard case .record(let old) = try machine.load(values[0]), old.count == values.count - 1,
         old.values.allSatisfy({ (try? $0.term) != nil })
       else { throw Refusal("this tuple assignment is not supported; assign the elements one by one, or use a struct") }

@@ -200,8 +200,8 @@ package final class GenericSystem {
 
   /// Reads the constants. A constant that the model sets keeps its value, and any other constant varies with the sizes.
   ///
-  /// - Parameter isGiven: Decides whether the model sets a constant whose default depends on the sizes, and equals its
-  ///   actual value at `start`.
+  /// - Parameter isGiven: Decides whether the model sets a constant explicitly. It is called if the default depends on
+  ///   the sizes, and equals the constant's actual value at the sizes `start`.
   private func readConstants(_ values: JSON, isGiven: (String, Symbolic) throws -> Bool) throws {
     specification = try member("init", [.type(type)])
     for case (let name, let own?) in try machine.types.members(of: type) {

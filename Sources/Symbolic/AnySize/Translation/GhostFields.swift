@@ -67,7 +67,7 @@ final class GhostFields {
       at: place)
   }
 
-  /// Narrows the condition under which the current action traps to the traps that happen whatever the ghosts are.
+  /// Narrows the current action's trap condition to the traps that do not depend on the values of ghost fields.
   func independentPart(of trap: Term) -> Term {
     guard !hasHiddenDependence else { return .no }
 

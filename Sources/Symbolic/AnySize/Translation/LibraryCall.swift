@@ -45,6 +45,7 @@ struct LibraryCall {
         "calling \(baseName.before("!")) through a protocol is not supported: "
           + "declare the function on the concrete type")
     }
+
     let advice: String =
       switch (baseName.before("."), baseName.after(".")) {
       case ("Sequence", _) where types.first?.name == "Log": "use the log's indices, or isPrefix(of:)"

@@ -16,12 +16,12 @@ final class Loop {
   private var multiplicity: Term?
   /// The loop-carried terms, which the iterations change, with their values before the loop.
   private var carried: [Symbol: (keys: [Term], initial: Term)] = [:]
-  /// For each carried term that an iteration changes only at its own element, the index of the key that holds the
-  /// element.
+  /// The loop-carried terms that are written only at the loop element, as in `map[element] = …`. Each value is the
+  /// position of that element among the term's keys.
   private var ownKeys: [Symbol: Int] = [:]
   /// The elements, if the loop visits a range without gaps.
   private var range: ConsecutiveNumbers?
-  /// The carried numbers to which every iteration of such a loop adds the same amounts, such as the length of a log.
+  /// The loop-carried numbers that change by the same amount in every iteration over `range`, such as a log's length.
   private var counters: [Symbol: (keys: [Term], summands: [Summand])] = [:]
 
   private static var refusal: Refusal {

@@ -80,7 +80,7 @@ extension Primitives {
       return .table(try Table(call.machine.types.finite(call.types[0])) { _ in .optional(.undefined, if: .no) })
     }
 
-    // The record prevents other functions from taking the values of a map of Booleans for a set of keys.
+    // Wrap the map in a record, so that other functions cannot mistake the values of a Boolean map for a set of keys.
     add("Map.values") { .record(["base": $0[0]]) }
     for name in ["contains(_:)", "contains(where:)", "allSatisfy(_:)", "count(where:)"] {
       add("Map.ValueView.\(name)") { try $0.result(as: "Map.\(name)", [$0[0], $0[1]["base"]]) }

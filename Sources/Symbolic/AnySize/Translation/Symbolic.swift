@@ -137,7 +137,7 @@ struct Closure {
 struct Unknowns {
   var variables: [Term] = []
   var functions: [Symbol] = []
-  /// A condition that is true for exactly one of the choices that represent the same values.
+  /// Several assignments of the unknowns can represent the same value. This condition selects the canonical one.
   var isCleared: Term = .yes
 
   var isEmpty: Bool { variables.isEmpty && functions.isEmpty }

@@ -80,7 +80,7 @@ package final class QueryValidation {
     }
   }
 
-  /// Tests that a violation is possible exactly if one of its cases is.
+  /// Tests a case split in random structures: the violation must be equivalent to the disjunction of its cases.
   func validate(_ violation: Violation, splitInto cases: [Violation]) throws {
     let agrees = violation.formula.equals(violation.union(of: cases))
     for sizes in sizes {

@@ -58,8 +58,8 @@ final class CommutationTrials {
 
   // MARK: Trials
 
-  /// Whether the event fits, and taking it first loses none of the states that taking it after the concurrent events
-  /// reaches.
+  /// Whether the event fits and can safely be taken first. Every state that is reachable by taking it after the
+  /// concurrent events must also be reachable by taking it before them.
   func commutes(_ event: LoggedEvent, in state: UnsafePointer<UInt64>, at cut: Cut, evenIfBroken: Bool) -> Bool {
     let others = events.next(at: cut).map(\.process).filter { $0 != event.process }
     var isCutShort = false
@@ -122,8 +122,8 @@ final class CommutationTrials {
 
   // MARK: Kinds that always commute
 
-  /// Whether the kind of every event that can come before this one has commuted with this event's kind often, and
-  /// without exception.
+  /// Whether the event can be assumed to commute without a trial. Its kind must have passed many trials, and failed
+  /// none, against the kind of each event that can precede it.
   func isTrusted(_ event: LoggedEvent, at cut: Cut) -> Bool {
     var isCutShort = false
     let length = length
@@ -187,8 +187,8 @@ final class CommutationTrials {
     samples += [before, after].map { Array(UnsafeBufferPointer(start: $0, count: words)) }
   }
 
-  /// Whether an event fails to fit whatever the other processes do. It tries mixed states, which take the parts that
-  /// other processes have changed from a sample state, and the rest from `state`.
+  /// Whether an event is rejected regardless of what the other processes do. The event is tried in copies of `state`,
+  /// in which the parts that other processes change are replaced with values from sample states.
   func fitsNowhere(_ event: LoggedEvent, in state: UnsafePointer<UInt64>, others: [[UInt64]]) -> Bool {
     var foreign = [UInt64](repeating: 0, count: words)
     for index in changes.indices where index / words != event.process { foreign[index % words] |= changes[index] }

@@ -113,7 +113,8 @@ extension ConcurrentEvents {
   package var unsentMessages: [(id: String, file: String, line: Int)] { messages.unsent }
   package var unreceivedMessages: (count: Int, known: [(id: String, file: String, line: Int)]) { messages.unreceived }
 
-  /// Describes, for each process, the last place reached by the search where its clock counts events that have no line.
+  /// Describes the last gap that the search reached in each process's vector clock. A gap means that the clock counts
+  /// events that are missing from the log.
   package var clockGaps: [String] {
     names.compactMap { name in
       guard let process = name.process.map({ processes[$0] }) else { return nil }

@@ -15,7 +15,7 @@ package final class ConcurrentEvents {
     @exclusivity(unchecked) var followed = 0
     /// The number of events that some behaviour has passed without breaking a property.
     @exclusivity(unchecked) var explained: Int = 0
-    /// Whether the mapping has not skipped all of the process's lines.
+    /// Whether the mapping has kept at least one of the process's lines.
     @exclusivity(unchecked) var hasSteps: Bool = false
     @exclusivity(unchecked) var latestTime = -Double.infinity
     @exclusivity(unchecked) var lastClock: [String: Int]?
@@ -76,7 +76,7 @@ package final class ConcurrentEvents {
   @exclusivity(unchecked) private var followedTime = -Double.infinity
   @exclusivity(unchecked) private var isInterleaved = false
   @exclusivity(unchecked) private var keepsEvents = true
-  /// Whether a late event could have come next at a cut that the search had expanded without it.
+  /// Whether the search may have missed an order, because it expanded a cut before a possible next event had been read.
   private var hasMissedOrders = false
   @exclusivity(unchecked) package private(set) var hasTimes = false
   @exclusivity(unchecked) package private(set) var hasClocks = false

@@ -26,13 +26,13 @@ package struct Impasse {
   package var processes: [(name: String, standing: Standing)]
   /// The number of events in the best order.
   package var followed: Int
-  /// Whether the search shows that no order fits, apart from those that trials have left out.
+  /// Whether the search has ruled out every order, except for those that it skipped because events commuted in trials.
   package var isConclusive: Bool
 }
 
 extension CutSearch {
-  /// Explains why the search is stuck, and leaves the tracker in the states before the blamed event, or after the event that
-  /// breaks a property.
+  /// Explains why the search is stuck. The tracker is left in the states before the blamed event, or after the event
+  /// that breaks a property.
   package func impasse() throws -> Impasse? {
     let last = level(deepest).nodes
     guard let node = (0..<last.count).first(where: { last.note($0).broken < 0 }) else { return nil }

@@ -161,7 +161,7 @@ package final class CutSearch {
     let first = level(lowest)
     if !first.open.isEmpty {
       if isBreadthFirst && nodeCount > limit { return halt = .tooMany }
-      // Limit the work of settling. Only a rejection needs it, and it must not delay a log that fits forever.
+      // Limit the work spent on settling. Only a rejection needs it, so it must not hold up a valid log indefinitely.
       if isBreadthFirst || !isTruncated && nodeCount <= limit && added.settling <= 2 * limit + 16 * deepest {
         let before = added.all
         try expand(at: lowest, isSettling: true)

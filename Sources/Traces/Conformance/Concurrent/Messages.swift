@@ -15,10 +15,10 @@ final class Message {
 /// Matches the lines that receive messages with those that send them.
 struct MessageTable {
   private var open: [String: Message] = [:]
-  /// The messages whose senders every behaviour has passed. Each has only the hash of its id, and whether it was
-  /// received.
+  /// The messages whose send events every behaviour has already followed. Maps the hash of each message id to whether
+  /// the message was received.
   private var passed: [Int: Bool] = [:]
-  /// The first thousand messages that no line had received when they were passed.
+  /// The first thousand messages that had not been received when they were moved to `passed`.
   private var passedUnreceived: [(id: String, file: String, line: Int)] = []
 
   var isEmpty: Bool { open.isEmpty && passed.isEmpty }

@@ -109,12 +109,12 @@ struct CausalOrder {
     return write
   }
 
-  /// The number of writes of a line that are before an operation, including the operation itself.
+  /// Counts one process's writes to one key that precede an operation, including the operation itself.
   func count(_ line: RegisterAccesses.Line, before index: Int32) -> Int {
     line.writes.count { accesses.lineWrites[$0] == index || isBefore(accesses.lineWrites[$0], index) }
   }
 
-  /// The first write of a line after an operation, or after the initial state.
+  /// Among one process's writes to one key, the first that follows an operation or the initial state.
   func first(_ line: RegisterAccesses.Line, after index: Int32) -> Int32? {
     let low = line.writes.bisect { index == RegisterAccesses.initial || isBefore(index, accesses.lineWrites[$0]) }
     guard low < line.writes.upperBound else { return nil }

@@ -36,7 +36,7 @@ struct CheapCheck {
     return .violated(found)
   }
 
-  /// Histories that consist of the end of a violation, and of the operations that are most likely to explain it.
+  /// Small histories made of a violation's last operations, and of the operations most likely to explain their results.
   private static func samples(of objects: ObjectHistory, around core: [Int]) -> [ObjectHistory] {
     guard let last = core.last else { return [] }
     let operations = objects.operations

@@ -1,7 +1,8 @@
 import DistCheckJSON
 import DistCheckLogs
 
-/// The key-value store of etcd, for the records of its robustness tests: revisions, transactions, ranges, leases and compaction.
+/// The key-value store of etcd, for the records of its robustness tests: revisions, transactions, ranges, leases and
+/// compaction.
 ///
 /// Each change has its own revision, and replies name revisions. So a request with an unknown outcome can only have
 /// created a revision that no reply attributes to another request. That keeps the search small, even with hundreds of

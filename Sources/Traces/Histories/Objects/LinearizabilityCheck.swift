@@ -1,7 +1,8 @@
 /// Checks whether the operations can be ordered, each at a moment within its interval, so that all results are right.
 ///
 /// The model is from Herlihy and Wing 1990. If values are written only once, registers
-/// (``ValueZones``) and queues (``QueueOrder``) take O(n log n). Stacks use ``StackOrder``, and sets use ``SetOrder``. Everything else needs a ``LinearizationSearch``.
+/// (``ValueZones``) and queues (``QueueOrder``) take O(n log n). Stacks use ``StackOrder``, and sets use ``SetOrder``.
+/// Everything else needs a ``LinearizationSearch``.
 struct LinearizabilityCheck {
   let objects: ObjectHistory
 

@@ -89,7 +89,7 @@ struct LinearizabilityExplainer {
     return part.effects.indices.count { part.effects[$0].value == Names.unknown && !conflict.contains($0) }
   }
 
-  /// The longest orders of operations that cannot all be ordered.
+  /// The longest partial linearizations of a part that is not linearizable.
   private func orders(of part: ObjectPart, isStopped: () -> Bool) -> [[Int]] {
     guard part.historyIndices.count <= 12,
       case .impossible(_, let orders) = check.search(

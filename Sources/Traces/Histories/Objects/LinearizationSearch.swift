@@ -36,7 +36,7 @@ enum LinearizationAnswer {
 struct LinearizationSearch<Object: SequentialSpecification> {
   private struct Step {
     var operation: Int32
-    /// Whether there was no alternative.
+    /// Whether this operation was the only choice, so that backtracking has no alternative to try.
     var isForced: Bool
     /// The values to restore when the step is undone.
     var state: Int

@@ -1,4 +1,4 @@
-/// Checks histories of single objects, or of stores in which each key is one, against consistency models.
+/// Checks histories against consistency models, for single objects and for stores that have one object per key.
 ///
 /// Any object can be checked for linearizability and sequential consistency. The other models apply only to registers
 /// that are read and written. Each check documents its definition and source, and `Tests/Oracles/consistency.py` has

@@ -80,7 +80,8 @@ struct ObjectHistory {
         needed.insert(effect.value)
       }
       if hasAnswers {
-        // A refusal can observe such a value, but cannot distinguish it from any other.
+        // A refused `cas` may depend on such a write, but not on its value. So keep these writes, and give them all the
+        // same value.
         for (index, effect) in part.effects.enumerated() where !part.intervals[index].isRequired {
           if effect.kind == .write, !needed.contains(effect.value) { part.effects[index].value = .max }
         }

@@ -1,6 +1,7 @@
 /// Operations that depend only on each other: those of one key, or of one element of a set.
 ///
-/// A history is linearizable if each of its parts is (Herlihy and Wing 1990; for elements of sets Horn and Kroening 2015).
+/// A history is linearizable if each of its parts is (Herlihy and Wing 1990; for elements of sets Horn and Kroening
+/// 2015).
 struct ObjectPart {
   /// The index of each operation in the history.
   var historyIndices: [Int32] = []

@@ -5,7 +5,7 @@
 /// most k values have a limit of k or less. If a demand has alternatives, a search with conflict-directed backjumping
 /// picks one (Prosser 1993).
 struct PopAssignment {
-  /// A demand is met if any one of these values gets at most the limit next to it.
+  /// A list of alternatives. The demand is met if at least one `orphan` is assigned one of the first `limit` pops.
   typealias Demand = [(orphan: Int, limit: Int)]
 
   /// The limit of each value. A value that needs no pop has the limit `slack.count`.

@@ -90,7 +90,7 @@ struct QueueOrder {
   private func putEnd(_ value: Value) -> Int64 { end(value.notAfter) }
   private func takeBegin(_ value: Value) -> Int64 { value.take.map(begin) ?? .max }
 
-  /// The enqueues and dequeues that bound a value.
+  /// The enqueue and dequeue of a value, and those of the other values that constrain its enqueue time.
   private func operations(_ value: Value) -> [Int] {
     let others = [value.notBefore, value.notAfter].filter { $0 != value.put }
     let bounding = others.compactMap { put in values.first { $0.put == put } }

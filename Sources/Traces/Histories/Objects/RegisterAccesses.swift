@@ -1,4 +1,4 @@
-/// The reads and writes of registers, and the writes that each read can have its value from.
+/// The reads and writes of registers, with the writes that each read may have read from.
 struct RegisterAccesses {
   /// The source of a read that returns the initial value.
   static let initial: Int32 = -1
@@ -28,7 +28,7 @@ struct RegisterAccesses {
   private(set) var byProcess: [[Int32]] = []
   /// The writes of each key, grouped by process.
   private(set) var lines: [[Line]] = []
-  /// The writes of all lines, concatenated.
+  /// All writes, grouped by key and process. Each `Line` refers to a range of this array.
   private(set) var lineWrites: [Int32] = []
 
   /// The possible sources of each read that has several. ``initial`` stands for the initial value.

@@ -95,6 +95,7 @@ struct Effect: Hashable {
       value = Int32(truncatingIfNeeded: amount)
       other = Int32(truncatingIfNeeded: amount >> 32)
     }
+
     guard answer == 0, kind == .compareAndSet || kind == .acquire || kind == .release else { return }
     if kind == .release { value = 1 }
     kind = .mismatch

@@ -18,9 +18,9 @@ struct SetOrder {
     var missedLeft: Int = 0
     /// The moment of the first ordered observation that has the element.
     var firstSeen: Int64?
-    /// The last beginning of an observation that has the element.
+    /// The latest start time of any observation that contains the element.
     var lastBegin: Int64 = .min
-    /// The last end of an observation that has the element.
+    /// The latest end time of any observation that contains the element.
     var lastEnd: Int64 = .min
 
     var isPresentLeft: Bool { readsLeft + foundLeft > 0 }
@@ -212,7 +212,8 @@ struct SetOrder {
     return moves.prefix(moves.first?.isHarmless == true ? 1 : .max).map(\.move)
   }
 
-  /// Whether no other observation might need to precede the adds of these elements. It is nil if one certainly does.
+  /// Whether these elements can safely be added now. Returns false if another observation might have to come first, and
+  /// nil if one certainly has to.
   private func isHarmless(toAdd new: [Int32], for number: Int) -> Bool? {
     var isHarmless = true
     for element in new where isAbsentLeft(elements[Int(element)]) {

@@ -17,7 +17,8 @@ struct StackOrder {
     var orphan: Int?
   }
 
-  /// Values whose times cover a stretch that ends with a pop, each with the moment up to which it is needed.
+  /// A pop, and a chain of values whose times on the stack cover the period before it. `until` is the moment up to
+  /// which the chain relies on each value.
   private typealias Conflict = (take: Int, chain: [(value: Int, until: Int64)])
 
   private let part: ObjectPart

@@ -2,11 +2,11 @@ import Foundation
 
 /// A text that is appended to, replaced, and read as a whole.
 ///
-/// All that matters about a text is which of the texts that were read it is a prefix of. So a state is the first such
-/// text in alphabetical order, together with the current length. All texts that are a prefix of no read share one
-/// state. A step takes time proportional to the appended part, not to the whole text.
+/// Only the read results that start with the current text matter. So a state consists of the alphabetically first such
+/// result and the current length. If no read result starts with the text, the state is `lost`. A step takes time
+/// proportional to the appended part, not to the whole text.
 struct TextObject: SequentialSpecification {
-  /// The state of a text that is a prefix of no read.
+  /// The state in which no read result starts with the current text.
   static let lost = -1
 
   let effects: [Effect]

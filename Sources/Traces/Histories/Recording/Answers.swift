@@ -105,7 +105,7 @@ struct Answers {
     for function in Function.allCases {
       guard let all = replies[function] else { continue }
       guard heeded.contains(function) else {
-        // Even a refusal that should not be checked is not a success.
+        // A refused operation counts as failed, even if the replies of its function are not checked.
         for (index, _) in all where function.isConditional { sure[index].span.outcome = .failed }
         continue
       }

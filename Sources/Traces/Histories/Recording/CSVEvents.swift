@@ -125,7 +125,8 @@ struct CSVEvents {
     return PossibleCuts.isCut(after: function, lacksArgument: isInvocation && lacks(.value), options)
   }
 
-  /// Skips a row that is not a complete event. It is damaged if it has the width, the words or the start of an event.
+  /// Skips a row that is not a complete event. The row counts as damaged if its number of cells, its keywords or its
+  /// beginning resemble those of an event.
   private func skip(_ cells: [[UInt8]], _ line: Int, _ reason: String, _ events: inout EventParser) {
     let words = cells.indices.compactMap { text($0, cells) }
     if words == names || words.first?.hasPrefix("#") == true { return events.skipComment(line) }

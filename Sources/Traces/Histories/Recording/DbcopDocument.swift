@@ -116,7 +116,8 @@ struct DbcopDocument {
     text.member(name, of: object).flatMap { text.kind($0) == .boolean ? !text.isFalse($0) : nil }
   }
 
-  /// Reads `{"Write": {"variable": 0, "version": 1}}`, `["w", 0, 1]`, or the older `{"write": true, "variable": 0, "value": 1}`.
+  /// Reads `{"Write": {"variable": 0, "version": 1}}`, `["w", 0, 1]`, or the older
+  /// `{"write": true, "variable": 0, "value": 1}`.
   private func access(_ event: EventText.Value) -> Access? {
     if case let parts = Array(text.elements(event)), parts.count == 3, ["r", "w"].contains(text.string(parts[0])) {
       return (text.isText(parts[0], "w"), parts[1], parts[2])

@@ -22,7 +22,8 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
     self = rule.meaning
   }
 
-  /// The answer that an unknown error could be. Fails for a plain update, whose outcome is then simply unknown.
+  /// The meaning that an unrecognised error would have if it were an answer from the store. Returns nil for an
+  /// unconditional update, whose outcome is then simply unknown.
   init?(possibleAnswerTo function: Function) {
     guard function.returnsValue || [.contains, .cas, .acquire].contains(function) else { return nil }
     self = function.isConditional ? .mismatch : .absent

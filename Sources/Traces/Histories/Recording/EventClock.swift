@@ -4,7 +4,7 @@ import DistCheckLogs
 /// and can cast doubt on that order.
 struct EventClock {
   private var all: [Int64] = []
-  /// The line in which the clock ran backwards. Times are ignored if there is one.
+  /// The line at which the clock ran backwards, if it did. All times are then ignored.
   private var stepBack: Int?
   /// Whether a time had a fraction. Whole numbers are then seconds too, because many writers shorten 2.0 to 2.
   private var countsSeconds: Bool = false

@@ -7,7 +7,7 @@ import DistCheckLogs
 /// leaves the question open.
 struct EventParser {
   var builder: HistoryBuilder
-  /// The builder that reads pairs as keys with values, while `builder` does not.
+  /// A second builder that reads each pair as `[key value]`, whereas `builder` reads a pair as a single value.
   private var keyed: HistoryBuilder?
   /// The collected records, if the file has one record for each operation.
   private var records: OperationRecords?
@@ -73,7 +73,7 @@ struct EventParser {
     keyed?.skipDamagedLine(line, reason)
   }
 
-  /// Whether an object is some other output than an event, such as a structured log message.
+  /// Whether an object is unrelated output, such as a structured log message, rather than an event.
   private func isForeign(_ event: EventText, _ fields: EventFields) -> Bool {
     guard fields.f == nil, fields.type != nil || !OperationRecords.hasTimes(event) else { return false }
     if fields.process != nil { return fields.type == nil && fields.value == nil }

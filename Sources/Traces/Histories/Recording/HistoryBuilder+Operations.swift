@@ -259,7 +259,8 @@ extension HistoryBuilder {
     }
   }
 
-  /// Reads a number for a counter. Stores such as Redis return numbers as strings, and Go writes "" for a missing value.
+  /// Reads a number for a counter. Stores such as Redis return numbers as strings, and Go writes "" for a missing
+  /// value.
   private func integer(_ value: Int32) -> Int64? {
     var text = names[value]
     if let number = Int64(text) { return number }

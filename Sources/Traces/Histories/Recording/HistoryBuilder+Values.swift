@@ -8,7 +8,7 @@ extension HistoryBuilder {
     let kind = event.kind(value)
     if kind == .null { return Names.none }
     if valueKinds.isUsual(kind, for: key, line: event.line) { return names.number(of: value, in: event) }
-    // The suffix distinguishes the value from one of the usual kind that has the same text.
+    // Append the value's kind, so that the string "1", for example, stays distinct from the number 1.
     return names.number(
       of: (event.isText(value) ? event.json(value) : event.shown(value)) + " (\(ValueKinds.name(kind)))")
   }

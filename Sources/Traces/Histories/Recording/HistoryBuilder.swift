@@ -75,14 +75,14 @@ struct HistoryBuilder {
   /// Whether events name their process, or nil before the first event.
   private(set) var namesProcesses: Bool?
   private(set) var unused = UnusedFields()
-  /// If the file begins with a completion, the error to throw should an invocation follow.
+  /// Set if the file begins with a completion. This error is thrown if the file turns out to have invocations too.
   private(set) var firstCompletion: LogError?
   private(set) var ignoredCount = 0
   /// Whether the file has events, rather than only a list of transactions.
   private(set) var hasEvents = true
   private(set) var eventIndex: Int32 = 0
   var clock = EventClock()
-  /// The times in a field with another name than `time`.
+  /// The timestamps from a field that is not named `time`.
   private(set) var otherClock: EventClock = EventClock()
 
   init(file: String, options: ReadingOptions) {

@@ -63,7 +63,7 @@ extension RecordedHistory {
     return parts
   }
 
-  /// What a violation assumes about lines that the file may have lost, or nil if it assumes nothing worth reporting.
+  /// Describes the assumption about lost lines on which a violation depends, or returns nil if none is worth reporting.
   func assumption(of violation: Violation) -> String? {
     guard !damage.isDeclared else { return nil }
     let spans = violation.core.map(span)
@@ -147,7 +147,7 @@ extension RecordedHistory {
       for (index, operation) in operations.enumerated() {
         switch operation.call {
         case .append: return nil
-        // Any lost write explains a refusal.
+        // Any lost write could explain why a `cas` was refused, so ignore the operation.
         case .compareAndSet where operation.answer == 0: operations[index].span.outcome = .failed
         case .compareAndSet(let old, let new) where isLost(operation.key, old): operations[index].call = .write(new)
         case .read where isLost(operation.key, operation.result): operations[index].span.outcome = .failed

@@ -145,7 +145,7 @@ struct HistoryReader {
 
   mutating func finish() throws(LogError) -> RecordedHistory {
     if let (bytes, number) = unfinished.take() {
-      // An error can leave a reader in any state, so a copy tries the line.
+      // Parse the line with a copy of the reader, because an error can leave the reader in an inconsistent state.
       var trial = self
       trial.cuts.isLineUnfinished = true
       do throws(LogError) {

@@ -52,7 +52,7 @@ struct ItemSplitter {
     } else if line.first == UInt8(ascii: "#"), notation == .json && !events.isFirst || Self.isComment(line) {
       return events.skipComment(number)
     } else if events.isFirst {
-      // Any earlier objects were foreign, and say nothing about the notation.
+      // Any earlier objects were not events, so they do not show whether the history is in JSON or EDN.
       notation = .unknown
     }
 

@@ -17,7 +17,7 @@ enum KafkaStep: Sendable {
   case assign(Set<Int32>, rewinds: Bool)
   /// The consumer joins a group, which may move it between any two operations.
   case subscribe
-  /// The group has moved the consumer in these keys during the operation.
+  /// The consumer group rebalanced these keys during the operation, which may have moved the consumer's positions.
   case rebalance([Int32])
 }
 

@@ -1,6 +1,6 @@
 /// The values that damaged lines may have written, as far as the remains of those lines show.
 ///
-/// The remains cannot be parsed, so they are read as words. A wrong match can only leave a model open.
+/// Damaged lines cannot be parsed, so they are split into words. At worst, a false match makes a verdict inconclusive.
 struct LostUpdates {
   private var words: Set<String> = []
 

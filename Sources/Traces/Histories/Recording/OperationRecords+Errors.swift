@@ -8,7 +8,8 @@ extension OperationRecords {
     case unknown
   }
 
-  /// - Parameter statedOutcome: `ok`, `fail` or `info`, if the record has a status. The status wins over the error's text.
+  /// - Parameter statedOutcome: `ok`, `fail` or `info`, if the record has a status. The status wins over the error's
+  ///   text.
   func role(of error: String, _ function: Function?, statedOutcome: String?, _ builder: HistoryBuilder) -> ErrorRole {
     let options = builder.options
     if statedOutcome == "info", ErrorMeaning(declaredFor: error, options) == nil { return .outcome("info") }

@@ -16,10 +16,11 @@ struct OperationRecords {
     /// The time of the return, or `Int128.max` if there is none.
     var end: Int128
     var outcome: String
-    /// The function, if the only sign of failure is a false `ok`. That may be a field which this function never sets.
+    /// The name of the operation's function, if `ok: false` is the only sign of failure. The operation may still have
+    /// succeeded, because some functions never set `ok`.
     var unconfirmed: String?
-    /// If `ok` may be an answer of the store: the function, that flag, and the completion that the operation would then
-    /// have.
+    /// Set if `ok` may be the store's answer rather than a status. It holds the function, the value of `ok`, and the
+    /// completion event under that interpretation.
     var answer: (function: Function, flag: Bool, completion: String)?
     /// An error without a known meaning, which could be an answer of the store.
     var unknownError: String?
@@ -168,7 +169,7 @@ struct OperationRecords {
       }
     }
 
-    // A duration next to a result is a setting, not a flag.
+    // If the operation returns a value, a numeric timeout other than 1 is a configured duration, not a sign of failure.
     let isFlagged = doubts[2...].contains {
       text($0).map { $0 == "1" || $0.first?.isNumber != true || function?.returnsValue != true } == true
     }
@@ -290,8 +291,8 @@ struct OperationRecords {
     return true
   }
 
-  /// The same records, in which the operations with unknown errors have failed with those errors. It is nil if there are
-  /// no such operations.
+  /// The same records, in which the operations with unknown errors have failed with those errors. It is nil if there
+  /// are no such operations.
   var withUnknownErrors: (records: OperationRecords, texts: [String])? {
     let texts = records.compactMap(\.unknownError)
     guard !texts.isEmpty else { return nil }

@@ -5,7 +5,7 @@
 struct PossibleCuts {
   /// Whether the current line is the last of the file, and has no line ending.
   var isLineUnfinished: Bool = false
-  /// The last word of such a line, and whether that word is shorter than in earlier lines.
+  /// The last word of an unfinished last line, and whether that word is shorter than in earlier lines.
   var ending: (word: String, line: Int, isShort: Bool)?
   /// The lines that lack their last cells, each with the first line of its operation.
   private var shortLines: [(line: Int, operation: Int)] = []

@@ -17,11 +17,11 @@ public struct ReadingOptions: Sendable {
   public var functions: [String: String] = [:]
   /// The functions and processes whose events are ignored, and the fields of replies that are ignored.
   public var ignored: Set<String> = []
-  /// Functions whose replies only acknowledge them.
+  /// The functions whose replies are plain acknowledgements, and carry no result.
   package var acknowledged: Set<String> = []
   /// The meaning of the errors that contain each text. The longest match counts.
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
-  /// The kinds of gap in spite of which a model can hold.
+  /// The kinds of gap that the user accepts. They do not prevent a verdict of "holds".
   package var allowedGaps: Set<HistoryGap.Kind> = []
   /// Whether a file that looks complete may have lost its last lines, and whether lost lines may repeat values.
   package var mayBeTruncated: Bool = false
@@ -55,7 +55,7 @@ extension RecordedHistory {
     public var keys: String?
     /// The field that names the process; nil if the format has no fields, or if the file names no process.
     public var processField: String?
-    /// The initial value of the objects, as the report shows it. It is nil for types that have no choice.
+    /// The initial value of the objects, as the report shows it. It is nil for types whose initial value is fixed.
     public var initial: String?
     /// The line at which a signal or the time limit ended the reading; nil if the whole file was read.
     public var stoppedAtLine: Int?

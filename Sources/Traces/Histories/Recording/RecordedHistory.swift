@@ -39,8 +39,8 @@ public struct RecordedHistory: Sendable {
     /// For a read of a set, it is the index of the elements in ``RecordedHistory/lists``, or `Names.none` for the empty
     /// set. For `contains`, it is 1 or 0.
     public var result: Int32
-    /// 1 or 0 if the reply says whether the operation changed something. For a counter, the number in `names` of the
-    /// new total.
+    /// What the reply says about the update, if anything: 1 if it changed the object, and 0 if it did not. For a
+    /// counter, this is the index of the new total in `names`.
     var answer: Int32 = Names.none
 
     public init(span: Span, key: Int32, call: Call, result: Int32) {
@@ -129,7 +129,8 @@ public struct RecordedHistory: Sendable {
   public var accesses: [Access] = []
   /// Lists that transactions read, and sets that were read.
   public var lists: [[Int32]] = []
-  /// Whether `begin` and `end` compare operations of different processes. Some files only have the order of each process.
+  /// Whether `begin` and `end` compare operations of different processes. Some files only have the order of each
+  /// process.
   public var hasRealTime = true
   /// The time of each event, by index, in the file's unit (nanoseconds for Jepsen); empty if the file has no times.
   public var times: [Int64] = []

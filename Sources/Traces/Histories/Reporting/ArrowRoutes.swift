@@ -20,7 +20,7 @@ struct ArrowRoutes {
 
   private let boxes: [Box]
   private let ends: [(from: Int, to: Int)]
-  /// For each gutter the arrows that run in it. Gutter `n` is above lane `n`.
+  /// The arrows that run in each gutter. Gutter `n` is above lane `n`.
   private var tracks: [Int: [Int]] = [:]
 
   /// - Parameter ends: The boxes that each arrow connects. Only their lanes matter until ``routes(_:gutterTops:)``.

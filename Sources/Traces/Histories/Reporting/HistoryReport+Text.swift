@@ -99,14 +99,14 @@ extension HistoryReport {
     return parts.joined(separator: ", ")
   }
 
-  /// The first three distinct reasons why models are open.
+  /// The first three distinct reasons why verdicts are inconclusive.
   private var openReasons: [String] {
     var reasons: [String] = []
     for case .unknown(let reason) in findings.map(\.verdict) where !reasons.contains(reason) { reasons.append(reason) }
     return Array(reasons.prefix(3))
   }
 
-  /// Which models hold, which do not, and which are open.
+  /// Lists the models that hold, those that are violated, and those that are inconclusive.
   private func overview(_ style: (Emphasis, String) -> String) -> [String] {
     var groups: [(String, Emphasis, [String])] = [
       ("holds", .good, []), ("violated", .bad, []), ("open", .doubtful, []),

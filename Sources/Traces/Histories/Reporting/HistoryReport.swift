@@ -4,16 +4,17 @@ public struct HistoryReport: Sendable {
   public var file: String
   public var history: RecordedHistory
   public var lattice: Lattice
-  /// One finding for each model, the strongest first. If the user named models, only for those.
+  /// One finding for each model, the strongest first. If the user named models, only those are included.
   public var findings: [HistoryCheck.Finding]
   /// Whether the user named the models.
   public var isSelective: Bool
   public var seconds: Double
   /// Further remarks, one sentence each.
   public var notes: [String] = []
-  /// Each kind of anomaly that was found. If the user named isolation levels, only those that they forbid.
+  /// Each kind of anomaly that was found. If the user named isolation levels, only the anomalies that those levels
+  /// forbid are included.
   public var anomalies: [Anomaly] = []
-  /// If a verdict depends on something that the file leaves open, that question and the option that settles it.
+  /// Set if a verdict depends on an ambiguity in the file. It describes the ambiguity and the option that resolves it.
   public var refusal: String?
   /// The parts of the file that were not checked, and the open questions that decide a verdict.
   package var gaps: [HistoryGap] = []

@@ -64,7 +64,8 @@ struct CommitGraph {
     return (cycle ?? []).map { graph.listIndex(ofEdge: $0) }
   }
 
-  /// The nodes of a shortest happened-before path, except its end. Such a path has only edges that need no reason.
+  /// The nodes of a shortest happened-before path, except the last. The path avoids edges that were inferred from a
+  /// third transaction.
   func happenedBeforePath(from start: Int, to end: Int) -> [Int] {
     if start == end { return [] }
     let graph = incoming

@@ -87,7 +87,7 @@ extension CommitOrderSearch {
     return Clause(literals: literals, witnesses: [Int32(reader), Int32(other)] + (writer < 0 ? [] : [Int32(writer)]))
   }
 
-  /// For each transaction, the last one in the order among those that had ended when it began, or -1.
+  /// For each transaction, its real-time predecessor that comes last in the commit order, or -1 if it has none.
   private func lastFinished(_ positions: [Int32]) -> [Int32] {
     var result = [Int32](repeating: -1, count: committed.count)
     let byEnd = committed.inOrder(of: committed.ends)
@@ -157,7 +157,7 @@ extension CommitOrderSearch {
     }
   }
 
-  /// The version that follows the one that was read in the current order, or -1.
+  /// The version that overwrites the one that a read returned, according to the current commit order, or -1.
   private func follower(_ read: Int) -> Int32 {
     committed.readVersions[read] < 0
       ? firsts[Int(committed.readKeys[read])] : following[Int(committed.readVersions[read])]

@@ -42,8 +42,8 @@ struct CycleCensus {
   private(set) var shortest: [Dependency]?
   private(set) var isComplete = true
 
-  /// - Parameter counts: Whether a cycle should be counted. If the first cycle in a component should not, that
-  ///   component is skipped.
+  /// - Parameter counts: Decides whether to count a cycle. If it rejects the first cycle found in a component, the
+  ///   whole component is skipped.
   init(
     _ pattern: CyclePattern, edges: [Dependency], transactions: Int, counts: ([Dependency]) -> Bool,
     isStopped: () -> Bool

@@ -22,7 +22,8 @@ struct Dependency {
 extension IsolationLevel {
   /// Whether one dependency may follow another in a cycle that the level forbids.
   ///
-  /// Adya 1999: serializability forbids all cycles, snapshot isolation those without two neighbouring anti-dependencies.
+  /// Adya 1999: serializability forbids all cycles, snapshot isolation those without two neighbouring
+  /// anti-dependencies.
   func forbids(_ first: Dependency.Kind, then second: Dependency.Kind) -> Bool {
     switch rule {
     case .snapshot: !(first == .readWrite && second == .readWrite)

@@ -51,7 +51,8 @@ struct KnownDependencies {
     }
   }
 
-  /// For each slot, the transactions that are known to write later, without most of those that follow by transitivity.
+  /// For each version, the transactions that are known to write a later version of its key. Most transitive successors
+  /// are omitted.
   private func successors() -> [[Int32]] {
     let initial = committed.versionKeys.count
     var later = [[Int32]](repeating: [], count: initial + committed.keyCount)

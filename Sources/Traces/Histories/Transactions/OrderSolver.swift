@@ -1,4 +1,5 @@
-/// Looks for a total order of events that has given edges and satisfies clauses of the form "a before b, or c before d, or …".
+/// Looks for a total order of events that has given edges and satisfies clauses of the form "a before b, or c before d,
+/// or …".
 ///
 /// Literals are edges. The search learns from conflicts as SAT solvers do (Marques-Silva and Sakallah 1996), and
 /// maintains a topological order as edges are added and removed (Pearce and Kelly 2007). A cycle is a conflict among

@@ -12,8 +12,8 @@ extension RecordedHistory {
   /// Finds two final reads of a register, a counter or a set that differ, although no change was in progress between
   /// them.
   ///
-  /// A change with an unknown outcome is no excuse, since a read is final only if such changes have had time to take
-  /// effect.
+  /// An update with an unknown outcome cannot explain the difference, since a read is final only if such updates have
+  /// had time to take effect.
   func findDivergence() -> (first: Int, second: Int)? {
     guard case .operations(let operations) = content, workload == nil, [.register, .counter, .set].contains(type),
       finalReads > 1

@@ -4,7 +4,7 @@ extension KafkaAnomalies {
     var sent: [Int32: Entry] = [:]
     var polled: [Int32: Entry] = [:]
     var isSubscribed: Bool = false
-    /// The keys that the client reads from their beginning, each with the operation that sought there.
+    /// The keys that the client has rewound to their beginning, each with the operation that did the seek.
     var rewound: [Int32: Int] = [:]
     /// The client's last poll, if that found nothing.
     var emptyPoll: Int?

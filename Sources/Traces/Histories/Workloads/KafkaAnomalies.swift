@@ -184,7 +184,7 @@ struct KafkaAnomalies {
 
     var waiting = sources.map(\.count)
     var ready = waiting.indices.filter { waiting[$0] == 0 }
-    // For each operation, the last to begin among itself and the operations on which it depends.
+    // For each operation, the dependency that began last. An operation counts as its own dependency here.
     var latest = Array(0..<history.count)
     while let index = ready.popLast() {
       for (sender, name) in sources[index] {

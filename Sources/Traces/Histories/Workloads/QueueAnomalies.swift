@@ -5,7 +5,7 @@
 /// O(n log n).
 struct QueueAnomalies {
   private struct Element {
-    /// The enqueues that did not fail, and the dequeues that returned it.
+    /// The element's enqueues, except for failed ones. `takes` has the dequeues that returned the element.
     var puts: [Int] = []
     var takes: [Int] = []
   }

@@ -5,7 +5,7 @@ struct EventShapes {
   private var shapes: [[UInt8]] = []
   private var lastEvent: [UInt8] = []
 
-  /// This bounds the time for each line.
+  /// The maximum number of shapes to remember, which limits the time spent on each line.
   private static let capacity: Int = 64
 
   mutating func add(_ line: [UInt8]) {
@@ -18,7 +18,7 @@ struct EventShapes {
   /// Whether a line is only the beginning of an event.
   func isBeginning(_ line: [UInt8]) -> Bool {
     guard !shapes.isEmpty else { return false }
-    // Any number has the shape of the beginning of a timestamp.
+    // Compare a bare number literally, because its shape would match the beginning of any timestamp.
     if line.allSatisfy(\.isDigit) { return lastEvent.starts(with: line) }
     let shape = Self.shape(of: line)
     return shapes.contains { $0.count > shape.count && $0.starts(with: shape) }

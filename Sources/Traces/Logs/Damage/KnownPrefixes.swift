@@ -1,6 +1,7 @@
 /// Recognises lines that were cut inside their prefix, such as a timestamp or the name of a container.
 ///
-/// Prefixes repeat even if the events after them never do. They are compared by their *masks*, in which each digit is 0.
+/// Prefixes repeat even if the events after them never do. They are compared by their *masks*, in which each digit is
+/// 0.
 struct KnownPrefixes {
   private var masks: [[UInt8]] = []
 

@@ -2,7 +2,8 @@ import DistCheckJSON
 
 /// Converts each state of a trace in the Informal Trace Format (Apalache ADR 015) into a line of plain JSON.
 ///
-/// A big integer becomes an integer, a tuple or a set becomes an array, and a map becomes an object or an array of pairs.
+/// A big integer becomes an integer, a tuple or a set becomes an array, and a map becomes an object or an array of
+/// pairs.
 struct ITFTrace {
   private let name: String
   private let document: LogRecord

@@ -23,7 +23,7 @@ struct OpenTelemetry {
 
   private let delivered: Delivered
   private(set) var duplicates: Int = 0
-  /// The line from which the order of the batches says nothing about their times.
+  /// The first line from which the batches may be out of chronological order.
   private(set) var firstUnorderedLine: Int = .max
   private var latestTime: Int = 0
   private var entries: [Entry] = []
@@ -170,7 +170,7 @@ struct OpenTelemetry {
         return "\((try? item["traceId"].string) ?? "")/\(id)".lowercased()
       }
       origin.span = span("spanId")
-      // A link is no cause, because a span can add a link to another span that started after it.
+      // Span links do not imply causal order, because a span can link to another span that started after it.
       origin.causes = span("parentSpanId").map { [$0] } ?? []
     }
 

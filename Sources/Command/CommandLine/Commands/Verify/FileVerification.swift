@@ -112,7 +112,7 @@ struct FileVerification {
     }
 
     if sizes.contains(where: { $0 == nil }) {
-      // The unoptimised build is ready much sooner, which outweighs its speed unless the files are large.
+      // The unoptimised build compiles much faster, which makes up for its slower reading unless the files are large.
       let program = try await runner.builds.program(Build(Self.bytes(of: log) < 20 << 20 ? .unoptimized : runner.kind))
       let events = try await runner.ask(program, .sizes(log), about: nil, deadline: limit?.deadline)
       guard case .sizes(let found)? = events.last else {
@@ -215,7 +215,7 @@ struct FileVerification {
     }
   }
 
-  /// Turns the note with the options that allow all gaps into a command to paste.
+  /// If a note lists the options that would allow all gaps, rewrites it as a complete command that the user can paste.
   private static func withWholeCommand(_ note: String) -> String {
     let advice = Request.Verification.Gap.advice
     guard note.hasPrefix(advice) else { return note }
