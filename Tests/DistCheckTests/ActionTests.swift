@@ -17,7 +17,7 @@ import Testing
     return [result.distinctStates, result.generatedStates, result.depth]
   }
 
-  /// The same as looking again in the effect.
+  /// A guard that binds a value is equivalent to looking the value up again in the effect.
   @Test func guardsThatBind() throws {
     let bound = try counts {
       Action("None", finding: Three.self) { s in
@@ -125,7 +125,7 @@ import Testing
     #expect(chosen[0] == 8 + 8 * 3)
   }
 
-  /// As many as there are combinations, and closures whose types are inferred.
+  /// An action has one instance for each combination of parameters, and its closure types are inferred.
   @Test func manyParameters() throws {
     func instances(@ActionsBuilder<State> _ actions: () -> Actions<State>) throws -> Int { try counts(actions)[1] - 1 }
     let five = try instances {

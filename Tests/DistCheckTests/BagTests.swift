@@ -2,7 +2,7 @@ import DistCheck
 import Testing
 import TestSupport
 
-/// Bags and sets of values beside arrays that are sorted.
+/// Compares bags and value sets with sorted arrays.
 @Suite(.timed) struct BagTests {
   enum Message: Hashable {
     case idle
@@ -52,7 +52,7 @@ import TestSupport
       #expect(bag.contains(element) == (counts[element] != nil), "seed \(seed)")
       let choices = (0..<bag.choiceCount).compactMap { bag.choice(at: $0) }
       #expect(choices.count == counts.count && Set(choices) == Set(counts.keys), "seed \(seed)")
-      // However it came about, an equal bag has equal bytes.
+      // Equal bags have equal bytes, whichever operations built them.
       let known = seen.updateValue(bytes(of: bag), forKey: counts)
       #expect(known == nil || known == bytes(of: bag), "seed \(seed)")
       var rebuilt = Bag<6, Element>()

@@ -10,12 +10,12 @@ func read<T: BitwiseCopyable>(_ value: T) throws -> Value {
   return withUnsafeBytes(of: value) { layout.value(at: $0.baseAddress!) }
 }
 
-/// How the layout of a type prints a value.
+/// Prints a value using the layout of its type.
 func text<T: BitwiseCopyable>(_ value: T) throws -> String { try read(value).description }
 
 /// Expects that the specification itself fails, with this message.
 ///
-/// The body is left by a jump: what it changes must be its own.
+/// A failure jumps out of `body`, so `body` may change only its own variables.
 func expectFault(
   _ message: String, sourceLocation: Testing.SourceLocation = #_sourceLocation, _ body: @escaping () -> Void
 ) {

@@ -4,10 +4,10 @@ import Testing
 
 @testable import DistCheckLanguage
 
-/// How `On` takes messages apart, against Swift's own `if case`, for each way in which Swift lays out an enum.
+/// How `On` takes messages apart, compared with Swift's own `if case`, for each way in which Swift lays out an enum.
 @Suite(.timed) struct CaseMatcherTests {
   enum Color: Enumeration { case red, green, blue }
-  /// The case lies in spare bits, in a byte of its own, in unused patterns of the payload, and in several bytes.
+  /// These enums store their tag in spare bits, in a separate byte, in unused payload patterns, and in several bytes.
   enum Spare: Equatable { case flag(Bool), color(Color), pair(Bool, Color?), stop, go }
   enum Tagged: Equatable { case number(Int), padded(UInt8, Int32), wide(Int16?, Bool), stop, go }
   enum Lone: Equatable { case flag(Bool?), stop, go }

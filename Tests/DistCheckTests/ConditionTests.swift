@@ -4,7 +4,7 @@ import DistCheckScenarios
 import TestSupport
 import Testing
 
-/// The conditions of the explorer, against what Swift makes of the same text.
+/// Compares the explorer's conditions with Swift's evaluation of the same expressions.
 @Suite(.timed) struct ConditionTests {
   enum Nodes {}
   typealias Node = ID<Nodes, 3>

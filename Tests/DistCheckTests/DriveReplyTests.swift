@@ -37,7 +37,7 @@ private struct Table: Specification {
   func mayStop(_ s: State) -> Bool { s.value[0] != nil && s.value[1] != nil }
 }
 
-/// A correct table, but for what `change` makes of its replies. That gets the keys that were put, the last one last.
+/// A correct table whose replies `change` can alter. `change` receives the keys that were put, oldest first.
 private struct TableDriver: Driver {
   let isThin: Bool
   let change: ([Int]) -> Reply
@@ -67,7 +67,7 @@ private struct TableDriver: Driver {
   }
 }
 
-/// What `drive` makes of each member of a reply.
+/// How `drive` interprets each field of a reply.
 @Suite(.timed) struct DriveReplyTests {
   private func run(thin: Bool, replay: String? = nil, _ change: @escaping ([Int]) -> Driver.Reply) throws -> DriveReport
   {

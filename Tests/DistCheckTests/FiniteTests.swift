@@ -55,7 +55,7 @@ import Testing
     #expect(Small.min.value == -3 && Small.max.value == 4)
     for left in -3...4 {
       for right in -10...10 {
-        // As nothing but a `Small` will do.
+        // These expressions have to produce a `Small`.
         let sums: [(Int, () -> Small)] = [
           (left + right, { Small(left) + right }), (left - right, { Small(left) - right }),
         ]
@@ -81,7 +81,7 @@ import Testing
     value += Signed(-1)
     value -= Bounded<1, 900>(3)
     #expect(value == -3)
-    // Not of a variable outside: what is left in the midst of an access is never taken for accessed to the end.
+    // The variable is local, because a failure in the middle of an access never ends that access.
     expectFault("-4 is below -3, the lower end of a Bounded") {
       var value: Small = -3
       value -= 1
@@ -92,7 +92,7 @@ import Testing
     }
   }
 
-  /// What is calculated is an `Int`, whatever the ranges are.
+  /// Arithmetic gives an `Int`, whatever the ranges of the operands are.
   @Test func boundedIntegersAreIntegers() {
     for left in -2...2 {
       for right in [-900, -3, -1, 1, 2, 7, 1000] {

@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// What makes states fewer, or lets processes crash, must hide no behaviour.
+/// State reductions and process crashes must not hide any behaviour.
 @Suite(.timed) struct HiddenStepTests {
   /// A fair choice between finishing and a step whose change the search does not store.
   struct Spinning: Specification {

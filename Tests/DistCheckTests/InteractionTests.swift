@@ -3,7 +3,7 @@ import DistCheckKernel
 import TestSupport
 import Testing
 
-/// Who takes a step, and between whom a message goes.
+/// Tests which process takes a step, and who sends and receives each message.
 @Suite(.timed) struct InteractionTests {
   struct Store: Specification {
     enum Files {}

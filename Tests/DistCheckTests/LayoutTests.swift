@@ -3,7 +3,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// What may be part of a state, how it is printed, and that no two of its values are taken for one.
+/// Tests which types a state may contain, how they print, and that distinct values stay distinct.
 @Suite(.timed) struct LayoutTests {
   // MARK: Refusals
 
@@ -108,7 +108,8 @@ import Testing
     var after: UInt8 = 0xA5
   }
 
-  /// Each of the values is another state, is printed as expected, and is found again from every other one.
+  /// Expects that each value is a distinct state, prints correctly, and is recognised when reached from any other
+  /// value.
   private func expectDistinct<T: BitwiseCopyable>(
     _ values: [T], _ texts: [String], sourceLocation: Testing.SourceLocation = #_sourceLocation
   ) throws {
@@ -167,7 +168,7 @@ import Testing
       ["first({n0, n1, n2})", "first({})", "second([n0: true, n1: true, n2: true])", "neither"])
   }
 
-  /// The tag lies in bits that no payload uses.
+  /// The tag is in bits that no payload uses.
   @Test func tagInSpareBits() throws {
     #expect(MemoryLayout<Tagged>.size == 2)
     try expectDistinct(
@@ -188,7 +189,7 @@ import Testing
         "long(0)", "long(5497558138880)", "short(0)", "short(255)", "pair(0, flag: false)", "pair(65535, flag: true)",
         "none",
       ])
-    // A short value over a long one: nothing of the long one may stay.
+    // Overwriting a long payload with a short one must leave no stale bytes.
     let system = Sketch(Wide.long(.max)) {
       Action("Shorten") { _ in
         true
@@ -256,7 +257,7 @@ import Testing
     }
   }
 
-  /// Types that only a function knows.
+  /// Types that are declared inside a function.
   @Test func localTypes() throws {
     enum Local { case number(UInt8), flag(Bool) }
     enum Outer { case local(Local), nothing }

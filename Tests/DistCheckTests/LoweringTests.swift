@@ -2,7 +2,7 @@ import DistCheck
 import TestSupport
 import Testing
 
-/// What cannot be checked as it stands is thrown in a test, and does not end it.
+/// A specification that cannot be checked throws an error instead of ending the test process.
 @Suite(.timed) struct LoweringTests {
   /// A state with one part.
   struct Part<Value: BitwiseCopyable>: BitwiseCopyable { var part: Value }

@@ -3,7 +3,7 @@ import DistCheckEngine
 import Testing
 import TestSupport
 
-/// Maps beside dictionaries.
+/// Compares maps with dictionaries.
 @Suite(.timed) struct MapTests {
   private func expectLikeDictionaries<Key: Finite & Hashable, let count: Int>(
     _ type: Map<Key, count, UInt16>.Type, seed: Int

@@ -19,7 +19,7 @@ import TestSupport
 
   // MARK: By themselves
 
-  /// What a network is: messages in the order in which they were sent.
+  /// A reference network: a list of messages in the order in which they were sent.
   private struct Reference {
     var messages: [(from: Int, to: Int, body: Body)] = []
     let transport: Transport
@@ -29,7 +29,7 @@ import TestSupport
       messages.append(message)
     }
 
-    /// Without order: sorted. With order: link by link.
+    /// The messages, sorted if the network is unordered, and grouped by link otherwise.
     var canonical: [String] {
       func key(_ message: (from: Int, to: Int, body: Body)) -> String { "\(message.from) \(message.to)" }
       if transport.isFIFO {
@@ -130,7 +130,7 @@ import TestSupport
     var received: Log<3, UInt8>
   }
 
-  /// Messages on their way from the start are received into a log of at most three.
+  /// Receives the messages that are initially in flight into a log of at most three entries.
   private func receiver(
     _ transport: Transport, sending values: [UInt8],
     @PropertiesBuilder<State> properties: () -> Properties<State> = { [] }
@@ -172,19 +172,19 @@ import TestSupport
     #expect(try counts(.unordered, sending: [1, 1, 2]) == [1 + 2 + 3 + 3, 1 + 2 + 3 + 3, 4])
   }
 
-  /// Nothing ever goes: all words of at most three letters.
+  /// No message is ever removed, so the log can be any word of at most three letters.
   @Test func growingNeverRemoves() throws {
     #expect(try counts(.growing, sending: [1, 2, 1]) == [1 + 2 + 4 + 8, 1 + 2 + 4 + 8, 4])
     let kept = receiver(.growing, sending: [1, 2]) {
       Always("both are there") { s in s.network.count == 2 }
     }
     #expect(try check(kept).holds)
-    // Sent again, it is there already.
+    // Duplication adds nothing, because the message is still in the network.
     #expect(try check(receiver(.growing.duplicating, sending: [1, 2])).distinctStates == 15)
   }
 
   @Test func losing() throws {
-    // Each of a and b is on its way, lost, or received; when both are received, in one of two orders.
+    // Each of a and b is in flight, lost, or received. If both are received, there are two possible orders.
     #expect(try counts(.unordered.losing, sending: [1, 2]) == [10, 1 + 4 + 4 * 2, 3])
     // By how many are gone, and which of these were received: 1 + 2 + 4.
     #expect(try counts(.fifo.losing, sending: [1, 2]) == [7, 7, 3])
@@ -223,7 +223,7 @@ import TestSupport
     #expect(try text(network) == "n0 → n1: [stop], n2 → n0: [stop]")
     network.send(.ping(1), from: 0, to: 1)
     #expect(try text(network) == "n0 → n1: [stop, ping(1)], n2 → n0: [stop]")
-    // What does not say between whom it is on its way is all on one link.
+    // Messages without a sender and a receiver all share one link.
     var plain = Network<4, Number>(.fifo)
     plain.send(Number(value: 2))
     plain.send(Number(value: 1))
@@ -258,7 +258,7 @@ import TestSupport
     #expect(result.holds && result.distinctStates == 19 && result.generatedStates == 19)
   }
 
-  /// A guard that returns what it takes the message apart into.
+  /// A guard can return the content that it extracts from a message.
   @Test func receivingWithContent() throws {
     struct State: BitwiseCopyable {
       var network: Network<3, Message>

@@ -4,7 +4,7 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// Reports speak of programs as the user wrote them.
+/// Reports describe programs as the user wrote them.
 @Suite(.timed) struct ProgramWordsTests {
   struct Doors: Specification {
     typealias Worker = ID<Workers, 2>

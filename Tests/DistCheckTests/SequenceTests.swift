@@ -2,7 +2,7 @@ import DistCheck
 import Testing
 import TestSupport
 
-/// Logs and queues beside arrays.
+/// Compares logs and queues with arrays.
 @Suite(.timed) struct SequenceTests {
   /// Padding would make equal entries unequal in their bytes.
   struct Entry: Equatable, Hashable {

@@ -2,7 +2,7 @@ import DistCheck
 import Testing
 import TestSupport
 
-/// Subsets beside Swift's own sets.
+/// Compares subsets with Swift's own sets.
 @Suite(.timed) struct SubsetTests {
   private func expectLikeSets<Element: Finite & Hashable>(_ type: Element.Type, seed: Int) {
     var generator = SplitMix64(seed: seed)

@@ -4,11 +4,11 @@ import Testing
 @testable import DistCheckKernel
 import TestSupport
 
-/// Bytes that mean nothing: whatever they are, they are cleared or left out, and nothing else is.
+/// Unused bytes are cleared or omitted, whatever they contain. All other bytes are preserved.
 ///
-/// Which bytes of a value mean nothing is found out without `Blanks`: those whose bits `Layout.canonicalize`, by way of the
-/// Swift runtime, all sets back when they are turned over. Bytes that hold nothing but an enum's tag are left alone, as Swift
-/// never writes any other tag; so are the places of lists, which are zero by construction beyond the count.
+/// The tests find the unused bytes independently of `Blanks`: a byte is unused if `Layout.canonicalize`, which uses the
+/// Swift runtime, restores all its bits after they are flipped. They skip bytes that hold only an enum's tag, because
+/// Swift never writes an invalid tag. They also skip list slots, which are always zero beyond the count.
 @Suite(.timed) struct UnusedBytesTests {
   /// Values of a type, and what to expect of it.
   private func expectCleared<T: BitwiseCopyable>(
@@ -188,7 +188,7 @@ import TestSupport
 
   // MARK: Containers
 
-  /// What a set holds is found whatever lies in the unused bytes of what is looked for.
+  /// A set finds an element whatever the unused bytes of the search value contain.
   @Test func containersLookAtWhatMeansSomething() throws {
     let layout = try Layout.of(Padded.self)
     var random = SplitMix64(seed: 3)

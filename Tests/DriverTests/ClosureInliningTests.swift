@@ -2,7 +2,7 @@ import Testing
 
 @testable import DistCheckDriver
 
-/// Which functions LLVM is told of: those that a closure has certainly captured.
+/// LLVM is told only about functions that a closure has certainly captured.
 struct ClosureInliningTests {
   /// A place that makes a context with the function `guard`, and what it does with that and the forwarder `loopTA`.
   private func maker(_ use: String, name: String = "actions") -> String {

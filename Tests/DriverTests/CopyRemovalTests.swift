@@ -2,7 +2,7 @@ import Testing
 
 @testable import DistCheckDriver
 
-/// Which copies in LLVM IR go, and which stay because somebody could tell.
+/// Tests which copies are removed from LLVM IR, and which stay because removing them would be observable.
 struct CopyRemovalTests {
   /// A function that reads an element of an array that lies eight bytes into its argument.
   private func function(
@@ -155,9 +155,9 @@ struct CopyRemovalTests {
   }
 
   @Test(arguments: [
-    // It may write, or remember where the variable is.
+    // The callee may write to the variable, or capture its address.
     ("@f(i64 1, ptr %2)", "ptr captures(none) %1", 8), ("@f(i64 1, ptr %2)", "ptr readonly %1", 8),
-    // Nobody knows which function it is, or what it does.
+    // The callee or its behaviour is unknown.
     ("%9(i64 1, ptr @f, ptr %2)", "ptr readonly captures(none) %1", 8),
     ("@g(i64 1, ptr %2)", "ptr readonly captures(none) %1", 8),
     // The place itself is less aligned than the variable.

@@ -2,13 +2,13 @@ import Testing
 
 @testable import DistCheckDriver
 
-/// Functions of the library are told from those of a specification, whatever the specification calls its own.
+/// Library functions are distinguished from a specification's functions, whatever names the specification uses.
 struct SwiftSymbolTests {
   static let loop =
     "$s17DistCheckLanguage6ActionV_6losing4file4lineACyxGSS_s15WritableKeyPathCyxAA7NetworkVyqd__qd_0_GGSSSitcSiRVd__"
     + "AA0K7MessageRd_0_r0_lufcSiSV_Spy0aB6Kernel15SuccessorBufferVGS2itcfU_"
 
-  /// What each is taken for.
+  /// Each symbol with its expected classification.
   private static let symbols: [(String, String)] = [
     (loop, "loop"), (loop + "TA", "loop forwarder"), (loop + "TA.12", "loop forwarder"),
     (

@@ -130,7 +130,7 @@ private func reset(_ node: Place) -> Instance {
   }
   private static let nodes = (0..<3).map { Place($0) }
 
-  /// Every state and every step is on some behaviour, so what is always the same is so everywhere.
+  /// Every state and step is part of some behaviour, so an equivalence that always holds covers all of them.
   @Test(arguments: Scale.first(1, of: [2, 1])) func areWhatGuardsAndEffectsSay(threads: Int) throws {
     let all = Self.nodes.flatMap { [up($0, false), up($0, true)] }
     let specification = specification {

@@ -52,7 +52,7 @@ func expectAgreement(
   }
 }
 
-/// Whether two results say the same, but for what it has cost.
+/// Expects two results to be equal, apart from their resource usage.
 func expectSame(_ result: CheckResult, _ other: CheckResult, _ label: String) {
   #expect(result.verdict == other.verdict, "\(label)")
   #expect(result.isComplete == other.isComplete, "\(label)")
@@ -71,7 +71,7 @@ func expectSame(_ result: CheckResult, _ other: CheckResult, _ label: String) {
   #expect(result.fault?.trace?.token.description == other.fault?.trace?.token.description, "\(label)")
 }
 
-/// Every way to search that has to give the same result.
+/// The search configurations, which must all give the same result.
 let searches: [(label: String, options: SearchOptions)] =
   [1, 2, 3].flatMap { (threads: Int) in
     [SearchOptions.Storage.full, .compact].map { (storage: SearchOptions.Storage) in
@@ -82,7 +82,7 @@ let searches: [(label: String, options: SearchOptions)] =
     }
   } + [(1, 1), (2, 3), (3, 2), (64, 1), (1, 512)].map { sources, successors in smallBlocks(sources, successors) }
 
-/// Blocks of so many states, and so many successors.
+/// Search options that limit a block to these numbers of source states and successors.
 private func smallBlocks(_ sources: Int, _ successors: Int) -> (label: String, options: SearchOptions) {
   var options = SearchOptions(threads: 1 + sources % 2, storage: successors == 1 ? .compact : .full)
   options.searchThresholds.sources = sources

@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckSearch
 @testable import DistCheckSymmetry
 
-/// What is not symmetric is found, and named.
+/// The symmetry check finds and names the asymmetric part of a specification.
 @Suite(.timed) struct AsymmetryTests {
   enum Worker {}
   typealias W = ID<Worker, 3>
@@ -107,7 +107,7 @@ import Testing
   @Test func guards() throws {
     for thorough in [true, false] {
       let found = try find(Work(works: { _, w in w.index != 1 }), thorough: thorough, seeds: 0..<8)
-      // All are alike at first: then nothing tells which of them works.
+      // All workers are identical at first, so the initial state does not show which of them is working.
       #expect(found?.place == "action Work")
       #expect(found?.message.contains("; treat all identities alike") ?? false)
       #expect(found?.message.contains("remove Worker from `interchangeable`") ?? false)

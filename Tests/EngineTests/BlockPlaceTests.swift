@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// One thing is wrong, at every place of a full block in turn: as many states as make full blocks of 64 for one worker.
+/// Puts one error at each position of a block in turn. There are enough states to fill blocks of 64 for one worker.
 struct BlockPlaceTests {
   private typealias Leaf = Bounded<0, 640>
 

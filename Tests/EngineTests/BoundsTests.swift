@@ -5,7 +5,7 @@ import Testing
 
 /// A search that is cut short says so, and never that everything holds.
 @Suite(.timed) struct BoundsTests {
-  /// Never ends.
+  /// A counter that never stops.
   private var counter: Sketch<UInt64> {
     Sketch(0) {
       Action("Next", for: Bounded<1, 8>.self) { _, _ in

@@ -6,7 +6,8 @@ import Testing
 @testable import DistCheckKernel
 import TestSupport
 
-/// Canonical forms of random states over every type that can contain identities, against all permutations of them.
+/// Canonical forms of random states over every type that can contain identities, compared with all permutations of
+/// them.
 @Suite(.timed) struct CanonicalFormTests {
   typealias A = ID<KindA, 3>
   typealias B = ID<KindB, 3>

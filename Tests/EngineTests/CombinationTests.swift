@@ -92,7 +92,7 @@ struct CombinationTests {
       options.thresholds.mostTableSlots = tableSlots  // also where slots are half words
       var result = Checker(system, bounds: Bounds(memory: 160_000), options: options).check()
       if inMemory.distinctStates > tableSlots { #expect(result.spilledBytes > 0, "seed \(seed)") }
-      // What is found once more after it went to disk counts twice there.
+      // A state that is found again after it was spilled to disk counts twice in `newStates`.
       for k in result.actions.indices { result.actions[k].coverage.newStates = inMemory.actions[k].coverage.newStates }
       expectSame(result, inMemory, "seed \(seed), \(threads) threads, on disk")
     }

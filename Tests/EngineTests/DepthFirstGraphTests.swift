@@ -110,7 +110,7 @@ import Testing
     #expect(found.counterexample?.steps.count == dimensions + 1)
   }
 
-  /// What a long path reached first is explored again from the short one.
+  /// A state that was first reached by a long path is explored again when a shorter path reaches it.
   @Test(arguments: strategies) func shortcuts(strategy: SearchOptions.Strategy) throws {
     let bounded = try check(shortcut(), strategy, Bounds(maxDepth: 20))
     #expect(bounded.verdict == .inconclusive && bounded.stopReason == .maxDepth)
@@ -145,7 +145,7 @@ import Testing
     let result = try check(chain(to: 9, mayStop: false), strategy)
     #expect(result.verdict == .violated && result.properties[0].kind == .deadlock)
     #expect(result.counterexample?.steps.count == 10)
-    // At the bound nobody asks for an enabled action.
+    // States at the depth bound are not checked for deadlock.
     #expect(try check(chain(to: 9, mayStop: false), strategy, Bounds(maxDepth: 10)).verdict == .inconclusive)
     #expect(try check(chain(to: 9, mayStop: false), strategy, Bounds(maxDepth: 11)).verdict == .violated)
   }
@@ -164,7 +164,7 @@ import Testing
 
   // MARK: Bounds
 
-  /// Never ends.
+  /// A counter that never stops.
   private var counter: Sketch<UInt64> {
     Sketch(0) {
       Action("Next", for: Bounded<1, 8>.self) { _, _ in

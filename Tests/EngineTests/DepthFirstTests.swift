@@ -3,7 +3,7 @@ import DistCheckEngine
 import Testing
 import TestSupport
 
-/// Depth-first search and iterative deepening, against breadth-first search over tables.
+/// Depth-first search and iterative deepening, compared with breadth-first search over tables.
 @Suite(.timed) struct DepthFirstTests {
   private typealias Strategy = SearchOptions.Strategy
 
@@ -34,7 +34,7 @@ import TestSupport
 
     func value(_ number: Int) -> Value { encoding.layout.value(at: encoding.words[number]) }
 
-    /// Whether a trace is an execution, and ends in what it is said to show.
+    /// Expects that the trace is a real execution, and ends in the state that the report claims.
     func expectShown(_ property: CheckResult.Property, _ label: String) {
       guard let trace = property.trace else {
         Issue.record("\(label): \(property.name) has no trace")
@@ -90,7 +90,7 @@ import TestSupport
           #expect(result.distinctStates == reference.distinct, "\(label)")
           #expect(result.unexploredStates == 0, "\(label)")
           if strategy == .depthFirst {
-            // No bound is met, so everything is done once.
+            // The search reaches no bound, so it explores each state once.
             #expect(result.generatedStates == reference.generated, "\(label)")
             #expect(result.actions.map(\.coverage.taken) == reference.coverage.map(\.taken), "\(label)")
             #expect(result.actions.map(\.coverage.enabled) == reference.coverage.map(\.enabled), "\(label)")
@@ -108,7 +108,8 @@ import TestSupport
           } else if property.verdict == .violated {
             sample.expectShown(property, label)
             #expect(length != nil, "\(label)")
-            // What is wrong first is at most one state longer than what is wrong at all: a deadlock shows late.
+            // The first counterexample is at most one state longer than the shortest, because deadlocks are detected
+            // late.
             if strategy == .iterativeDeepening {
               #expect(property.trace?.steps.count == length, "\(label)")
               let least = shortest(first).compactMap { $0 }.min()!
@@ -123,7 +124,7 @@ import TestSupport
       "\(verdicts)")
   }
 
-  /// Under a bound everything that a path of so many states shows is found, and no more is claimed.
+  /// A bounded search finds every violation within its depth bound, and claims nothing beyond it.
   @Test func everythingWithinTheBound() {
     var verdicts: [CheckResult.Verdict: Int] = [:]
     for seed in Scale.first(30, of: 0..<1000) {

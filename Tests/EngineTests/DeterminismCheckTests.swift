@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// What is sampled in every search, also in a test, where hashing is not deterministic.
+/// The determinism check that every search runs on a sample, even in tests, where hashing is not deterministic.
 @Suite(.timed) struct DeterminismCheckTests {
   struct Coin: Specification {
     struct State: BitwiseCopyable { var n: UInt8 = 0 }
@@ -28,9 +28,9 @@ import Testing
     #expect(!result.isEngineFault)
   }
 
-  /// The order of a set depends on where it lies in memory, unless hashing is deterministic.
+  /// The order of a set depends on where it is in memory, unless hashing is deterministic.
   struct Hashed: Specification {
-    /// So that the allocator cannot give each set the address of the one before.
+    /// Keeps the sets alive, so that the allocator cannot reuse their addresses.
     static let kept = Mutex<[Set<Int>]>([])
     struct State: BitwiseCopyable { var n = 0 }
     var initial: Initial<State> { State() }
@@ -47,15 +47,14 @@ import Testing
   }
 
   @Test func orderOfASet() throws {
-    // The check is a sample: now and then, all sets that it makes begin with the same element.
+    // The check is a sample: occasionally, all sets that it makes begin with the same element.
     var result = try check(Hashed())
     for _ in 0..<4 where result.verdict == .holds { result = try check(Hashed()) }
     #expect(result.verdict == .specificationError)
     #expect(result.fault?.place == "action Choose")
   }
 
-  /// A layout that leaves out a byte on which everything hinges: states are restored as others. The specification is not
-  /// accused of that.
+  /// The layout omits a significant byte, so states are restored wrongly. The report must not blame the specification.
   @Test func engineIsAtFault() {
     let byte = Layout(typeName: "UInt8", size: 1, stride: 1, kind: .integer(isSigned: false))
     let layout = Layout(

@@ -61,7 +61,7 @@ import TestSupport
   @Test func specificationsOfManyWords() throws { try compare(ManyWords.self, seeds: 1000..<1500) }
   @Test func specificationsWithPayloads() throws { try compare(Rich.self, seeds: 1500..<2000) }
 
-  /// The result of every way to search, which is one.
+  /// Expects all search configurations to agree, and returns their result.
   private func agreedResult(_ system: TransitionSystem, _ label: String) -> CheckResult {
     let results = searches.map { Checker(system, options: $0.options).check() }
     for (search, result) in zip(searches, results).dropFirst() {

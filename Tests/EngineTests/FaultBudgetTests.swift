@@ -2,7 +2,7 @@ import DistCheckEngine
 import TestSupport
 import Testing
 
-/// Budgets for faults: random systems against tables in which each number of faults is a state of its own.
+/// Tests fault budgets on random systems. The reference tables have a separate state for each fault count.
 @Suite(.timed) struct FaultBudgetTests {
   private static let kinds = [FaultKind("a"), FaultKind("b")]
 
@@ -39,7 +39,7 @@ import Testing
       }
     }
 
-    /// The same with a state for each number of faults: of each kind with a limit, and of all together.
+    /// The same system with fault counters in its state: one for each limited kind, and one for the total.
     func limited(_ limits: [Int], total: Int) -> TableSystem {
       let isCounted = limits.map { $0 > 0 && $0 < .max }
       let sizes = [isCounted[0] ? limits[0] + 1 : 1, isCounted[1] ? limits[1] + 1 : 1, total < .max ? total + 1 : 1]
@@ -128,7 +128,7 @@ import Testing
       "\(verdicts)")
   }
 
-  /// The smallest numbers of faults that break something, against all that there are.
+  /// Compares the minimal fault counts that cause a violation with a search under every budget.
   @Test func fewestFaults() {
     var broken = 0
     var unbroken = 0

@@ -4,7 +4,7 @@ import DistCheckKernel
 import TestSupport
 import Testing
 
-/// Ends, but not before the stack does; two calls, so that it becomes no loop.
+/// A finite recursion that overflows the stack. It has two calls, so the compiler cannot turn it into a loop.
 @inline(never) @_optimize(none)
 private func endless(_ depth: Int) -> Int { depth < 0 ? 0 : endless(depth &+ 1) &+ endless(depth &+ 2) }
 
@@ -46,10 +46,10 @@ private enum Kind: CaseIterable {
   }
 }
 
-/// Where results go, so that computing them is not dropped.
+/// Receives results, so that the optimiser cannot remove their computation.
 nonisolated(unsafe) private var sink = 0
 
-/// What goes wrong inside a specification is reported as such, and the process survives.
+/// An evaluation error in a specification is reported, and the process survives.
 @Suite(.timed) struct FaultTests {
   /// The runtime tracks an access to a property of a class on the stack. If it outlived a failure, the next one would conflict.
   @Test func failureEndsTheAccessesInProgress() {
@@ -134,7 +134,7 @@ nonisolated(unsafe) private var sink = 0
     let trace = try #require(fault.trace, "\(kind)", sourceLocation: sourceLocation)
     #expect(trace.steps.count == steps, "\(kind)", sourceLocation: sourceLocation)
     #expect(trace.steps.last?.title == lastTitle, "\(kind)", sourceLocation: sourceLocation)
-    // The token leads to the same end.
+    // The token replays the same steps.
     let token = try #require(ReplayToken(trace.token.description))
     let replay = try Checker(outcome.system).replay(token)
     #expect(replay.trace.steps.map(\.title) == trace.steps.map(\.title), sourceLocation: sourceLocation)
@@ -170,7 +170,7 @@ nonisolated(unsafe) private var sink = 0
   }
 
   @Test(arguments: Kind.allCases) fileprivate func inMayStop(_ kind: Kind) throws {
-    // Only asked of a state that nothing is enabled in, which is 4; there 3 less one is what fails.
+    // The deadlock check needs `mayStop` only in state 4. Subtracting one gives 3, the value that fails.
     let outcome = try check(mayStop: { kind.happen($0 - 1) })
     try expect(outcome, kind, place: "mayStop", steps: 5, lastTitle: "Fail(5, 1)")
   }
@@ -254,7 +254,7 @@ nonisolated(unsafe) private var sink = 0
     }
   }
 
-  /// The action is known even when the block has been emptied in the midst of its instances.
+  /// The action is known even when the block has been emptied in the middle of its instances.
   @Test func afterAFullBlock() throws {
     typealias Leaf = Bounded<0, 999>
     let result = try DistCheck.check(

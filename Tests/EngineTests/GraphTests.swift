@@ -169,7 +169,7 @@ import TestSupport
     try expect(system, distinct: 6, generated: 5 + 5, depth: 3)
   }
 
-  /// An effect without effect is a step, and counts.
+  /// An action that changes nothing still counts as a step.
   @Test func selfLoop() throws {
     let loop = Sketch(0) {
       Action("Stay", for: Bounded<1, 7>.self) { _, _ in

@@ -12,7 +12,7 @@ import TestSupport
     let radices = TableSpecification<State>.radices
     var table = TableSystem.random(
       stateCount: State.count, instanceCounts: radices.map { $0.reduce(1, *) }, using: &generator)
-    // Few states, so that everything can be tried; and nothing else that can be wrong.
+    // Few states allow an exhaustive comparison, and only the temporal properties can be violated.
     for action in table.actions.indices {
       for state in 0..<State.count {
         table.actions[action][state] = table.actions[action][state].map { $0.map { $0 % states } }
@@ -33,7 +33,7 @@ import TestSupport
     }
     table.fairParts = radices.enumerated().map { action, counts in
       if generator.chance(0.6) { return nil }
-      // The last action is asked about its first parameter only.
+      // The fairness condition of the last action depends only on its first parameter.
       let ordinals = counts.reduce(1, *)
       return Set(
         (0..<State.count).flatMap { state in
@@ -55,7 +55,7 @@ import TestSupport
     return table
   }
 
-  /// Has each step lead to a state of the next level, or change nothing: then no behaviour comes to a state twice.
+  /// Makes each step lead to the next level or change nothing, so that no behaviour returns to an earlier state.
   private func letStepsLeadOn(_ table: inout TableSystem, states: Int, using generator: inout SplitMix64) {
     let width = Int.random(in: 1...3, using: &generator)
     for action in table.actions.indices {
@@ -197,7 +197,7 @@ import TestSupport
     if Scale.isNightly { #expect(found.empty > 0, "\(found)") }
   }
 
-  /// What a property is said to need is enough, and none of it can be left out, or made weak.
+  /// Expects that the reported fairness assumptions suffice, and that none can be dropped or weakened.
   private func expectNeeds(
     _ property: CheckResult.Property, _ table: TableSystem, _ temporal: TemporalTable, _ label: Comment
   ) throws {
@@ -255,7 +255,7 @@ import TestSupport
     }
   }
 
-  /// What is said to exclude a behaviour does.
+  /// Expects that the fairness which is reported to exclude a behaviour really excludes it.
   private func expectExclusions(
     _ property: CheckResult.Property, _ trace: Trace, _ system: TransitionSystem, _ label: Comment
   ) throws {

@@ -10,18 +10,18 @@ struct LivenessGraph {
   }
 
   var initial: [Int]
-  /// By state: all instances that change it.
+  /// For each state: all instances that change it.
   var edges: [[Edge]]
-  /// By condition.
+  /// Indexed by condition.
   var strengths: [Fairness.Strength?]
-  /// By condition, the action that it is of, where that is known.
+  /// The action that each condition belongs to, if known.
   var actions: [String] = []
   /// The atoms that are true of a step.
   var letter: (_ before: Int, _ after: Int) -> UInt64
 }
 
-/// What the shortest lassos of a graph are that are fair and violate a formula, found without any cleverness: for every
-/// node of the product with an automaton, a breadth-first search over nodes and all that was seen on the way.
+/// A naive search for the shortest fair lassos that violate a formula. From every node of the product with the
+/// automaton, it searches breadth-first over pairs of a node and everything seen on the path.
 ///
 /// The automaton is tested by itself, and every lasso is judged by the formula. Nothing else is shared with the engine.
 struct LivenessReference {
@@ -136,7 +136,7 @@ struct LivenessReference {
           var after = visit
           after.node = node
           after.marks |= marks
-          // Whatever leads to the same state is taken as well.
+          // Every other edge to the same state also counts as taken.
           for other in graph.edges[visit.node.state] where other.target == edge.target {
             if let condition = other.condition { after.taken |= bit(condition) }
           }

@@ -79,7 +79,7 @@ private struct Relay: Specification {
 
 extension Bounded: NetworkMessage {}
 
-/// What random systems do not show.
+/// Liveness cases that the random systems do not cover.
 @Suite(.timed) struct LivenessTests {
   private func verdict(_ models: Models, _ name: String) throws -> CheckResult.Property {
     let model = try #require(models.first { $0.name == name })

@@ -6,8 +6,7 @@ import Testing
 @testable import DistCheckRuntime
 @testable import DistCheckSearch
 
-/// The parts of a search's innermost loop that are written in C, against what they are to do, on tables so small that every border
-/// is crossed.
+/// Tests the C code of the search's innermost loop, on tables small enough to reach every boundary case.
 @Suite(.timed, .serialized) struct LookUpTests {
   private static let mask: UInt64 = (1 << 56) - 1
 

@@ -3,15 +3,15 @@ import DistCheckEngine
 import Testing
 import TestSupport
 
-/// Searches that may omit states: what they find is real, what they have missed is told.
+/// Lossy searches report only real violations, and say how much they may have missed.
 @Suite(.timed) struct LossyTests {
   enum Item {}
 
-  /// 32 bits, and an array that nearly nothing of is used.
+  /// Stores with ample room: 32-bit hashes, and a bit array that stays nearly empty.
   static let roomy: [SearchOptions.Lossy] = [.hashCompaction(bits: 32), .bitstate(bytes: 1 << 16)]
   static let tight: [SearchOptions.Lossy] = [.hashCompaction(bits: 8), .bitstate(bytes: 16)]
 
-  /// Every verdict `violated`, and every trace, is what the tables say, too; whatever is omitted.
+  /// Every violation and trace agrees with the reference, whichever states are omitted.
   @Test(arguments: roomy + tight, [1, 2]) func randomSystems(lossy: SearchOptions.Lossy, threads: Int) {
     var violated = 0
     var omitted = 0
@@ -93,7 +93,8 @@ import TestSupport
       .bitstate(bytes: 65_536), .bitstate(bytes: 131_072), .bitstate(bytes: 524_288),
     ] : [.bitstate(bytes: 1_024)]
 
-  /// In the hypercube next to nothing lies behind omitted states only, so that what is missing is what was omitted.
+  /// Hardly any state of the hypercube is reachable only through omitted states, so the missing states are the omitted
+  /// ones.
   @Test(arguments: crowded) func expectationIsMet(lossy: SearchOptions.Lossy) throws {
     let dimensions = Scale.size(11, nightly: 17)
     let corners: Int = 1 << dimensions

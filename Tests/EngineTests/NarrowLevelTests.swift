@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckSearch
 
 extension TableSystem {
-  /// Hundreds of levels, mostly of a few states and now and then of dozens. What there is to find lies in the deeper half.
+  /// Hundreds of levels, most with a few states and some with dozens. Any findings are in the deeper half.
   static func deep(stateCount: Int, using generator: inout SplitMix64) -> TableSystem {
     let reach = (0...stateCount / 100).map { _ in [1, 1, 2, 3, 40].randomElement(using: &generator)! }
     func late(_ probability: Double) -> Set<Int> {
@@ -30,7 +30,7 @@ extension TableSystem {
   }
 }
 
-/// Deep levels that one worker passes by itself, against the naive search.
+/// Deep levels that one worker passes by itself, compared with the naive search.
 @Suite(.timed) struct NarrowLevelTests {
   private let workspace: Workspace
 
@@ -66,7 +66,7 @@ extension TableSystem {
     }
   }
 
-  /// With a disk, deep levels are kept as copies. These stay in memory, go to disk now and then, or go there at once.
+  /// With a disk, deep levels are kept as copies. These stay in memory, go to disk occasionally, or go there at once.
   @Test(arguments: Scale.first(small: 1, ci: 2, of: 0..<12)) func deepGraphsWithDisk(seed: Int) {
     var generator = SplitMix64(seed: seed)
     let encoding = RandomEncoding(count: Scale.size(1200, nightly: 4000), fieldCount: 2 + seed % 5, using: &generator)
@@ -83,7 +83,7 @@ extension TableSystem {
       if generator.chance(0.5) { options.thresholds.mostTableSlots = 4 * threads * 512 }
       var result = Checker(system, bounds: Bounds(memory: 1 << 30), options: options, wantedWitnesses: witnesses)
         .check()
-      // What is found once more after it went to disk counts twice there.
+      // A state that is found again after it was spilled to disk counts twice in `newStates`.
       result.actions[0].coverage.newStates = plain.actions[0].coverage.newStates
       expectSame(result, plain, "seed \(seed), one part in \(itemShare) for items")
     }
@@ -113,7 +113,7 @@ extension TableSystem {
     #expect(arena.entryLimit == arena.entriesPerChunk)
   }
 
-  /// Against an array of levels.
+  /// Compares the stored levels with a plain array of levels.
   @Test func keptLevels() {
     var generator = SplitMix64(seed: 1)
     let items = UnsafeMutablePointer<UInt64>.allocate(capacity: 1 << 20)

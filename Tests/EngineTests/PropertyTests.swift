@@ -177,7 +177,7 @@ import Testing
     #expect(result.counterexample == nil)
   }
 
-  /// What was not searched is not claimed.
+  /// A search that stops at a violation makes no claim about a goal that it has not reached.
   @Test func sometimesBesideAViolation() throws {
     let result = try check(
       chain(to: 9) {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import DistCheckSearch
 
-/// Temporal properties on orbits, with fairness for each process, beside the search without symmetry.
+/// Compares liveness checks with and without symmetry, under per-process fairness.
 @Suite(.timed) struct QuotientTests {
   /// Three nodes that go through phases and pass a token, by random rules.
   struct Passing: Specification {
@@ -151,7 +151,7 @@ import Testing
     #expect(property.temporal?.obstacle?.hasPrefix("an action's fairness is not symmetric") == true)
   }
 
-  /// A lasso of the walks is one of the specification; and with so few states, walks find one if there is any.
+  /// Random walks report only real lassos. With so few states, they find a lasso whenever one exists.
   @Test func walksFindTheLassosOfTheSearch() throws {
     var found = (right: 0, missed: 0)
     for seed in 0..<Scale.size(10, nightly: 1_000) {

@@ -143,7 +143,7 @@ struct RandomEncoding {
     return state
   }
 
-  /// The number of the state at an address; a fault when there is none, because then the engine has made it up.
+  /// The number of the state at an address. Fails if there is no such state, because the engine must have invented it.
   func number(at state: UnsafeRawPointer) -> Int {
     let state = state.assumingMemoryBound(to: UInt64.self)
     var hash = UInt64(0)

@@ -8,7 +8,7 @@ struct RandomProcesses {
   struct Rule {
     var conditions: [(variable: Int, values: [Bool])]
     var effects: [(variable: Int, source: Source)]
-    /// Where it fails instead.
+    /// The variable and value for which the step has an evaluation error.
     var failure: (variable: Int, value: UInt8)?
   }
 
@@ -24,11 +24,11 @@ struct RandomProcesses {
 
   /// Each variable has four values.
   var variables: Int
-  /// By action and ordinal.
+  /// Indexed by action and ordinal.
   var actions: [[Rule]]
   var initial: [[UInt8]]
   var properties: [PropertyTable] = []
-  /// The variables that each property speaks of.
+  /// The variables that each property reads.
   var watched: [[Int]] = []
   var mayStop: [Bool]
 
@@ -73,7 +73,7 @@ struct RandomProcesses {
     for number in 0..<Int.random(in: 0...2, using: &generator) { properties.append(property(number, &generator)) }
   }
 
-  /// What is said of one or two variables.
+  /// A random property of one or two variables.
   private mutating func property(_ number: Int, _ generator: inout SplitMix64) -> PropertyTable {
     let first = Int.random(in: 0..<variables, using: &generator)
     let second = Int.random(in: 0..<variables, using: &generator)
@@ -161,7 +161,7 @@ struct RandomProcesses {
 extension RandomProcesses {
   private typealias Steps = StepRelation.Steps
 
-  /// What steps have to do with each other in any state, found by trying all of them.
+  /// Computes the dependencies between steps by trying every state.
   ///
   /// - Parameter division: How the instances of each action make steps.
   func relation(_ division: (Int) -> StepRelation.Division) -> StepRelation {

@@ -4,7 +4,7 @@ import TestSupport
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// Reduced searches against full ones: random systems, with what their steps have to do with each other found by trying.
+/// Compares reduced and full searches of random systems. Step dependencies are computed by brute force.
 @Suite(.timed) struct ReductionTests {
   /// Six actions of four processes.
   private static let mostSuccessors = 24
@@ -49,7 +49,7 @@ import TestSupport
       if seed % 8 == 0 {
         for search in searches + changingSearches + Self.smallBlocks {
           let other = Checker(system, options: search.options).check()
-          // Of a state with more successors than a block holds, all are explored.
+          // If a state has more successors than fit in a block, all of them are explored.
           let thresholds = search.options.searchThresholds
           if thresholds.successors >= Self.mostSuccessors && thresholds.reductionTrial > 0 {
             expectSame(other, some, "seed \(seed), \(search.label)")
@@ -73,7 +73,7 @@ import TestSupport
     _ reduced: CheckResult, _ full: CheckResult, _ system: TransitionSystem, _ label: String
   ) {
     #expect(reduced.isReduced && !full.isReduced)
-    // What is wrong first can be something else where the way to it is another.
+    // The reduced search takes different paths, so it may find a different error first.
     let isWrong = full.verdict == .violated || full.verdict == .specificationError
     #expect((reduced.verdict == .violated || reduced.verdict == .specificationError) == isWrong, "\(label)")
     if !isWrong { #expect(reduced.verdict == full.verdict, "\(label)") }
@@ -91,7 +91,7 @@ import TestSupport
     }
   }
 
-  /// A step that is disabled, but can be enabled by another one, and then matters to the order: it has to bring that with it.
+  /// If a disabled step conflicts with a chosen step, the reduction must also choose the step that can enable it.
   @Test func disabledSteps() {
     var generator = SplitMix64(seed: 0)
     var processes = RandomProcesses(using: &generator)

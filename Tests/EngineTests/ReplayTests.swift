@@ -112,7 +112,7 @@ import TestSupport
     }
   }
 
-  /// A token with a good fingerprint and anything behind it is refused or replayed, but never crashes.
+  /// A token with a valid fingerprint followed by arbitrary data is refused or replayed, but never causes a crash.
   @Test func damagedTokens() throws {
     let text = try counterexample().token.description
     let checker = Checker(try system())

@@ -7,8 +7,8 @@ import Testing
 @testable import DistCheckSearch
 import TestSupport
 
-/// Searches that are given up in their midst, as if the process had been killed, and gone on with from the last checkpoint
-/// until they are done. What they have found by then is what a search finds that runs through.
+/// Aborts searches as if the process had been killed, and resumes them from the last checkpoint until they finish.
+/// Their results must match those of an uninterrupted search.
 @Suite(.timed) struct ResumeTests {
   private let workspace: Workspace
 
@@ -41,7 +41,7 @@ import TestSupport
     }
   }
 
-  /// More levels than labels tell apart, which are written down one by one. With a disk, they go there now and then.
+  /// More levels than labels tell apart, which are written down one by one. With a disk, they go there occasionally.
   @Test(arguments: [nil, 1 << 30]) func deepLevels(memory: Int?) throws {
     var thresholds = StorageThresholds()
     thresholds.itemShare = 1 << 18
@@ -177,7 +177,7 @@ import TestSupport
   /// A checkpoint that lacks initial states could not be resumed, and would keep a new search out of its folder.
   @Test func stoppedAmongInitialStates() throws {
     let folder = workspace.folder.path
-    // They take two seconds at least, so the time is up among them.
+    // The initial states take at least two seconds, so the timeout expires while they are being checked.
     var sketch = chain(to: 0) { Always("slow") { s in usleep(100) <= 0 } }
     sketch.initial = Array(0..<20_000)
     var options = SearchOptions(threads: 1)
@@ -187,7 +187,7 @@ import TestSupport
     #expect(FileManager.default.fileExists(atPath: "\(folder)/checkpoint") == (result.distinctStates == 20_000))
   }
 
-  /// - Returns: How many times the search was begun or gone on with.
+  /// - Returns: How many times the search was started or resumed.
   private func expectResumable(
     _ system: TransitionSystem, _ label: String, _ thresholds: StorageThresholds = StorageThresholds(),
     memory: Int? = nil, using generator: inout SplitMix64
@@ -213,8 +213,8 @@ import TestSupport
       options.searchThresholds.successors = [1, 2, 3, 512].randomElement(using: &generator)!
       let rests = memory == nil ? 1...3 : 1...20
       options.searchThresholds.rendezvousPerCheckpoint = Int.random(in: rests, using: &generator)
-      // What ends the search is not written down, so a search that is always given up before the end of a level would never
-      // come to its end.
+      // A finding that ends the search is not saved, so a search that is always aborted within a level would never
+      // finish.
       options.searchThresholds.rendezvousBeforeDeath =
         rounds > 40
         ? nil
@@ -227,7 +227,8 @@ import TestSupport
     }
     if var result {
       if memory != nil {
-        // What is found once more after it went to disk counts twice there; and temporal properties are not checked there.
+        // With spilling, a state that is found again counts twice in `newStates`, and temporal properties are not
+        // checked.
         for k in result.actions.indices { result.actions[k].coverage.newStates = whole.actions[k].coverage.newStates }
       }
       expectSame(result, whole, "\(label), \(rounds) rounds")
@@ -239,7 +240,7 @@ import TestSupport
 }
 
 extension TableSystem {
-  /// The states of the level with most of them, the initial states aside.
+  /// The states of the widest level, not counting the initial level.
   fileprivate var widestLevel: Set<Int> {
     var seen = Set(initial)
     var level = Set(initial)

@@ -55,10 +55,10 @@ struct RuledNodes: Specification {
   }
 
   var rules: Rules
-  /// By rule, then of receiving.
+  /// The fairness of each rule, followed by the fairness of receiving.
   var fairness: [Fairness] = []
-  /// Instead of the other properties: over whether a node is busy, is done, is a member, leads, or is asked something, and whether the leader changes
-  /// or one more gets busy.
+  /// A formula that replaces the other properties. Its atoms say whether some node is busy, done, a member, the leader
+  /// or asked, whether the leader changes, and whether one more node becomes busy.
   var temporal: LTL?
 
   init(rules: Rules) { self.rules = rules }
@@ -103,7 +103,7 @@ struct RuledNodes: Specification {
     }
   }
 
-  /// Each is the same whichever node is which.
+  /// The atomic formulas, all of which are symmetric in the nodes.
   static var atoms: [Formula<State>] {
     [
       now { s in s.phase.contains(.busy) }, now { s in s.phase.contains(.done) }, now { s in !s.group.isEmpty },

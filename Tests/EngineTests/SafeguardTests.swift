@@ -77,7 +77,7 @@ import Testing
     #expect(result.fault?.fault.message.contains("the field flag is still in use") == true)
   }
 
-  /// The action reports more room than it was given, so the engine counts fewer than no successors.
+  /// The action reports more room than it was given, so the engine computes a negative successor count.
   @Test func aTrapOfTheEngineIsNoEvaluationError() async {
     let result = await #expect(processExitsWith: .signal(SIGABRT), observing: [\.standardErrorContent]) {
       var system = try chain(to: 3).lowered()

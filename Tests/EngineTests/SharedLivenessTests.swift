@@ -54,8 +54,8 @@ private struct Maze: Specification {
   }
 }
 
-/// Several workers that check a temporal property together find what one finds. Graphs of small components, where they rarely
-/// meet, and of large ones, where they meet all the time.
+/// A parallel liveness check gives the same result as a single worker. The graphs have small components, where workers
+/// rarely meet, or large ones, where they meet constantly.
 @Suite(.timed) struct SharedLivenessTests {
   @Test func asAlone() throws {
     var found = (holds: 0, violated: 0)

@@ -22,7 +22,7 @@ private struct Clocks: Specification {
   }
 }
 
-/// Several workers fill and read the same tables, in this process, where the thread sanitizer sees them.
+/// Several workers share one transition cache. They run in this process, so that the thread sanitizer sees them.
 @Suite(.timed) struct SharedTableTests {
   /// - Parameter reads: How many clocks each action admits to reading.
   private func search(limit: Int, _ thresholds: TableThresholds, reads: [Int] = [1, 2]) throws -> CheckResult {
@@ -78,7 +78,7 @@ private struct Clocks: Specification {
     #expect(result.facts.tables?.direct.last == "action Adopt" && result.facts.tables?.states == 216)
   }
 
-  /// The search is given up again and again, and goes on with tables and without them in turn.
+  /// The search is aborted repeatedly, and resumes alternately with and without the transition cache.
   @Test(arguments: [1, 2, 3, 1000]) func aCheckpointHasNoNumbers(rows: Int) throws {
     let workspace = try Workspace()
     let folder = workspace.folder.appending(path: "saved").path

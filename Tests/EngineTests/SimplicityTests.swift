@@ -64,7 +64,7 @@ import Testing
       options.comparedStates = 1 + seed % 3
       let hasty = Checker(system, options: options).check()
       for (index, property) in result.properties.enumerated() {
-        // Longer ones are too many.
+        // There are too many longer executions to enumerate.
         guard property.verdict == .violated, let trace = property.trace, (2...6).contains(trace.steps.count) else {
           continue
         }

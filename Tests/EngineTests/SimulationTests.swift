@@ -3,9 +3,9 @@ import DistCheckEngine
 import Testing
 import TestSupport
 
-/// Random walks: what they report is real, what is near is found, and the same seed does the same.
+/// Random walks report only real violations, find shallow ones, and are reproducible from their seed.
 @Suite(.timed) struct SimulationTests {
-  /// By number: a name that two modules know confuses the macros.
+  /// The tests refer to these by index, because a name that two modules declare confuses the test macros.
   static let strategies: [SimulationStrategy] = [.uniform, .swarm, .priorities(changePoints: 3)]
 
   private struct Random {
@@ -143,7 +143,7 @@ import TestSupport
     #expect(result.elapsed >= .milliseconds(50))
   }
 
-  /// The awaited violation ends the search; another one is reported when that does not come.
+  /// The expected violation ends the search. Another violation is reported only if the expected one is not found.
   @Test func awaited() throws {
     let system = Sketch(0) {
       Action("Right") { s in

@@ -1,6 +1,6 @@
 import DistCheck
 
-/// A specification put together in place.
+/// A specification that a test assembles inline.
 struct Sketch<State: BitwiseCopyable>: Specification {
   var initial: Initial<State>
   var actions: Actions<State>

@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckSearch
 @testable import DistCheckStateSpace
 
-/// Questions about whole graphs, against answers that are too simple to be wrong.
+/// Compares queries on whole state graphs with naive implementations.
 @Suite(.timed) struct StateGraphTests {
   private func randomCase(seed: Int) -> (table: TableSystem, encoding: RandomEncoding, system: TransitionSystem) {
     var generator = SplitMix64(seed: 2_000_000 + seed)
@@ -60,7 +60,7 @@ import Testing
     #expect(held > Scale.share(of: 100) && violated > Scale.share(of: 100), "\(held), \(violated)")
   }
 
-  /// The least and the greatest sum of weights on the way to a goal, against as many rounds of relaxation as there are states.
+  /// Compares the least and greatest cost of reaching a goal with naive relaxation, iterated once per state.
   @Test func costs() throws {
     var bounded = 0
     var unbounded = 0
@@ -107,7 +107,7 @@ import Testing
       "\(bounded), \(unbounded), \(unreachable)")
   }
 
-  /// Valence, and which steps can be put off, against a search from each state.
+  /// Compares valences and postponable steps with a separate search from each state.
   @Test func outcomes() throws {
     var open = 0
     for seed in Scale.first(50, of: 0..<300) {
@@ -127,7 +127,7 @@ import Testing
       let states = table.distances().keys.filter { !table.isOutside[$0] }
       func valence(_ state: Int) -> [String] {
         let reachable = reachable(from: state, table)
-        // Of what lies behind the constraint nothing is known.
+        // Nothing is known about the states beyond the constraint.
         if reachable.contains(where: { table.isOutside[$0] }) { return goals.indices.map { "\($0)" } }
         return goals.indices.filter { !goals[$0].isDisjoint(with: reachable) }.map { "\($0)" }
       }

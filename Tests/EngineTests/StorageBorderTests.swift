@@ -7,11 +7,11 @@ import Testing
 @testable import DistCheckSearch
 import TestSupport
 
-/// The borders of the storage, which only millions of states reach otherwise: its thresholds are 1, 2 and 3 here, so that
-/// tables grow, trees are cut again and give way to whole states, and items go to disk, in systems of some thousand states.
+/// Boundary cases of the storage that normally need millions of states. With thresholds of 1, 2 and 3, a few thousand
+/// states are enough to grow tables, reshape trees, switch to uncompressed states, and spill items to disk.
 @Suite(.timed) struct StorageBorderTests {
-  /// Three of four have all their states within reach and nothing wrong: some in few wide levels, some in more levels than
-  /// the label of a depth tells apart.
+  /// Three in four systems reach all their states without a violation. Some have a few wide levels, and others have
+  /// more levels than a depth label can distinguish.
   private func system(_ seed: Int, mostStates: Int = Scale.size(2500, nightly: 6000)) -> (
     TransitionSystem, TableSystem, RandomEncoding, [Int]
   ) {
@@ -90,7 +90,7 @@ import TestSupport
 
   /// Searches with items, states or both on disk, on one to three threads. The small form uses only one.
   ///
-  /// - Returns: How many bytes went there.
+  /// - Returns: The number of bytes written to disk.
   private func expectSameOnDisk(_ system: TransitionSystem, _ inMemory: CheckResult, _ label: String) -> Int {
     let folder = FileManager.default.temporaryDirectory.appending(path: "distcheck-borders-\(UUID())").path
     defer { try? FileManager.default.removeItem(atPath: folder) }
@@ -104,7 +104,7 @@ import TestSupport
         options.thresholds.mostTableSlots = max(tableSlots, 4 * threads * 512)
         var result = Checker(system, bounds: Bounds(memory: 1 << 30), options: options).check()
         spilled += result.spilledBytes
-        // What is found once more after it went to disk counts twice there.
+        // A state that is found again after it was spilled to disk counts twice in `newStates`.
         for k in result.actions.indices {
           result.actions[k].coverage.newStates = inMemory.actions[k].coverage.newStates
         }
@@ -114,7 +114,7 @@ import TestSupport
     return spilled
   }
 
-  /// A tree that must stay one stops the search when it has no numbers left; nothing is made up.
+  /// If tree compression is required and runs out of node numbers, the search stops without inventing a result.
   @Test(arguments: Scale.first(1, of: [1, 2, 3])) func numbersThatRunOut(threads: Int) {
     let (system, _, _, _) = system(1, mostStates: 6000)
     var options = SearchOptions(threads: threads, storage: .compact)
@@ -156,7 +156,7 @@ import TestSupport
     #expect(spilled > Scale.size(small: 0, ci: 8 * specification.orbits))
   }
 
-  /// As many levels as states: no level costs more for those before it.
+  /// With one state per level, the cost of a level must not grow with the number of earlier levels.
   @Test(.timeLimit(.minutes(15)), arguments: [SearchOptions.Storage.compact, .full, .automatic])
   func manyLevels(storage: SearchOptions.Storage) throws {
     let last = Scale.size(10_000, nightly: 200_000)
@@ -215,7 +215,7 @@ import TestSupport
     }
   }
 
-  /// What takes long can be given up: at the first moment at which it is asked, at the second, and so on.
+  /// A long conversion can be cancelled at its first cancellation check, at its second, and so on.
   @Test(arguments: Scale.first(4, of: 0..<40)) func conversionsThatAreGivenUp(patience: Int) throws {
     let width = 3
     var thresholds = StorageThresholds.tiny(2)
@@ -258,7 +258,7 @@ import TestSupport
       items.withUnsafeMutableBufferPointer { items in
         store.rebuild(frontierRuns: [FrontierRun(entries: items.baseAddress!, count: items.count, depth: 1)], work())
       }
-      // Every item still is the state that it was, and every state is there.
+      // Every item still decodes to the same state, and no state is missing.
       let probe = store.probe(worker: 0)
       var memo = [UInt32](repeating: 0, count: store.memoWidth + 1)
       for (item, state) in zip(items, states) {
@@ -270,7 +270,7 @@ import TestSupport
       }
     }
     if workers == 1 && patience < 20 { #expect(heard > 0) }
-    // A growth that is given up loses no state.
+    // Cancelling the growth of a table loses no state.
     var found = 0
     store.claimAll()
     try? store.grow(frontierRuns: [], work())

@@ -77,7 +77,7 @@ struct TableSpecification<State: Numbered>: Specification {
         table.isFair(3, s.number, a.index + 2 * b.value + 4 * c.index)
       }
     }
-    // Of its parameters only the first is asked about.
+    // The fairness condition of the last action depends only on its first parameter.
     part(
       4,
       Action(
@@ -92,7 +92,7 @@ struct TableSpecification<State: Numbered>: Specification {
     }
   }
 
-  /// The action, its fairness of a part of it where the tables say so.
+  /// Returns the action, with its fairness restricted to some instances if the table asks for that.
   private func part(_ number: Int, _ action: Action<State>, fair: (Action<State>) -> Action<State>) -> Action<State> {
     !table.fairParts.isEmpty && table.fairParts[number] != nil ? fair(action) : action
   }
@@ -129,7 +129,7 @@ struct TableSpecification<State: Numbered>: Specification {
 }
 
 extension LTL {
-  /// The formula in the words of a specification.
+  /// Converts the formula to the specification language.
   func formula<State>(of atoms: [Formula<State>]) -> Formula<State> {
     switch self {
     case .constant(let value): now { _ in value }

@@ -15,9 +15,9 @@ struct TableSystem {
   var goals: [Set<Int>]
   var isOutside: [Bool]
   var mayStop: [Bool]
-  /// By action.
+  /// Indexed by action.
   var fairness: [Fairness] = []
-  /// By action: in which states, for which ordinals (`state * 16 + ordinal`), its fairness is said; nil for all.
+  /// For each action, the instances (`state * 16 + ordinal`) that its fairness applies to. Nil means all.
   var fairParts: [Set<Int>?] = []
   var temporal: [TemporalTable] = []
 }
@@ -73,13 +73,13 @@ extension TableSystem {
   }
 }
 
-/// What a search that is too simple to be wrong finds out about a system.
+/// The result of the naive reference search.
 struct ReferenceResult: Equatable {
   var distinct = 0
   var generated = 0
   var depth = 0
   var outside = 0
-  /// By action: states in which it is enabled, instances taken, and those that lead to a state one level deeper.
+  /// For each action: states in which it is enabled, instances taken, and those that lead to a state one level deeper.
   var coverage: [ActionCoverage]
   /// Length of the shortest counterexample to each invariant, step property, and to the absence of deadlocks.
   var invariants: [Int?]
@@ -93,7 +93,7 @@ struct ReferenceResult: Equatable {
 }
 
 extension TableSystem {
-  /// Level by level. A level in which something is wrong is explored to its end, and is the last.
+  /// Explores level by level, and stops after finishing the first level that has a violation.
   ///
   /// - Parameters:
   ///   - mostDepth: States at this depth are not explored.

@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckTables
 import Testing
 
-/// The decisions about tables, on a clock of the test's own. A unit of work takes 1 µs without tables.
+/// Tests when the transition cache is used, with a simulated clock. A unit of work takes 1 µs without the cache.
 final class TableTrialTests {
   private var now = Duration.zero
   private var work = 0
@@ -10,7 +10,7 @@ final class TableTrialTests {
   private var rows = 0
   private lazy var trial = TableTrial(TableThresholds(), workers: 1) { [unowned self] in now }
 
-  /// Searches growing levels until tables are tried.
+  /// Searches growing levels until the transition cache is tried.
   private func searchPlainly() {
     while !trial.beginLevel(size: 1000 + work, storedStates: work, work: work, isTypical: true) {
       now += .milliseconds(5)
@@ -19,7 +19,7 @@ final class TableTrialTests {
     }
   }
 
-  /// The time that the tables have lost when they are given up; nil if they are kept.
+  /// The time that the transition cache has wasted when it is abandoned, or nil if it is kept.
   private func loss(cost: (Int) -> Double, misses: Double) -> Duration? {
     let before = now - .microseconds(work)
     for round in 0..<5000 {

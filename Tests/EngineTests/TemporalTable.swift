@@ -5,7 +5,7 @@ import TestSupport
 /// A temporal property of a table system.
 struct TemporalTable {
   var formula: LTL
-  /// By atom: the states, or the steps `before * stateCount + after`, of which it is true.
+  /// For each atom: the states, or the steps `before * stateCount + after`, of which it is true.
   var atoms: [Set<Int>]
   var isOfSteps: [Bool]
 }

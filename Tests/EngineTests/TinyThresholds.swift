@@ -1,8 +1,7 @@
 @testable import DistCheckKernel
 
 extension StorageThresholds {
-  /// Everything small, and nothing left undone for lack of time or gain: cuts are chosen again all the time, at ends of
-  /// levels and within them.
+  /// Tiny thresholds, with no work skipped to save time. Trees are reshaped constantly, both between and within levels.
   static func tiny(_ size: Int) -> StorageThresholds {
     var thresholds = StorageThresholds()
     thresholds.tableSlots = size
@@ -23,7 +22,7 @@ extension StorageThresholds {
     return thresholds
   }
 
-  /// Trees give way to whole states at the first look after so many states.
+  /// Switches from trees to uncompressed states at the first check after this many states.
   static func goingOver(at states: Int, _ size: Int) -> StorageThresholds {
     var thresholds = tiny(size)
     thresholds.firstReview = states
@@ -32,7 +31,7 @@ extension StorageThresholds {
     return thresholds
   }
 
-  /// Numbers of nodes run out after so many.
+  /// Makes the node numbers run out after this many nodes.
   static func runningOut(at nodes: Int, _ size: Int) -> StorageThresholds {
     var thresholds = tiny(size)
     thresholds.nodeLimit = nodes
@@ -40,7 +39,7 @@ extension StorageThresholds {
   }
 }
 
-/// Ways to search in which the storage changes in the midst of it.
+/// Search configurations in which the storage changes during the search.
 let changingSearches: [(label: String, options: SearchOptions)] = [1, 2].flatMap { (threads: Int) in
   let ways: [(String, StorageThresholds)] = [
     ("cut anew", .tiny(threads)), ("going over at once", .goingOver(at: 1, threads)),

@@ -5,7 +5,7 @@ import Testing
 
 @testable import DistCheckSearch
 
-/// Groups of states, of which only the changes are coded, against whole states that are coded one by one.
+/// Compares incremental encoding of groups of states with encoding each whole state separately.
 struct TreeCoderTests {
   @Test(arguments: [2, 4, 5, 9, 23], [1, 2, 3, 64, 65, 150]) func changesGiveTheSameKeys(width: Int, count: Int) throws
   {

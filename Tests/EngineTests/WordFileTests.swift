@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckRuntime
 import TestSupport
 
-/// What is written to disk is read back as it was, or not at all; and no file of anybody else is touched.
+/// Data on disk is read back unchanged or refused, and unrelated files are never touched.
 @Suite(.timed) struct WordFileTests {
   private let folder: URL
 
@@ -63,7 +63,7 @@ import TestSupport
     #expect(try read(again, 0..<count) == words)
   }
 
-  /// One bit, anywhere: noticed by who reads that block, and by nobody else.
+  /// A flipped bit is detected when its block is read, and does not affect other blocks.
   @Test(arguments: [0, block - 1, block, 2 * block, 2 * block + 5])
   func changedMeanwhile(place: Int) throws {
     let words = words(2 * Self.block + 6)
@@ -88,7 +88,7 @@ import TestSupport
     #expect(throws: FileError.self) { try file.forEach(part: 0, of: 1) { _ in } }
   }
 
-  /// What is there already stays as it is, whatever it is; only what a killed search has left behind gives way.
+  /// Existing files are preserved. Only the leftovers of a killed search are replaced.
   @Test func notOurs() throws {
     try Data("precious".utf8).write(to: folder.appending(path: "file"))
     try FileManager.default.createSymbolicLink(atPath: path("link"), withDestinationPath: path("file"))
@@ -111,7 +111,7 @@ import TestSupport
     #expect(throws: FileError.self) {
       try WordFile(opening: path("of a checkpoint"), header: .init(search: 8), count: 5)
     }
-    // More than is wanted is cut only when that is asked for.
+    // A file that is too long is truncated only on request.
     let file = try WordFile(opening: path("of a checkpoint"), header: Self.header, count: 2)
     #expect(try Data(contentsOf: folder.appending(path: "of a checkpoint")).count == (WordFile.Header.words + 5) * 8)
     try file.cut()
@@ -130,7 +130,7 @@ import TestSupport
   @Test func lockIsFreeAgain() throws {
     do { withExtendedLifetime(try FolderLock(folder.path, for: .spill)) {} }
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == [])
-    // What a killed process leaves is taken over; what is none of ours is not.
+    // A lock file from a killed process is taken over, but an unrelated file is not.
     try Data("distcheck 1\n".utf8).write(to: folder.appending(path: ".distcheck-spill-lock"))
     do { withExtendedLifetime(try FolderLock(folder.path, for: .spill)) {} }
     try Data("mine".utf8).write(to: folder.appending(path: ".distcheck-checkpoint-lock"))

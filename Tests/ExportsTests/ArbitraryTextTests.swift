@@ -5,7 +5,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Names of any characters go through every export, and come back through readers that others wrote.
+/// Names with arbitrary characters survive a round trip through every export and a third-party parser.
 @Suite(.timed) struct ArbitraryTextTests {
   private static let pieces =
     [
@@ -15,7 +15,7 @@ import Testing
       "\u{1B}[0m",
       "\u{85}", "\u{2028}", "\u{202E}", "\u{200B}",
     ] + "<>&\"'\\`$%{}[]()|#*_~!=:;,.@^?+-/".map(String.init)
-  /// Each makes one character with what stands before it, or after it.
+  /// Each of these combines with the preceding or the following character.
   private static let joiners = ["\u{301}", "\u{200D}", "\u{600}", "\u{D4E}"]
 
   private static func name(seed: Int) -> String {

@@ -38,7 +38,7 @@ enum Fixture {
 
   static var trace: Report.Trace { Report.Trace(JSON(parsing: votes)!) }
 
-  /// What a specification can call things, and nobody should.
+  /// Awkward names that a specification is allowed to use.
   static let names = [
     "plain", "a \"quoted\" & 'odd' name", "two\nlines", "<script>alert(1)</script>", "</script><!--", "🗳️ 投票",
     "\u{1B}[31mred\u{1B}[0m", "| `a` *b* | ```", "]]> --> %0A::error::", String(repeating: "long ", count: 2_000),

@@ -5,7 +5,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The page: what is in it, and what a browser makes of it.
+/// Tests the contents of the HTML report, and how a browser renders it.
 @Suite(.timed) struct HTMLTests {
   private let page = HTMLPage(Fixture.run).text
 

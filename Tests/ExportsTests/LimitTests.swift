@@ -3,7 +3,7 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// Reports stay within what GitHub takes, and say what they leave out.
+/// Reports stay within GitHub's size limits, and say what they omit.
 @Suite(.timed) struct LimitTests {
   private func sarif(_ change: (inout SARIFLimits) -> Void) throws -> (size: Int, run: JSON) {
     var limits = SARIFLimits()

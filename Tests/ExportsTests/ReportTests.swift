@@ -8,7 +8,7 @@ import Testing
   import FoundationXML
 #endif
 
-/// Files for other programs, read by other programs: whatever a specification calls things.
+/// Other programs can parse the exported reports, whatever names a specification uses.
 @Suite(.timed) struct ReportTests {
   private let run = Fixture.run
 
@@ -90,7 +90,7 @@ import Testing
     }
   }
 
-  /// A command is one line, and nothing in a name begins another.
+  /// Each workflow command is one line, and a name cannot inject another command.
   @Test func annotations() {
     let lines = run.annotations
     #expect(lines.count == Fixture.names.count + 1)

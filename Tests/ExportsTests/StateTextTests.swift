@@ -2,7 +2,7 @@ import DistCheckReporting
 import TestSupport
 import Testing
 
-/// How a whole state stands on a terminal.
+/// How a whole state is laid out on a terminal.
 @Suite(.timed) struct StateTextTests {
   /// - Parameter lines: Path, text, and where that is long its elements.
   private func text(_ lines: [[String]], columns: Int) throws -> [String] {
@@ -10,7 +10,7 @@ import Testing
       "arguments": .array([]), "changes": .array([]), "fairness": .array([]),
       "title": "Initial state", "state": .object([]), "lines": .array(lines.map { .array($0.map { .string($0) }) }),
     ])
-    // Behind "1. Initial state", indented by five.
+    // The state follows "1. Initial state", indented by five spaces.
     return Report.Trace(.object(["token": "", "steps": .array([step])])).text(.plain, columns: columns + 5).dropFirst()
       .map { String($0.dropFirst(5)) }
   }
@@ -21,7 +21,7 @@ import Testing
     }
   }
 
-  /// What only some entries have is not said of all.
+  /// A value that only some entries have is not reported for all of them.
   @Test func mapOfOptionals() throws {
     let lines = [["seen[a]", "nil"], ["seen[b]", "nil"], ["seen[c].term", "1"], ["seen[d].term", "1"]]
     #expect(try text(lines, columns: 60) == lines.map { $0.joined(separator: ": ") })

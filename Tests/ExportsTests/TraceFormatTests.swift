@@ -6,7 +6,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// One execution in the forms of other programs.
+/// Exports one execution in the trace formats of other tools.
 @Suite(.timed) struct TraceFormatTests {
   private let exhibit = Fixture.run.trace!
 

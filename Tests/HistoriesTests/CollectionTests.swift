@@ -2,7 +2,7 @@ import DistCheckHistories
 import TestSupport
 import Testing
 
-/// The checks of sets, queues and stacks with unique values, against a search that tries every order.
+/// The checks of sets, queues and stacks with unique values, compared with a search that tries every order.
 @Suite(.timed) struct CollectionTests {
   private struct Operation {
     var process: Int

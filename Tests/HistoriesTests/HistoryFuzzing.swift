@@ -1,5 +1,5 @@
-// The entry of libFuzzer: see Tests/Scripts/Fuzzing/fuzz-histories, which compiles it together with the readers, and
-// gives it the name that it has to have. A test hands it what was found.
+// The libFuzzer entry point: see Tests/Scripts/Fuzzing/fuzz-histories, which compiles it together with the readers, and
+// gives it the name that it has to have. A test replays the inputs that the fuzzer found.
 #if canImport(DistCheckHistories)
   import DistCheckHistories
 #endif

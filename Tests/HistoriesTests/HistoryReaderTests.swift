@@ -4,7 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Files in every format, and what is wrong with others.
+/// Reads histories in every format, and tests the errors for malformed files.
 @Suite(.timed) struct HistoryReaderTests {
   static let fixtures = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures")
 
@@ -74,7 +74,7 @@ import Testing
     }
     #expect(violation.core == [2, 3])
     let text = try String(contentsOf: path, encoding: .utf8)
-    // The end of an operation need not say once more what it is.
+    // A completion event need not repeat the details of its operation.
     let brief = try RecordedHistory(parsing: text.replacing(":type :ok :f :transfer", with: ":type :ok"))
     #expect(operations(brief) == operations(history))
     let stale = "{:process 2 :type :ok :f :read :value {0 100, 1 100}}"
@@ -84,7 +84,7 @@ import Testing
     }
   }
 
-  /// What is read before anybody wrote it may be how all registers begin.
+  /// A value that is read before any write may be the initial value of all registers.
   @Test func initialValues() throws {
     let text = """
       [{:process 0, :type :invoke, :f :txn, :value [[:read :x nil] [:write :y 1]]}
@@ -109,7 +109,7 @@ import Testing
     #expect(try RecordedHistory(reading: copy.path + ".gz").count == 4)
   }
 
-  /// Each has a line that names file, line and reason.
+  /// Each error message names the file, the line and the reason.
   @Test(arguments: [
     ("[\n {:type :ok", 2, "the file ends in the middle of the event that begins here"),
     ("\n[\n", 2, "the list that begins here is not closed"),
@@ -170,7 +170,7 @@ import Testing
     }
   }
 
-  /// In the project's own format that is a mistake. Jepsen's clocks do it now and then.
+  /// Time that goes backwards is an error in distcheck's own format, but does occur in Jepsen's histories.
   @Test func clocks() throws {
     let lines = ["5", "3"].map { "{\"process\": \($0), \"type\": \"invoke\", \"f\": \"read\", \"time\": \($0)}" }
     #expect(throws: LogError("the clock runs backwards: 3 comes after 5", file: "text", line: 2)) {
@@ -187,7 +187,7 @@ import Testing
     #expect(report.text()[0] == "text: has no operations, so there is nothing to check")
   }
 
-  /// What a fuzzer begins with, and what it found.
+  /// Replays the fuzzer's seed inputs and findings.
   @Test func fuzzing() throws {
     for file in try FileManager.default.contentsOfDirectory(at: Self.fixtures, includingPropertiesForKeys: nil) {
       let bytes = [UInt8](try Data(contentsOf: file))

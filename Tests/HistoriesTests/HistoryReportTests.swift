@@ -18,12 +18,12 @@ import Testing
     }
   }
 
-  /// Whatever holds, findings agree with it, each boundary was checked itself, and few models were.
+  /// The findings match the true verdicts, each model on the boundary is checked directly, and few checks are needed.
   @Test(arguments: [Lattice.objects, Lattice.transactions]) func findings(lattice: Lattice) {
     var generator = SplitMix64(seed: 1)
     var most = 0
     for _ in Scale.first(25, of: 0..<500) {
-      // Some models are violated, and what implies them.
+      // Some models are violated, and so is every model that implies one of them.
       let broken = lattice.entries.filter { _ in Int.random(in: 0..<8, using: &generator) == 0 }.map(\.model)
       func holds(_ model: ConsistencyModel) -> Bool { !broken.contains { lattice.implies(model, $0) } }
       var checked: [ConsistencyModel] = []
@@ -89,7 +89,7 @@ import Testing
     #expect(XMLParser(data: Data(report.svg.utf8)).parse())
   }
 
-  /// Many operations, and names that steer: the report stays short, and the picture is one.
+  /// With many operations and control characters in names, the report stays short and the picture stays valid.
   @Test func strangeNames() throws {
     let names = ["a<b>&\\\"", "\\u0001\\u202e", "]]>", "\\ud83d\\ude00"]
     var lines: [String] = []

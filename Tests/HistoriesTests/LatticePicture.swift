@@ -6,7 +6,7 @@ import DistCheckHistories
 /// 1981).
 struct LatticePicture {
   private struct Node {
-    /// Nothing where a line passes a layer.
+    /// Nil where a line only passes through the layer.
     var entry: Lattice.Entry?
     var x = 0.0
     var above: [Int] = []

@@ -92,7 +92,7 @@ import Testing
 }
 
 extension Verdict {
-  /// Nothing where it is not known.
+  /// Nil if the verdict is unknown.
   var holds: Bool? {
     switch self {
     case .holds: true

@@ -1,7 +1,7 @@
 import DistCheckHistories
 
 extension OracleHistory {
-  /// What is not as the oracle says, or does not fit together.
+  /// Lists disagreements with the oracle, and inconsistencies between the results.
   func differences() -> [String] {
     (history.hasTransactions ? transactionDifferences() + misnamedViolations() : objectDifferences())
       + history.report().contradictions { (verdicts[$0.name] as? Bool).map(!) }
@@ -45,7 +45,7 @@ extension OracleHistory {
         switch (checks.verdict(of: history, for: model), expected as! Bool) {
         case (.holds, true): continue
         case (.violated(let violation), false):
-          // The operations of an explanation are already too much on their own.
+          // The operations of an explanation must violate the model on their own.
           guard case .violated = checks.verdict(of: history.only(violation.core), for: model) else {
             found.append("\(name): the core \(violation.core) satisfies it")
             continue

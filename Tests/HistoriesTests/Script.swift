@@ -1,7 +1,7 @@
 import DistCheckHistories
 import DistCheckLogs
 
-/// Histories in few words. Steps are separated by semicolons, and values are EDN.
+/// A compact notation for histories. Steps are separated by semicolons, and values are EDN.
 ///
 ///     0 write 1            process 0 invokes a write, which then ends as ok with the same value
 ///     0 read nil -> 1      it ends with another value

@@ -29,7 +29,7 @@ struct SessionsTests {
     #expect(wrong == 0)
   }
 
-  /// Each model that is not as the oracle says.
+  /// The consistency models whose verdicts differ from the oracle's.
   private static func differences(_ history: [[String: Any]], _ verdicts: [String: Any]) -> [String] {
     let timed = Recorded(history, keepsTime: true)
     let untimed = Recorded(history, keepsTime: false)

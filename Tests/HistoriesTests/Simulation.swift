@@ -2,7 +2,7 @@ import DistCheckHistories
 import Foundation
 import TestSupport
 
-/// Processes that use objects with one copy, each operation at one moment between its beginning and its end.
+/// Simulates processes that use unreplicated objects. Each operation takes effect atomically between its start and end.
 struct Simulation {
   private struct Running {
     var f: String

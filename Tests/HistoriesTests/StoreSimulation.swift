@@ -6,11 +6,11 @@ struct StoreSimulation {
   enum Isolation: CaseIterable {
     /// Everything happens at one moment.
     case serial
-    /// Reads are from the state at the beginning. Who finds a key changed since then that it wrote itself fails.
+    /// Transactions read from their initial snapshot, and abort if a key that they wrote has changed since then.
     case snapshot
-    /// The same, but only who has read its own appends fails.
+    /// Like `snapshot`, but a transaction aborts only if it has read its own appends.
     case forgetful
-    /// Each read is of what has committed by then.
+    /// Each read sees the data that is committed at that moment.
     case committed
   }
 

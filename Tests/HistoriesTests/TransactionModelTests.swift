@@ -27,7 +27,7 @@ import Testing
         violations += 1
         #expect((1...8).contains(violation.core.count), "\(type) \(isolation) \(seed): \(violation.core)")
       }
-      // Not every run has the luck to show it.
+      // Not every run happens to violate the stronger level.
       #expect(stronger == nil || violations > Scale.share(of: 5), "\(type) \(isolation)")
     }
   }

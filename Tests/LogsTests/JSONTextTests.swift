@@ -71,7 +71,7 @@ import Testing
     return nil
   }
 
-  /// A flat object takes a short cut, unless a space stands before it. Both ways must give the same tokens, or both fail.
+  /// A flat object takes a fast path, unless a space precedes it. Both paths must give the same tokens, or both fail.
   @Test func flatObjects() {
     let names = [#""a""#, #""b""#, #""ab""#, #""ac""#, #""""#, #""\u0061""#, "a"]
     let values = [

@@ -1,5 +1,5 @@
-// The entry of libFuzzer: see Tests/Scripts/Fuzzing/fuzz-logs, which compiles it together with the reader of logs. A
-// test hands it what was found.
+// The libFuzzer entry point: see Tests/Scripts/Fuzzing/fuzz-logs, which compiles it together with the reader of logs. A
+// test replays the inputs that the fuzzer found.
 #if canImport(DistCheckLogs)
   import DistCheckLogs
 #endif
@@ -31,7 +31,7 @@ public func fuzz(_ bytes: UnsafePointer<UInt8>, _ count: Int) -> CInt {
       if count % 2 == 0 || !reader.dismisses(record, after: nil) { visit(record.root, depth: 0) }
     }
   }
-  // A record that is used again must not remember what was in it.
+  // A reused record must not keep its earlier contents.
   let record = LogRecord()
   if (try? record.read(UnsafeBufferPointer(start: bytes, count: count), file: "log", line: 1)) != nil {
     let whole = record.text(limit: .max)

@@ -72,7 +72,7 @@ import Testing
     let path = try write("text.log", Data(text.utf8))
     let (values, error) = read(path, .pattern("node=(?<node>\\w+) n=(?<n>\\d+)"))
     #expect(values == ["1:7", "3:8"] && error == nil)
-    // As ShiViz has them: the clock stands in the line after the event.
+    // In ShiViz's format, the clock is on the line after the event.
     let two = try write("two.log", Data("sent 5\na {\"a\":1}\nnoise\nsent 6\nb {\"b\":1}\n".utf8))
     #expect(read(two, .pattern("sent (?<n>\\d+)\\n(?<host>\\w+) (?<clock>.*)")).values == ["1:5", "4:6"])
     #expect(read(path, .pattern("(")).error?.contains("is not a valid regular expression") == true)
@@ -115,7 +115,7 @@ import Testing
     #expect(record.text(limit: .max) == #"{"s":"a\u000a\"b","x":1e3,"t":[[],{},null]}"#)
   }
 
-  /// Names are numbered as they come, and no further than there are values.
+  /// Names are numbered in order of appearance, up to the number of values of the type.
   @Test func names() throws {
     let tables = LogNameTables()
     let table = tables.table(ObjectIdentifier(Int.self), name: "RM", capacity: 2)

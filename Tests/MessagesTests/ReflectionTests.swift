@@ -4,7 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Coding by reflection against the coding that the compiler derives.
+/// Compares reflection-based coding with the coding that the compiler synthesises.
 @Suite(.timed) struct ReflectionTests {
   private enum Derived: Codable {
     case bare, plain(String), labelled(count: Int), optional(Int?), mixed([String], flag: Bool, Double?, last: UInt8)

@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Models whose values are derived on paper. Most are traps in which other tools are wrong, or never finish.
+/// Models whose values are derived analytically. On most of them, other tools are wrong or never finish.
 @Suite(.timed) struct KnownValueTests {
   private let half = Rational(1, 2)
 

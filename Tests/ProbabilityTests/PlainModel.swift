@@ -57,7 +57,7 @@ struct PlainModel {
 
   func goal(_ goals: Int...) -> [Bool] { states.indices.map(goals.contains) }
 
-  /// The chain of each scheduler that has no memory.
+  /// The Markov chain of each memoryless scheduler.
   var chains: [PlainChain] {
     states.reduce([[Choice]()]) { chains, choices in chains.flatMap { chain in choices.map { chain + [$0] } } }
       .map(PlainChain.init)
@@ -69,7 +69,7 @@ struct PlainModel {
   }
 }
 
-/// A Markov chain that is solved as in a textbook, by Gauss's method on a full matrix.
+/// A Markov chain that is solved by textbook Gaussian elimination on a dense matrix.
 struct PlainChain {
   var rows: [PlainModel.Choice]
 
@@ -140,7 +140,7 @@ struct PlainChain {
     }
     var sum: Rational = 0
     for members in Set(recurrent.map { successors(of: $0).sorted() }) {
-      // What flows into each state flows out, and the first equation gives way to the sum of 1.
+      // The balance equations. The first is replaced by the condition that the probabilities sum to 1.
       var matrix = members.map { _ in [Rational](repeating: 0, count: members.count + 1) }
       for (index, state) in members.enumerated() {
         for (target, weight) in rows[state].branches {

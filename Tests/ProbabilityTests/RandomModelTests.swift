@@ -2,7 +2,7 @@ import DistCheckProbability
 import TestSupport
 import Testing
 
-/// The solver against trying every scheduler.
+/// Compares the solver with a brute-force search over all schedulers.
 @Suite(.timed) struct RandomModelTests {
   enum Method: CaseIterable {
     case fractions, elimination, iteration, turns
@@ -145,7 +145,7 @@ import Testing
     }
   }
 
-  /// Taylor's series of the matrix exponential. With rates up to 9/2, its rest after 50 terms is below 10⁻²⁰.
+  /// The Taylor series of the matrix exponential. With rates up to 9/2, the remainder after 50 terms is below 10⁻²⁰.
   @Test(arguments: Scale.first(5, of: 1...100)) func atATime(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     var plain = PlainModel(states: 4, choices: 1, hasRates: true, using: &random)
@@ -175,7 +175,7 @@ import Testing
 }
 
 extension RandomModelTests {
-  /// A fair run ends by taking some set of choices again and again. So every set is tried as a trap.
+  /// A fair run eventually takes only some set of choices, each infinitely often. So every set is tried as a trap.
   @Test(arguments: seeds) func underFairness(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     let plain = PlainModel(states: 4, choices: 2, using: &random)

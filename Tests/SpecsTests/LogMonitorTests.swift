@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckConformance
 @testable import Specs
 
-/// The verifier of logs, fed by a program.
+/// Trace validation inside a running program.
 struct LogMonitorTests {
   private static func line(_ event: String, _ rm: String) -> String {
     "{\"event\": \"\(event)\", \"event_args\": [\"\(rm)\"]}"
@@ -21,7 +21,7 @@ struct LogMonitorTests {
 
     #expect(try monitor.observe("{\"event\": \"TMCommit\"}") == .rejected)
     #expect(monitor.explanation.contains("TMCommit: not enabled"))
-    // What comes later is not looked at.
+    // Events after a rejection are ignored.
     #expect(try monitor.observe(Self.line("RMPrepare", "b")) == .rejected)
     #expect(monitor.eventCount == 3)
   }

@@ -6,10 +6,10 @@ import Testing
 @testable import DistCheckSymmetry
 @testable import Specs
 
-/// Numbers of orbits of the specifications: from a search over canonical forms that is too simple to be wrong, and from
-/// the full set of states.
+/// Counts the orbits of the specifications in two ways: by a naive search over canonical forms, and from the full set
+/// of states.
 @Suite(.timed) struct OrbitTests {
-  /// Goes through the states of a system in the manner of a queue; each is looked at in the form that is given.
+  /// Explores a system breadth-first, and normalises each state with `form`.
   private func explore(_ system: TransitionSystem, _ form: (inout [UInt64]) -> Void) -> Set<[UInt64]> {
     let words = system.layout.words
     let mask = Symmetry(system.layout, kinds: []).mask
@@ -61,8 +61,8 @@ import Testing
     if !Scale.isSmall { #expect(orbits(try TwoPhaseCommit<9>().lowered()).count == 2_232) }
   }
 
-  /// The orbits that the reduced search meets are those into which the states of the full one fall, and the orbits have
-  /// all of these for members: their number is the mean number of states that a permutation leaves alone.
+  /// Expects the reduced search to find exactly the orbits of the full search's states. By Burnside's lemma, the number
+  /// of orbits is the mean number of states that a permutation fixes.
   private func compare(_ system: TransitionSystem, sourceLocation: Testing.SourceLocation = #_sourceLocation) {
     let all = explore(system) { _ in }
     let canonicalizer = Canonicalizer(Symmetry(system))

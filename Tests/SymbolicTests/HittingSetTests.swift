@@ -4,7 +4,7 @@ import Testing
 @testable import DistCheckProver
 
 @Suite(.timed) struct HittingSetTests {
-  /// Ten positions, in two words, against all their subsets.
+  /// Ten positions, in two words, compared with all their subsets.
   @Test func findsOneWheneverThereIsOne() {
     let positions = [0, 1, 2, 30, 62, 63, 64, 65, 66, 100]
     var counts = (solved: 0, unsolved: 0)

@@ -5,7 +5,7 @@ import Testing
 @testable import DistCheckFormulas
 @testable import DistCheckProver
 
-/// IC3 and the inference of lemmas, on random systems of three counters, against a naive search.
+/// IC3 and the inference of lemmas, on random systems of three counters, compared with a naive search.
 @Suite(.timed, .needs(.z3)) struct ReachabilityTests {
   /// If one counter has a value, another one gets a number added, modulo 4.
   private struct Rule {

@@ -7,13 +7,13 @@ import Testing
 
 /// Terms are simplified as they are made. Random ones are compared with the same calculation on numbers.
 struct TermTests {
-  /// A term, and what it is for some values of the variables.
+  /// A term, and its values for some assignments of the variables.
   private struct Pair {
     var term: Term
     var values: [UInt64]
   }
 
-  /// Evaluated for all samples at once, terms have the same values. It is done twice: columns are used again.
+  /// Evaluating all samples at once gives the same values. This runs twice, because columns are reused.
   private func checkColumns(_ terms: Terms, _ pairs: [Int: [Pair]], _ variables: [[UInt64]]) {
     let roots = pairs.flatMap { width, pairs in
       pairs.flatMap { pair in
@@ -33,7 +33,7 @@ struct TermTests {
     }
   }
 
-  /// As gates on wires, terms have the same values. Each sample is one bit of the wires.
+  /// Evaluating the terms as a circuit gives the same values. Each sample is one bit of the wires.
   private func checkCircuit(_ terms: Terms, _ pairs: [Pair], _ variables: [[UInt64]]) throws {
     let circuit = Circuit(inputCount: 64 * terms.variables.count)
     var blaster = BitBlaster(terms, circuit)
@@ -133,7 +133,7 @@ struct TermTests {
     checkConditions(terms, pairs, samples: samples, &random)
   }
 
-  /// What a path knows is true wherever the path is taken, and paths that have met can still be told from each other.
+  /// A path condition holds whenever its path is taken, and merged paths can still be distinguished.
   private func checkConditions(_ terms: Terms, _ pairs: [Int: [Pair]], samples: Int, _ random: inout SplitMix64) {
     let truths = pairs[1]!
     let numbers = pairs[64]! + pairs[8]!
@@ -188,7 +188,7 @@ struct TermTests {
     }
   }
 
-  /// Blocks of a loop stand together, and what follows it after them.
+  /// The blocks of a loop are adjacent, and come before the blocks that follow the loop.
   @Test func orderOfBlocks() {
     // 0 → 1 → 2 → 1, 2 → 3, and 3 → 4 → 3 → 5
     let order = BlockOrder(successors: [[1], [2], [1, 3], [4, 5], [3], []])

@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The symbols of executables of other systems, which Zig links here, against those that `llvm-nm` lists.
+/// The symbols of executables of other systems, which Zig links here, compared with those that `llvm-nm` lists.
 @Suite(.timed) struct ExecutableTests {
   /// The target, the address of its headers in its file, and what precedes a name.
   static let targets: [(String, UInt64, String)] = [

@@ -17,7 +17,7 @@ import TestSupport
         let word = Lasso.random(atoms: atoms, using: &generator)
         let holds = formula.holds(word)
         #expect(raw.accepts(word) == holds, "\(formula) on \(word), not simplified")
-        // What runs do in the end may be there without what they do before, and not the other way round.
+        // The recurring part of an automaton accepts every word that the whole automaton accepts, and possibly more.
         if holds {
           let accept = [raw, automaton].allSatisfy { $0.recurring()?.accepts(word) ?? true }
           #expect(accept, "\(formula) on \(word), what is done in the end")
@@ -42,7 +42,7 @@ import TestSupport
     #expect(complement.states.count == pattern.statesOfNegation)
   }
 
-  /// Every formula with an operator over two over atoms: wherever a rule of rewriting applies, and next to it.
+  /// Tries every formula with two levels of operators. That covers each rewrite rule and its near misses.
   @Test func acceptsWhatSmallFormulasSay() throws {
     typealias Operator = @Sendable (LTL, LTL) -> LTL
     let operators: [Operator] = [LTL.and, LTL.or, LTL.until, LTL.release]

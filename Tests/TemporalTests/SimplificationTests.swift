@@ -65,7 +65,7 @@ import Testing
     try expect(
       .eventually(.and(p, .next(q))), [[edge(1, 0, 0, 0)], [edge(2, 2, 0, 0)], [edge(2, 0, 0, 0)]], marks: 0,
       [entry(0, 1)], anywhere: true)
-    // The waiting state cannot go when it is waiting forever that is accepted.
+    // The waiting state cannot be removed if waiting forever is accepted.
     let weak = try BuchiAutomaton(.or(.always(.eventually(q)), .eventually(.always(p))))
     #expect(!weak.entersAnywhere)
   }

@@ -1,9 +1,9 @@
 import Foundation
 import Testing
 
-/// What the run of a program has come to.
+/// The result of running a program.
 package struct Outcome: Sendable {
-  /// The exit code; that of a signal is negative.
+  /// The exit code. It is negative if a signal killed the process.
   package var code: Int32
   /// Standard output.
   package var output: String
@@ -56,8 +56,8 @@ package struct Outcome: Sendable {
       output: try output.text(), errors: try errors.text())
   }
 
-  /// The thread at hand may belong to a pool whose threads block signals. A process inherits that, and a shell that never
-  /// hears of its children's ends waits forever.
+  /// The current thread may belong to a pool that blocks signals. A child process inherits the signal mask, and a shell
+  /// that never receives SIGCHLD waits forever.
   private static func withoutBlockedSignals(_ body: () throws -> Void) rethrows {
     var none = sigset_t()
     var before = sigset_t()
@@ -68,7 +68,7 @@ package struct Outcome: Sendable {
   }
 }
 
-/// A file that takes what a process writes; unlike a pipe it is never full.
+/// A file that captures a process's output. Unlike a pipe, it never fills up.
 private struct Sink {
   let file: URL
   let handle: FileHandle

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Readers that others have written, where these are installed.
+/// Runs third-party parsers in Python, if they are installed.
 package enum Python {
   /// Whether a module can be imported.
   package static func has(_ module: String) async -> Bool { (try? await run("import \(module)", on: ""))?.code == 0 }

@@ -57,7 +57,7 @@ package struct Requirement: Sendable {
     "histories": ["anishathalye/porcupine", "jepsen-io/knossos", "jepsen-io/elle", "lassemoldrup/AWDIT"],
   ]
 
-  /// Tables, the lines of evaluation errors and the notes on allocations need the LLVM tools of a toolchain for Linux.
+  /// The transition cache, the lines of evaluation errors and the allocation notes need a Linux toolchain's LLVM tools.
   package static let linux = Requirement(name: "Linux") {
     #if os(Linux)
       true

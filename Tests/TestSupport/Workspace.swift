@@ -1,10 +1,10 @@
 import Foundation
 
-/// A temporary folder; it goes when the workspace does.
+/// A temporary folder that is deleted when the workspace is released.
 package final class Workspace: Sendable {
   package let folder: URL
 
-  /// - Parameter parent: The workspace in which the folder lies, so that what is compiled there need not be once more.
+  /// - Parameter parent: The workspace that contains the new folder, so that its compiled programs can be reused.
   package init(in parent: Workspace? = nil) throws {
     let temporary = parent?.folder ?? FileManager.default.temporaryDirectory.resolvingSymlinksInPath()
     folder = temporary.appending(path: "distcheck-tests-\(UUID().uuidString)")
@@ -13,7 +13,7 @@ package final class Workspace: Sendable {
 
   deinit { try? FileManager.default.removeItem(at: folder) }
 
-  /// Writes a file, with the folders that it lies in.
+  /// Writes a file, and creates its parent folders.
   @discardableResult
   package func write(_ name: String, _ text: String, isExecutable: Bool = false) throws -> URL {
     let file = folder.appending(path: name)

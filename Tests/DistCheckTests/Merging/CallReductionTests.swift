@@ -4,7 +4,7 @@ import DistCheckKernel
 import TestSupport
 import Testing
 
-/// Merged calls and covering, against the plain search.
+/// Merged calls and covering, compared with the plain search.
 @Suite(.timed, .serialized) struct CallReductionTests {
   private typealias Request = CallDesign.Request
 

@@ -6,7 +6,8 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// Random temporal properties under random fairness on 1 to 5 ranks, against the naive check and against one machine.
+/// Checks random temporal properties under random fairness on 1 to 5 ranks, and compares the results with the naive
+/// check and with a single machine.
 @Suite(.timed) struct DistributedLivenessTests {
   /// - Returns: Whether each temporal property has a lasso that goes round, one that stops, or none.
   private func compare(_ label: String, _ ranks: Ranks, _ system: () throws -> TransitionSystem) throws -> [Bool?] {
@@ -82,7 +83,7 @@ import Testing
     }
   }
 
-  /// A pass looks for 64 conditions. The condition that decides lies in the second one.
+  /// A pass looks for 64 conditions. The condition that decides is in the second one.
   @Test(arguments: [false, true]) func moreConditionsThanOnePassHas(isStrong: Bool) throws {
     struct Ring: Specification {
       var isStrong = false

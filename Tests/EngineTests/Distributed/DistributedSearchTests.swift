@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckKernel
 @testable import DistCheckSearch
 
-/// Random systems on 1 to 5 ranks, against the naive search and against one machine.
+/// Searches random systems on 1 to 5 ranks, and compares the results with the naive search and with a single machine.
 @Suite(.timed) struct DistributedSearchTests {
   private struct Sample {
     var table: TableSystem
@@ -51,7 +51,7 @@ import Testing
     ranks.expectShares(result, "seed \(seed), \(ranks.label)")
   }
 
-  /// More levels than the label of a depth tells apart, with a violation at their end.
+  /// More levels than a depth label can distinguish, with a violation at the end.
   @Test(arguments: Scale.first(1, of: 0..<40)) func deepLevels(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: 600...700, fields: 3...8, using: &generator)
@@ -71,7 +71,7 @@ import Testing
     expectSame(result, sample.onOneMachine, "seed \(seed), \(ranks.label)")
   }
 
-  /// Orbits, and a budget for faults.
+  /// Orbits, and a fault budget.
   @Test(arguments: Scale.first(4, of: 0..<200)) func symmetry(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     let specification = RuledNodes(rules: .random(using: &generator))
@@ -145,7 +145,7 @@ import Testing
     if seed % 4 == 3 {
       #expect(result.spilledBytes > 0 || result.distinctStates < 4000, "seed \(seed)")
       #expect(workspace.names().isEmpty)
-      // What is found once more after it went to disk counts twice there.
+      // A state that is found again after it was spilled to disk counts twice in `newStates`.
       for k in result.actions.indices {
         result.actions[k].coverage.newStates = 0
         alone.actions[k].coverage.newStates = 0
@@ -182,7 +182,7 @@ import Testing
     }
   }
 
-  /// Each run has another number of ranks. It is stopped between levels, or by time in the midst of one.
+  /// Each run has another number of ranks. It is stopped between levels, or by time in the middle of one.
   @Test(arguments: Scale.first(3, of: 0..<200)) func resumesOnAnyNumberOfRanks(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     var sample = Sample(states: 100...300, using: &generator)

@@ -12,7 +12,7 @@ struct Ranks {
   var options: SearchOptions
   var bounds = Bounds()
 
-  /// Batches of that many states, that many credits, and everything else as small.
+  /// Uses the given batch size and credit count, and makes the other thresholds similarly small.
   init(_ size: Int, batch: Int, credits: Int, threads: Int = 1, storage: SearchOptions.Storage = .automatic) {
     self.size = size
     self.batch = batch
@@ -72,7 +72,7 @@ struct Ranks {
     return try folder.map { try checkers[0].resume(from: $0) } ?? checkers[0].check()
   }
 
-  /// A right total does not show that anything was distributed.
+  /// Checks each rank's share of the states, because a correct total does not show that the work was distributed.
   func expectShares(_ result: CheckResult, _ label: String) {
     #expect(result.ranks.count == size, "\(label)")
     #expect(result.ranks.reduce(0) { $0 + $1.states } == result.distinctStates, "\(label)")

@@ -2,7 +2,7 @@ import DistCheck
 import DistCheckEngine
 import TestSupport
 
-/// Follows a log through tables: every state, every instance, nothing clever.
+/// A naive reference for trace validation, which tries every state and action instance in the tables.
 struct LogReference {
   struct Hidden {
     var actions: [Int]
@@ -17,7 +17,7 @@ struct LogReference {
   struct Step {
     /// nil for any.
     var action: Int?
-    /// By parameter; nil for any. Fewer than there are parameters are known.
+    /// For each parameter; nil for any. Fewer than there are parameters are known.
     var arguments: [Int?]
   }
 
@@ -30,7 +30,7 @@ struct LogReference {
 
   /// What a line says.
   struct Line {
-    /// Any step at all where there is none.
+    /// An empty list allows any step.
     var alternatives: [[Step]]
     var fields: [Field]
 
@@ -115,14 +115,14 @@ struct LogReference {
   enum Ending: Hashable { case accepted, rejected, broken }
 
   struct Result {
-    /// After each line, from the beginning on.
+    /// The possible states at the start and after each line.
     var sets: [Set<Int>] = []
-    /// The same with what hidden steps lead to, before the line that comes next.
+    /// The same sets, extended by the states that hidden steps reach before the next line.
     var closures: [Set<Int>] = []
     var ending = Ending.accepted
-    /// The line that is rejected, or after which all is broken, from 1; 0 where that is the beginning.
+    /// The 1-based line that is rejected, or after which every behaviour violates a property. 0 means the start.
     var line = 0
-    /// Whether anything that fits breaks a property.
+    /// Whether any behaviour that matches the log violates a property.
     var meetsBroken = false
   }
 
@@ -134,7 +134,7 @@ struct LogReference {
     self.hidden = hidden
   }
 
-  /// A state, and whether a behaviour that led to it broke nothing.
+  /// For each state, whether some behaviour reaches it without a violation.
   private typealias States = [Int: Bool]
 
   private func holds(_ state: Int) -> Bool { !table.broken.contains { $0.contains(state) } }
@@ -196,7 +196,7 @@ struct LogReference {
     return all
   }
 
-  /// Each with whether some way to it breaks nothing.
+  /// The successors, each with a flag that says whether some path reaches it without a violation.
   private func successors(_ line: Line, _ state: Int) -> States {
     guard line.fields.allSatisfy({ !$0.isBefore || $0.agrees(state) }) else { return [:] }
     let alternatives = line.alternatives.isEmpty ? [[Step(action: nil, arguments: [])]] : line.alternatives
@@ -230,7 +230,7 @@ struct LogReference {
     }
   }
 
-  /// How many events fit in the best of all orders, each of which is tried.
+  /// Tries every order of the events, and returns the largest number that match the specification.
   func mostFollowed(_ lines: [Line], _ owners: [Int], _ after: [[Int32]]) -> Int {
     func most(_ done: Set<Int>, _ states: Set<Int>) -> Int {
       var best = done.count

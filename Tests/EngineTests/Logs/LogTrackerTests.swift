@@ -47,7 +47,7 @@ import Testing
       instanceCounts: TableSpecification<Narrow>.radices.map { $0.reduce(1, *) }, using: &generator)
   }
 
-  /// After each line there are just the states that the reference has, as many as it has.
+  /// Expects the same states as the reference after each line.
   private func followBreadthFirst(
     _ tracker: LogTracker, _ lines: [Reference.Line], _ reference: Reference.Result, _ label: String
   ) throws -> Reference.Ending {
@@ -127,7 +127,7 @@ import Testing
       if generator.chance(0.7) { lines.shuffle(using: &generator) }
       let processes = Int.random(in: 1...3, using: &generator)
       let owners = lines.map { _ in Int.random(in: 0..<processes, using: &generator) }
-      // Events come after some that stand before them, so that there is an order at all.
+      // An event depends only on events earlier in the list, so a valid order exists.
       var after = lines.map { _ in [Int32](repeating: 0, count: processes) }
       for event in lines.indices {
         for process in 0..<processes where process != owners[event] && generator.chance(0.3) {

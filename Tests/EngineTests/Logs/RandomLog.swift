@@ -17,9 +17,9 @@ struct RandomLog {
 
   var rules: NodeRules
   var lines: [Line] = []
-  /// Action 0 is hidden, so often between two lines.
+  /// Action 0 is hidden. This is how often it may occur between two lines.
   var hiddenLimit: Int
-  /// Whether the lines happened as they stand.
+  /// Whether the lines are in the order in which they happened.
   var isTotal: Bool
   var skew: Double?
 

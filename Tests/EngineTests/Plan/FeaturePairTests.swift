@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckMarkov
 @testable import DistCheckSearch
 
-/// Every pair of features that a plan allows, against the plain search.
+/// Every pair of features that a plan allows, compared with the plain search.
 ///
 /// A new feature has to be given a way to be used in `FeatureRun`, and its evidence in `wasActive`. Until then, this suite
 /// does not compile or fails.

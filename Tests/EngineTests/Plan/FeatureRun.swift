@@ -8,8 +8,9 @@ import TestSupport
 
 /// A search of `Climbers` with a given set of features.
 ///
-/// The command gets the tracing, the sieve and the analyses of `--reduce` from the compiler's output, which a test in this
-/// process does not have. So they are written by hand here. The random tests of the executable cover the analyses themselves.
+/// The command gets the tracing, the guard filter and the analyses of `--reduce` from the compiler's output, which a
+/// test in this process does not have. So they are written by hand here. The random tests of the executable cover the
+/// analyses themselves.
 struct FeatureRun: Hashable {
   var features: Set<SearchFeature>
   var bug = ClimbersBug.none
@@ -125,7 +126,7 @@ struct FeatureRun: Hashable {
     }
   }
 
-  /// Writes a sieve that runs the two instances of "Prepare" only if `isPrepared` is false.
+  /// Writes a guard filter that runs the two instances of "Prepare" only if `isPrepared` is false.
   private func writeSieve(of system: TransitionSystem, to path: String) throws {
     var prepared = [UInt64](repeating: 0, count: system.layout.words)
     prepared.withUnsafeMutableBytes { $0[MemoryLayout<ClimbersState<NoExtra>>.offset(of: \.isPrepared)!] = 1 }
@@ -182,7 +183,7 @@ struct FeatureRun: Hashable {
       options.tables.directInterval = 4
     }
     if uses(.tables) && uses(.sieve) {
-      // The sieve serves the first levels, until the tables take over.
+      // The guard filter serves the first levels, until the transition cache takes over.
       options.tables.use = .auto
       options.tables.leastStates = 30
       options.tables.leastLevel = 2

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Mistakes that can be foreseen, and what is said before the compiler's message.
+/// Common mistakes, and the advice that is printed before the compiler's message.
 @Suite(.timed) struct AdviceTests {
-  /// Where a mistake stands.
+  /// The part of the specification that contains the mistake.
   enum Place { case field, helper, action, property }
 
   struct Mistake: Sendable {
@@ -125,7 +125,7 @@ import Testing
     #expect(!outcome.errors.contains("/Sources/Library/DistCheck/"), "\(outcome.errors)")
   }
 
-  /// The ways that the advice points to compile.
+  /// The fixes that the advice suggests must compile.
   @Test(
     arguments: Scale.first(
       1,

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// What takes memory each time it is evaluated is said, with its line; what does not, is not.
+/// Code that allocates on every evaluation is reported with its line. Other code is not reported.
 @Suite(.timed, .serialized, .needs(.linux)) struct AllocationTests {
   static let counters = Fixture(
     name: "counters.swift",

@@ -61,7 +61,7 @@ import Testing
     #expect(list.output.split(separator: "\n").count == separators.count + 2)
   }
 
-  /// Into every descriptor that there is: never another verdict, and mostly a fault of the specification.
+  /// A specification that writes to every file descriptor gets a specification error, and no verdict.
   @Test func writesEverywhere() async throws {
     let outcome = try await run(misbehaving: "write")
     #expect(outcome.code == 75)
@@ -100,7 +100,7 @@ import Testing
     #expect(outcome.errors.contains("the list of models must be the same in every run, but \"run "))
   }
 
-  /// Not what the compiler would take for a list of its arguments, or for an option.
+  /// The compiler must not mistake a file name for a response file or an option.
   @Test(arguments: ["@tick.swift", "-tick.swift"])
   func pathsThatMeanSomethingToTheCompiler(path: String) async throws {
     try workspace.write(path, specification(models: "Model(\"good\", Tick()); Model(\"bad\", Tick(limit: 4))"))
@@ -111,7 +111,7 @@ import Testing
     #expect(!workspace.names().contains("injected"))
   }
 
-  /// `initial`, the models and assumptions have no more time than the search.
+  /// The timeout also applies to evaluating `initial`, the models and the assumptions.
   @Test(
     arguments: [
       ("models", "the list of models was being computed"),

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Every search is compared with an unoptimised build, and nothing is said of it unless they differ.
+/// Every search is compared with an unoptimised build. The output mentions this only if the builds differ.
 @Suite(.timed) struct BuildComparisonTests {
   /// Counts to nine; something in it depends on the build.
   private static let builds = Fixture(
@@ -111,7 +111,7 @@ import Testing
     #expect(outcome.output.contains("unoptimised: failure: "))
   }
 
-  /// A violation does not wait.
+  /// A violation is shown without waiting for the comparison.
   @Test func violationIsShown() async throws {
     let outcome = try await run("--model violated")
     #expect(outcome.code == 12)
@@ -149,7 +149,7 @@ import Testing
 
   // MARK: The unoptimised build
 
-  /// A compiler that does something else where it is not to optimise.
+  /// Uses a compiler wrapper that runs `script` for unoptimised builds.
   private func run(unoptimized script: String, in workspace: Workspace, _ arguments: String) async throws -> Outcome {
     try workspace.write("counter.swift", Fixture.counter.source)
     let path = ProcessInfo.processInfo.environment["PATH"] ?? ""

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The folder of compiled specifications: what may be in it, whose it is, and several that use it at once.
+/// Tests the contents, ownership and concurrent use of the cache folder.
 @Suite(.timed) struct CacheFolderTests {
   let workspace: Workspace
 
@@ -71,7 +71,7 @@ import Testing
         [.posixPermissions: 0o700, .modificationDate: Date(timeIntervalSinceNow: -10_000 + Double(number))],
         ofItemAtPath: "\(cache)/\(name)")
     }
-    // Of the same form, but no entries.
+    // These look like cache entries, but are not.
     try workspace.write("cache/zzz/manifest", "distcheck entry 1\nprogram 1 1\nsomething else")
     try workspace.write("cache/zzz/program", "precious")
     try FileManager.default.setAttributes([.modificationDate: Date.distantPast], ofItemAtPath: "\(cache)/zzz")
@@ -107,7 +107,7 @@ import Testing
     #expect(outcome.errors.contains("belongs to user 12345 and has mode 700, so others "))
   }
 
-  /// Where it cannot be, a temporary folder takes its place, and is gone afterwards.
+  /// If the cache folder is unusable, a temporary folder replaces it and is removed afterwards.
   @Test(arguments: Scale.first(1, of: ["/proc/distcheck", "/dev/null", "a file", "a\nb"]))
   func temporary(place: String) async throws {
     try workspace.write("a file", "mine")
@@ -132,7 +132,7 @@ import Testing
       let type = try FileManager.default.attributesOfItem(atPath: file.path)[.type] as? FileAttributeType
       #expect(type != .typeSymbolicLink)
     }
-    // A link to something of the user's: only the link goes.
+    // For a symbolic link to the user's files, only the link is removed.
     try workspace.write("mine/program", "precious")
     try FileManager.default.removeItem(at: entry)
     try FileManager.default.createSymbolicLink(atPath: entry.path, withDestinationPath: "../mine")
@@ -157,7 +157,7 @@ import Testing
     let entry = workspace.entries()[0]
     try FileManager.default.copyItem(
       atPath: "\(cache)/\(entry)/program", toPath: workspace.folder.appending(path: "prebuilt").path)
-    // Stands in for a compilation, so that they come to its end together.
+    // A fake compilation makes all processes finish compiling at the same time.
     try workspace.write(
       "bin/swiftc",
       """

@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A specification is compiled when something that goes into it has changed, and only then. The builds that searches are
-/// compared with are another matter: `BuildComparisonTests`.
+/// A specification is recompiled exactly when one of its inputs has changed. `BuildComparisonTests` covers the builds
+/// that searches are compared with.
 @Suite(.timed) struct CacheTests {
   let workspace: Workspace
 
@@ -115,7 +115,7 @@ import Testing
     #expect(compilations == 3)
   }
 
-  /// Each way to damage an entry is repaired without a word.
+  /// Every kind of damage to a cache entry is repaired silently.
   @Test(.needs(.deep)) func repaired() async throws {
     try await check()
     let entry = "cache/\(workspace.entries()[0])"

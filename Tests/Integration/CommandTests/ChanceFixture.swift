@@ -1,5 +1,5 @@
 extension Fixture {
-  /// Small models with chance, whose values are derived on paper. Most are traps in which other tools are wrong.
+  /// Small probabilistic models whose values are derived analytically. Most are cases that other tools get wrong.
   static let chance = Fixture(name: "chance.swift", source: chanceSource)
 
   private static let chanceSource = """

@@ -50,7 +50,7 @@ import Testing
     #expect(contains(try await quantities("--model", "slow", "--precision", "1e-9")[0]["goal"], 0.7, within: 1e-9))
   }
 
-  /// A strategy that is asked for brings the ordinary search back.
+  /// Requesting a strategy explicitly brings back the ordinary search.
   @Test func oneExplorationCountsWhatASearchCounts() async throws {
     func counts(_ options: String...) async throws -> [[JSON]] {
       let shapes = "shape=loop,three,losses,stiff,cycle,stay,faulty"

@@ -59,11 +59,11 @@ import Testing
     }
     #expect([0, 12].contains(outcome.code))
     #expect(outcome.errors.isEmpty)
-    // The level in which something is wrong can have been cut short; what is found is on a path as short as any.
+    // The level with the violation may be incomplete, but the counterexample is still a shortest one.
     let numbers = try #require(Numbers(outcome))
     if numbers.verdict == "holds" {
       let ignoresDepths = search.contains("--memory")
-      // Where time is up, nothing is left for witnesses.
+      // After a timeout, there is no time left to build witnesses.
       let ignoresTraces = search.contains("--witness")
       #expect(
         numbers.ignoringDepths(ignoresDepths).ignoringTraces(ignoresTraces)
@@ -165,7 +165,7 @@ import Testing
     #expect(Numbers(resumed) == Numbers(whole))
   }
 
-  /// What is relative in the command line is so to the folder in which the search was begun.
+  /// Relative paths are resolved against the folder in which the search was started.
   @Test func resumedFromAnotherFolder() async throws {
     try await stop("../long.swift \(Long.narrow) --spill disk --memory 16M")
     let resumed = try await workspace.shell(
@@ -179,7 +179,7 @@ import Testing
 
   // MARK: Killed
 
-  /// Both processes are killed at once, at whatever they are.
+  /// Both processes are killed at once, whatever they are doing.
   @Test(.needs(.tool("setsid")), arguments: ["", "--spill disk --memory 16M"])
   func killed(options: String) async throws {
     let isSpilling = options.contains("--spill")
@@ -333,7 +333,7 @@ import Testing
     try workspace.write("empty/.keep", "")
     let outcome = try await run(arguments)
     #expect(outcome.code == code)
-    // Systems differ in why nothing can be made there.
+    // The reason why nothing can be created in /proc differs between systems.
     if arguments.contains("/proc") {
       #expect(outcome.errors.hasPrefix("distcheck: /proc"))
       #expect(outcome.errors.split(separator: "\n").count == 1)

@@ -48,7 +48,7 @@ import Testing
     #expect(outcome.code == 0)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.contains("4 distinct"))
-    // What is compiled with it counts like the file itself.
+    // A change to a companion file counts as a change to the specification.
     try workspace.write("specs/shared/numbers.swift", Self.library(most: 2))
     let changed = try await shell("specs/steps.swift --no-self-check")
     #expect(changed.code == 12)

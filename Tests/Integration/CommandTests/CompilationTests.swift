@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Files that do not compile, or are no specifications: exit code 65.
+/// Files that do not compile, or contain no specification, give exit code 65.
 @Suite(.timed) struct CompilationTests {
   let workspace = try! Workspace()
 
@@ -25,7 +25,7 @@ import Testing
         """)
   }
 
-  /// Next to a name that does not exist, the type of a case is unknown: that is no second error.
+  /// An undefined name leaves the type of an enum case unknown. That must not be reported as a second error.
   @Test func noErrorsThatFollow() async throws {
     try workspace.write("typo.swift", Fixture.counter().replacing("s.n < 3", with: "s.m == .max"))
     let outcome = try await workspace.run("typo.swift")
@@ -63,7 +63,7 @@ import Testing
     #expect(outcome.errors == "distcheck: bytes.swift: is not UTF-8 text\n")
   }
 
-  /// Where a declaration is found, whatever is around it.
+  /// A specification's declaration is found whatever text surrounds it.
   @Test(
     arguments: Scale.first(
       2,
@@ -76,7 +76,7 @@ import Testing
         "struct B: Other {} struct A: Specification {",
       ]))
   func declarations(text: String) async throws {
-    // Compiled with what is missing, it is a specification of that name.
+    // The scan finds the declaration, so the file reaches the compiler, which rejects it as incomplete.
     try workspace.write("a.swift", text + "\n")
     let outcome = try await workspace.run("a.swift", "--no-self-check")
     #expect(outcome.code == 65)
@@ -98,7 +98,7 @@ import Testing
     )
   }
 
-  /// Up to four megabytes, of the kinds that are tedious: a moment, not hours.
+  /// Up to four megabytes of pathological input must be handled quickly.
   @Test(arguments: ["struct A: B, ", "\"\\(", "/*", "#", "\n", "struct A<", "\"\"\"", "x"])
   func longFiles(piece: String) async throws {
     try workspace.write(

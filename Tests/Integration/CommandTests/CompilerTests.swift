@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What Swift itself gets wrong, and what is said where it does.
+/// Bugs in the Swift compiler, and how distcheck reports them.
 @Suite(.timed) struct CompilerTests {
   let workspace = try! Workspace()
 
@@ -20,7 +20,7 @@ import Testing
       (["without-information.swift", "left-over.swift", "truncation.swift"], 5 + 3 + 2),
       // Crash the optimiser of Swift 6.3 unless it is told to leave arguments whole.
       (["maps.swift"], 28),
-      // The optimiser of Swift 6.3 loses writes of them: other counts.
+      // The Swift 6.3 optimiser loses writes to inline arrays, which changes the state counts.
       (["inline-arrays.swift"], 36),
     ] as [([String], Int)])
   func shapesAreCheckedRightly(names: [String], models: Int) async throws {
@@ -42,7 +42,7 @@ import Testing
     #expect(outcome.output.hasPrefix("\(name): \(models) models, all as expected"))
   }
 
-  /// A compiler that says something and dies, or ends with a code.
+  /// Uses a fake compiler that prints a message and then crashes or exits.
   private func run(_ script: String) async throws -> Outcome {
     try workspace.write("counter.swift", Fixture.counter.source)
     try workspace.write("bin/swiftc", "#!/bin/sh\n\(script)\n", isExecutable: true)
@@ -76,7 +76,7 @@ import Testing
     #expect(workspace.entries() == [log])
   }
 
-  /// What it finds wrong in the file it says itself, whatever it dies of afterwards.
+  /// The compiler's errors about the file are shown even if it crashes afterwards.
   @Test func errorInTheFile() async throws {
     let outcome = try await run("echo 'counter.swift:3:1: error: no' >&2; echo 'Stack dump:' >&2; exit 1")
     #expect(outcome.code == 65)

@@ -210,7 +210,7 @@ import Testing
 
     """
 
-  /// 2 has no identity 2.
+  /// At size 2, there is no identity with index 2.
   @Test func constantsAreKeptAtAnotherSize() async throws {
     let workspace = try Workspace()
     try workspace.write("carried.swift", Self.carried)
@@ -228,7 +228,7 @@ import Testing
     }
   }
 
-  /// What `-D` sets need not be kept.
+  /// A constant that `-D` sets need not be carried over.
   @Test func constantThatIsSetIsNotCarriedOver() async throws {
     let workspace = try Workspace()
     let source = """

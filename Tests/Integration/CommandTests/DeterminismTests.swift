@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What is not a function of the state is noticed in every search, without asking.
+/// Every search detects code that depends on more than the state, without needing an option.
 @Suite(.timed) struct DeterminismTests {
   /// Counts to nine; something in it depends on more than the state.
   private static let hidden = Fixture(
@@ -77,7 +77,7 @@ import Testing
     #expect(try await run("--model none --strategy depth-first --safety").code == 0)
   }
 
-  /// - Parameter depth: Of the least state in which it shows.
+  /// - Parameter depth: The depth of the first state that shows the nondeterminism.
   @Test(arguments: [
     ("guards", "action Up", 1), ("effect", "action Up", 1), ("always", "property \"calm\"", 4),
     ("sometimes", "property \"met\"", 10), ("step", "property \"grows\"", 4), ("temporal", "property \"ends\"", 1),
@@ -100,7 +100,7 @@ import Testing
     #expect(outcome.output.contains("action Up: it is not deterministic"))
   }
 
-  /// Whatever shows only later: some states are evaluated again then.
+  /// Some states are evaluated again later, to detect nondeterminism that does not show at once.
   @Test func noticedLater() async throws {
     let outcome = try await run("--model late --threads 1")
     #expect(outcome.code == 75)

@@ -104,7 +104,7 @@ import Testing
     }
   }
 
-  /// Only an optimised search of some size tries tables. The count is TLC's.
+  /// Only a large enough optimised search tries the transition cache. The count is TLC's.
   @Test func noRankUsesTables() async throws {
     let outcome = try await shell(
       "ranks 3 '\(Checkout.root.path)/Specs/two-phase-commit.swift' --model seven --safety --no-self-check --threads 1",

@@ -62,7 +62,7 @@ import Testing
     #expect(many["verdict"] as? String == "violated")
   }
 
-  /// What is possible is looked at whatever came of the other properties.
+  /// Possibility properties are checked whatever the verdicts of the other properties are.
   @Test func possibleBesideViolated() async throws {
     for option in ["", " --strategy depth-first"] {
       let report = try await json("pair.swift --model 'never read'\(option)")
@@ -99,7 +99,7 @@ import Testing
     #expect(text.output.contains("pair: violates \"kept\" with one crash (as expected)\n"))
     #expect(text.output.contains("\n    or with two losses\n"))
     #expect(text.output.contains(". Crash (fault: crash)\n"))
-    // What was found under a budget can be shown without one.
+    // A counterexample that was found under a fault budget can be replayed without it.
     let command = try #require(text.output.firstMatch(of: /distcheck (.*--replay [0-9a-z]+)/)).output.1
     let replay = try await workspace.shell("\"$distcheck\" \(command)")
     #expect(replay.code == 0 && replay.output.contains("violates \"kept\""), "\(replay.output)\(replay.errors)")

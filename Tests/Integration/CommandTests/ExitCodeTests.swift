@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What each verdict, met or not, means for a script.
+/// The exit code for each verdict, expected or not.
 @Suite(.timed) struct ExitCodeTests {
   @Test(arguments: [
     ("holds", 0, "  holds: holds\n"),

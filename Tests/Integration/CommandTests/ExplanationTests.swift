@@ -65,7 +65,7 @@ import Testing
   @Test func whatIsNotNeeded() async throws {
     let outcome = try await run("--model idle --explain-guards")
     #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
-    // Whoever is not inside can leave as well: nothing is said of that.
+    // No property forbids leaving without being inside, so this condition is not needed.
     #expect(
       outcome.output.contains(
         """
@@ -128,7 +128,7 @@ import Testing
     #expect(outcome.output.contains(expected), "\(outcome.output)")
   }
 
-  /// Without the condition of X, its effect fails. What cannot be explained does not keep the others from it.
+  /// The effect of X fails without its guard condition. That must not prevent the explanation of other actions.
   @Test func whatKeepsAnEffectFromFailingIsNeeded() async throws {
     let outcome = try await run("--model counter --explain-guards")
     #expect(outcome.code == 0, "\(outcome.errors)")

@@ -65,7 +65,7 @@ import Testing
     #expect(outcome.output.contains("\nStep\n  count: 1 → 2\n"))
   }
 
-  /// The page's own questions, put by a program; and what it refuses.
+  /// Sends the page's requests from a script, and tests which requests the server refuses.
   @Test(.needs(.python)) func server() async throws {
     try workspace.write(
       "ask.py",

@@ -3,7 +3,7 @@ import Testing
 
 /// The explorer as a person uses it: a browser clicks, types and goes back, while the file is saved again.
 @Suite(.timed) struct ExplorerPageTests {
-  /// Its names want to be markup.
+  /// A specification whose names look like HTML markup.
   private static let specification = """
     import DistCheck
 

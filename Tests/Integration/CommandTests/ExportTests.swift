@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Files that a run leaves for other programs and for people.
+/// The report files that a run exports.
 @Suite(.timed) struct ExportTests {
-  /// The folder that the fixtures are in, where names must not meet those of other tests.
+  /// A unique file name, because the fixture folder is shared with other tests.
   private let name = "export-\(UUID().uuidString)"
 
   private func contents(_ ending: String) throws -> String { try Library.workspace.contents(of: "\(name).\(ending)") }
@@ -18,7 +18,7 @@ import Testing
     #expect(try contents("xml").contains(#"<testsuites name="distcheck" tests="11" failures="7" errors="1""#))
     #expect(try contents("md").contains("| verdicts.swift: holds | ✅ holds |"))
     #expect(try contents("txt").hasPrefix("1. Initial state\n     n: 0\n2. Up\n"))
-    // What was expected is nothing to complain about, and each finding has the line of its property.
+    // Expected violations are not findings, and each finding has the line of its property.
     let findings = try #require(JSON(parsing: try contents("json"))).array
     #expect(!findings.contains { $0["description"].string?.hasPrefix("expected violation") ?? true })
     let violation = try #require(findings.first { $0["check_name"].string == "distcheck/step" })
@@ -119,7 +119,7 @@ import Testing
 
   // MARK: What cannot be written
 
-  /// Told before the search, and nothing is overwritten that is no file.
+  /// Unwritable paths are reported before the search, and only regular files are overwritten.
   @Test func refusals() async throws {
     let workspace = try Workspace()
     try workspace.write("folder/kept", "")

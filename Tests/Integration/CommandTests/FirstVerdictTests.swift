@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 #if os(Linux)
-  /// The builds of a file that was just saved run a race. Here a clang that waits decides who wins it.
+  /// The builds of a newly saved file race each other. These tests delay clang to choose the winner.
   @Suite(.timed, .needs(.tool("script"))) struct FirstVerdictTests {
     let workspace: Workspace
 
@@ -41,7 +41,8 @@ import Testing
         """)
     }
 
-    /// Runs the command on a terminal. Its compilers first go through the cases of a shell's `case` for their level.
+    /// Runs the command on a terminal. `swiftc` and `clang` are shell `case` branches, which match the first argument
+    /// of each compiler before it runs.
     private func run(swiftc: String = "", clang: String = "", _ options: String = "") async throws -> Outcome {
       let found = try await workspace.shell("dirname \"$(readlink -f \"$(command -v swiftc)\")\"")
       for (tool, cases) in [("swiftc", swiftc), ("ld.lld", ""), ("clang", clang)] {
@@ -62,7 +63,7 @@ import Testing
       #expect(outcome.output.matches(of: /"distinctStates":(\d+)/).map(\.1) == ["256", "65536"])
     }
 
-    /// The optimised build never comes, and nobody waits for it.
+    /// The optimised build never finishes, and the command does not wait for it.
     @Test(arguments: ["--model small", "--model small --json | cat"])
     func smallModelNeedsNoOptimizedBuild(options: String) async throws {
       let outcome = try await run(swiftc: "-O) sleep 1000", options)

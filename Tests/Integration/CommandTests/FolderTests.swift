@@ -40,7 +40,7 @@ import Testing
     #expect(outcome.output.isEmpty)
   }
 
-  /// What is wrong with one file does not keep the others from being checked.
+  /// An error in one file does not keep the others from being checked.
   @Test func severalPaths() async throws {
     try workspace.write("good.swift", Fixture.counter())
     try workspace.write("bad.swift", "struct A: Specification {}\n")

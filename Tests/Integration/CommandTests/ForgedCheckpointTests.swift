@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Checkpoints whose checksums are right and whose numbers are not; and such as somebody else has written.
+/// Checkpoints with valid checksums but wrong numbers, and checkpoints that another user could have written.
 @Suite(.timed) struct ForgedCheckpointTests {
   private let workspace: Workspace
 
@@ -42,8 +42,8 @@ import Testing
     }
   }
 
-  /// Each number of the beginning becomes another: refused, or without consequence. So does one of the rest, states and
-  /// their parts: one that another state can have is not told from it, but it is no fault of distcheck.
+  /// Changing any number in the header must be refused or harmless. The test also changes a number in the stored
+  /// states. A change that gives another valid state cannot be detected, but must not be reported as a distcheck bug.
   @Test(arguments: ["narrow", "wide"])
   func numbers(model: String) async throws {
     let size = Scale.isNightly ? "-D nodes=3 -D limit=60" : "-D limit=5"
@@ -75,7 +75,7 @@ import Testing
       } else if place >= head, [0, 20, 75].contains(outcome.code) {
         continue
       } else if let numbers = Numbers(outcome) {
-        // A tally of theirs may be forged, and no number tells.
+        // A forged tally cannot be detected from the other numbers.
         #expect(
           numbers.ignoringTallies() == whole.ignoringTallies(),
           "word \(place) of \(body.count): \(body[place]) became \(forged[place])")
@@ -85,7 +85,7 @@ import Testing
     }
   }
 
-  /// What a checkpoint names is compiled and run.
+  /// Resuming compiles and runs the file that the checkpoint names, so it matters who wrote the checkpoint.
   @Test func ofOthers() async throws {
     let first = try await workspace.searchUntilTimeout("../long.swift \(Long.narrow) --checkpoint saved")
     #expect(first.code == 20)
@@ -108,7 +108,7 @@ import Testing
     #expect(trusted.report?["stopReason"] as? String == "max-depth")
   }
 
-  /// Notes that are arguments of another kind are none of ours.
+  /// A checkpoint is refused if its notes contain arguments that distcheck would never store.
   @Test(arguments: ["--help", "-h", "--version", "--replay=x", "../long.swift", "--self-check"])
   func notes(argument: String) async throws {
     let first = try await workspace.searchUntilTimeout("../long.swift \(Long.narrow) --checkpoint saved")

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck history`: what it ends with, and its messages. The readers and models have tests of their own.
+/// The exit codes and messages of `distcheck history`. The readers and models have their own tests.
 @Suite(.timed) struct HistoryTests {
   private static let root = Checkout.root
   private static let examples = root.appending(path: "Examples/Histories")
@@ -98,7 +98,7 @@ import Testing
     #expect(outcome.output.ranges(of: "Violates linearizability").count == 1)
   }
 
-  /// Recorded histories with the verdicts of others.
+  /// Recorded histories whose verdicts come from other sources.
   @Test(.needs(.shared("histories/verdicts.tsv"), .nightly)) func sharedHistories() async throws {
     let folder = Self.root.appending(path: "../shared/histories")
     let table = try String(contentsOf: folder.appending(path: "verdicts.tsv"), encoding: .utf8)

@@ -13,7 +13,7 @@ enum Hooks {
   /// The search makes the folder `begun` when it has taken that many steps.
   static func announcing(after steps: Int = 5000) -> [String: String?] { ["TEST_ANNOUNCES": "\(steps)"] }
 
-  /// A line of shell that waits for a condition, and fails if the command in the background ends first.
+  /// A shell command that waits for a condition, and fails if the command in the background ends first.
   static func until(_ condition: String) -> String {
     "until \(condition); do kill -0 $! || exit 99; sleep 0.02; done"
   }

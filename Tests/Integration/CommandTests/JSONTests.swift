@@ -78,7 +78,7 @@ import Testing
         "missing.swift: no such file or folder",
       ])
     #expect((reports[2]["constants"] as? Object)?["step"] as? Int == 1)
-    // The reason that two models share is told once.
+    // An error that two models share is printed once.
     let lines = outcome.errors.split(separator: "\n")
     #expect(lines.first == "distcheck: refused.swift:12: model \"first\": \(reason)")
     #expect(lines.dropFirst().first == "distcheck: refused.swift: the same error occurs in model \"third\"")

@@ -2,14 +2,14 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Up to fifty kills at random points, of searches that write checkpoints, go to disk and check temporal properties: whenever one
-/// comes to its end, it has come to what can be computed by hand.
+/// Kills searches at up to fifty random points while they write checkpoints, spill to disk and check temporal
+/// properties. Every search that finishes must give the known result.
 @Suite(.timed, .needs(.tool("setsid"))) struct KillTests {
   private static let kills = Scale.first(3, of: 0..<50).count
   private static let limit = Scale.size(4, nightly: 30)
 
-  /// Each of four nodes counts to a limit and falls back to zero. Of each step, the sum changes by one, or by the limit, which
-  /// is even; so it is odd again and again.
+  /// Each of four nodes counts to a limit and resets to zero. Each step changes the sum by one or by the limit, which
+  /// is even. So the sum is odd infinitely often.
   private static let source = """
     import DistCheck
     \(Hooks.source)

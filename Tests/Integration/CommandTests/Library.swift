@@ -54,7 +54,7 @@ enum Library {
 
   static let compiled = Compiled()
 
-  /// Lets whoever comes first compile a fixture, and the others wait.
+  /// The first caller compiles a fixture while the others wait.
   actor Compiled {
     private var tasks: [String: Task<Void, any Error>] = [:]
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Temporal properties through the real executable: what is printed, with what it ends.
+/// The output and exit codes of the real executable for temporal properties.
 @Suite(.timed) struct LivenessTests {
   @Test func verdicts() async throws {
     let outcome = try await Library.run(.lock, "--verbose")
@@ -144,11 +144,11 @@ import Testing
     #expect(report["verdict"] as? String == "holds")
     let properties = try #require(report["properties"] as? [[String: Any]])
     #expect(properties.map { $0["verdict"] as? String } == ["left-out", "left-out", "holds"])
-    // A bound leaves open what it always does.
+    // A bounded search is still inconclusive.
     #expect(try await Library.run(.lock, "--safety", "--model", "fair", "--max-depth", "2").code == 20)
   }
 
-  /// A bound is no proof, but a counterexample within it is one.
+  /// A bounded search proves nothing, but a counterexample within the bound is real.
   @Test func bounds() async throws {
     let bounded = try await Library.run(.lock, "--model", "fair", "--max-depth", "2")
     #expect(bounded.code == 20)
@@ -171,7 +171,7 @@ import Testing
     #expect(idle.output.contains("      stops here forever\n"))
   }
 
-  /// A search that ends before properties are looked at says so.
+  /// The report says if the search stopped before checking temporal properties.
   @Test func timeout() async throws {
     let outcome = try await withGrowingTimeout(
       from: 500, run: { try await Library.run(.lockVariants, "--model", "large", "--timeout", $0) })
@@ -218,7 +218,7 @@ import Testing
     #expect(outcome.errors == "distcheck: variants.swift\(line): model \"\(model)\": \(message)\n")
   }
 
-  /// A predicate that fails is told like any other failure, with its line and the way there.
+  /// An evaluation error in a predicate is reported like any other, with its line and a trace.
   @Test func predicateThatFails() async throws {
     let outcome = try await Library.run(.lockVariants, "--model", "failing")
     #expect(outcome.code == 75)
@@ -226,7 +226,8 @@ import Testing
     #expect(outcome.output.contains("Grant("))
   }
 
-  /// A group is of the same process, wherever its members find it.
+  /// A fairness group combines the instances of one process, wherever each action has that process among its
+  /// parameters.
   @Test func groupsOfProcesses() async throws {
     let workspace = try Workspace()
     let source = """
@@ -308,7 +309,7 @@ import Testing
         """)
   }
 
-  /// What leaves the constraint is left out, and a remark says so. Where nothing stays, nothing was checked.
+  /// Behaviours that leave the constraint are ignored, with a remark. If none remains, nothing was checked.
   @Test(.serialized, arguments: [("mayRest=true", true), ("mayRest=false", false), ("gap=7", true)])
   func behaviourWithinTheConstraint(constant: String, someStays: Bool) async throws {
     let workspace = try Workspace()

@@ -48,7 +48,7 @@ import Testing
     }
   }
 
-  /// Every transition of a small model, taken: as many different ones as the search generates.
+  /// The tour takes every transition of a small model, as many as the search generates.
   @Test func tour() async throws {
     let specification = Self.specification("two-phase-commit")
     let tour = try await shell("\"$distcheck\" log '\(specification)' --model three --tour")
@@ -65,7 +65,7 @@ import Testing
       state.merge(object["changes"] as? [String: String] ?? [:]) { $1 }
       transitions.insert("\(before.sorted { $0.key < $1.key }) \(object["action"] ?? "") \(object["args"] ?? "")")
     }
-    // 1,146 generated states, one of which is the initial one: so say TLC and the model.
+    // TLC and the model both count 1,146 generated states, one of which is the initial state.
     #expect(transitions.count == 1_145)
   }
 

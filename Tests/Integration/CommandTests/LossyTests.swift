@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--lossy`: what it says, and what it means for a script.
+/// The output and exit codes of `--lossy`.
 @Suite(.timed) struct LossyTests {
   @Test func neverHolds() async throws {
     let outcome = try await Library.run(.verdicts, "--model", "holds", "--lossy", "bits=32")
@@ -114,7 +114,7 @@ import Testing
       environment: ["DISTCHECK_TMP": "/nowhere"])
     #expect(nowhere.code == 20)
     #expect(nowhere.output.contains(line("/nowhere: No such file or directory")))
-    // A limit on the size of files, in blocks of 512 bytes, is like a disk that is full.
+    // A file size limit, in blocks of 512 bytes, simulates a full disk.
     let full = try await Library.workspace.shell(
       """
       export DISTCHECK_TMP=/tmp; ulimit -f 400

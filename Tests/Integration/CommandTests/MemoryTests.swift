@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--memory` and `--spill`: what a search does that does not fit.
+/// Tests `--memory` and `--spill` on searches that do not fit in memory.
 @Suite(.timed) struct MemoryTests {
   private let workspace: Workspace
 
@@ -67,7 +67,7 @@ import Testing
     #expect(try #require(contention["meetings"] as? Int) > 100)
   }
 
-  /// What is found is the same, with some of the states before it on disk.
+  /// The search finds the same violation when some earlier states are on disk.
   @Test(.needs(.nightly)) func violationOnDisk() async throws {
     let search = "--model 'narrow wrong' -D limit=45 -D wrong=100 --json"
     let whole = try #require(Numbers(try await run(search)))
@@ -78,7 +78,8 @@ import Testing
     #expect(workspace.names(in: "disk") == [])
   }
 
-  /// Items go to disk before states do. What is there is under the cuts that trees had then, and they stay.
+  /// Items are spilled before states. Their encoding depends on the tree's cuts, so the cuts must not change
+  /// afterwards.
   @Test(.needs(.nightly)) func cutsStayOnceItemsAreOnDisk() async throws {
     try workspace.write("cuts.swift", Self.cuts)
     let outcome = try await workspace.shell(

@@ -59,7 +59,7 @@ import Testing
               counter: the same number of states, but 3 more steps between them
 
         """), "\(outcome.output)")
-    // One too many is what the property is there for.
+    // The property catches the off-by-one mutant.
     #expect(!outcome.output.contains("+ s.n <= 3"))
     #expect(outcome.output.contains(/\n\d+ mutants: \d+ noticed, .*\d+ unnoticed, \d+ not finished\n$/))
   }

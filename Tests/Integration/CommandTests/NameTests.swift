@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Names are whatever a specification says, and nothing on a terminal obeys them.
+/// A specification can use any names, but their control characters never reach the terminal.
 @Suite(.timed) struct NameTests {
   @Test func controlCharacters() async throws {
     let workspace = try Workspace()
@@ -37,7 +37,7 @@ import Testing
     #expect(outcome.output.contains("violates \"small\\u{9B}31m\\u{202E}\"\n"))
     #expect(outcome.output.contains("      2. Up\\u{1B}[2J\\u{D}\n"))
     #expect(!outcome.output.contains("\nmodels:"))
-    // JSON has what was said.
+    // The JSON report has the original names.
     let report = try #require(try await workspace.run("names.swift", "--json").report)
     #expect(report["model"] as? String == "one\nmodels: 9 passed, 0 failed\u{2028}")
     let missing = try await workspace.run("names.swift", "--model", "no\u{1B}[2J")

@@ -68,7 +68,7 @@ import Testing
     #expect(try workspace.contents(of: "lease.swift") == "mine\n")
   }
 
-  /// Names that are none, and names that would take the place of others.
+  /// Invalid names, and names that would shadow existing ones.
   @Test(arguments: ["", "/", ".", "folder/", "int", "Specification", "state", "self", "1abc"])
   func names(name: String) async throws {
     let outcome = try await workspace.run("new", "--", name)

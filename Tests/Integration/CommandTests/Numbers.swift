@@ -30,15 +30,15 @@ struct Numbers: Equatable {
     }
   }
 
-  /// Without how often an action led deeper: a state on disk that is found again counts as deeper, because how deep it is
-  /// is known only later.
+  /// Drops the counts of steps to a deeper level. A spilled state that is found again counts as deeper, because its
+  /// depth is only known later.
   func ignoringDepths(_ ignores: Bool = true) -> Numbers {
     var numbers = self
     if ignores { for action in coverage.indices { numbers.coverage[action][2] = 0 } }
     return numbers
   }
 
-  /// Without what no other number tells: what was counted for each action, and how many states lay outside the constraint.
+  /// Drops the counts that cannot be cross-checked: action coverage, and the number of states outside the constraint.
   func ignoringTallies() -> Numbers {
     var numbers = self
     numbers.coverage = []

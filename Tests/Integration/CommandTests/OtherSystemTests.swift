@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Libraries that are loaded first stand in for other systems.
+/// Preloaded libraries simulate other systems.
 @Suite(.timed, .needs(.tool("clang", isMandatoryInCI: true), .file("/proc/self/cgroup"))) struct OtherSystemTests {
   private let workspace = try! Workspace()
 

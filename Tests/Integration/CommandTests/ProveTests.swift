@@ -25,7 +25,7 @@ import Testing
     #expect(outcome.output.contains("Enter("))
   }
 
-  /// What is false from the beginning, or can be reached, is no matter of a missing invariant.
+  /// A violation in an initial or reachable state is not blamed on a missing invariant.
   @Test(.needs(.z3)) func findsWhatIsFalse() async throws {
     let first = try await prove("--model idle")
     #expect(first.code == 12, "\(first.output)\(first.errors)")
@@ -48,7 +48,7 @@ import Testing
     #expect(outcome.output.contains("{ s in s.inside.isEmpty || s.isTaken }"))
   }
 
-  /// What was found can be pasted, and the questions can be asked of another solver.
+  /// The inferred invariants can be pasted, and the SMT queries can be given to another solver.
   @Test(.needs(.z3, .nightly)) func provesOneProperty() async throws {
     let found = "Inductive(\"taken\") { s in s.inside.isEmpty || s.isTaken }\n    Step("
     let workspace = try Workspace()
@@ -65,7 +65,7 @@ import Testing
     #expect(unknown.errors.contains("there is no property \"exclusion\"; choose from \"mutual exclusion\""))
   }
 
-  /// What was shown until then is said, and the questions are written.
+  /// After a timeout, the partial results are reported and the SMT queries are written.
   @Test(.needs(.z3, .nightly)) func stopsInTime() async throws {
     let workspace = try Workspace()
     // The solver never ends this proof. The time is doubled until the translation fits into it.
@@ -80,7 +80,7 @@ import Testing
     #expect(try workspace.contents(of: "questions.smt2").contains("(check-sat)"))
   }
 
-  /// What is said of constants is true of their values, or no model.
+  /// Assumptions about constants are checked against their values. A model that breaks one is invalid.
   @Test func assumptionsAreProvedByTheirValues() async throws {
     let outcome = try await prove("--model assuming --property 'somebody is there'")
     #expect(outcome.code == 0, "\(outcome.errors)")
@@ -90,7 +90,7 @@ import Testing
     #expect(broken.errors.contains("the assumption \"somebody is there\" is false"))
   }
 
-  /// A solver that has no code in common with Z3 gives the same answers, be they proofs or steps that break something.
+  /// A solver that shares no code with Z3 gives the same answers, for both proofs and counterexamples.
   @Test(
     .needs(.z3, .cvc5),
     arguments: Scale.first(1, of: ["tickets", "peterson", "two-phase-commit", "paxos-proof"]))
@@ -143,7 +143,7 @@ import Testing
     #expect(outcome.errors.contains("\(part) cannot be translated into a formula: a network's transport differs"))
   }
 
-  /// While Z3 looks for an answer it takes SIGINT for itself.
+  /// Z3 installs its own SIGINT handler while it solves a query.
   @Test(.needs(.z3, .pgrep, .file("/proc/self/maps"), .nightly)) func controlCEndsAProof() async throws {
     let workspace = try Workspace()
     // As a terminal does, the signal goes to both processes: once Z3 is loaded and has had five seconds of processor time.

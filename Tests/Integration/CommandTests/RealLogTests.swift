@@ -234,7 +234,7 @@ import Testing
     #expect(outcome.code == 65 && outcome.errors.contains("a:2: time runs backwards by more than the skew"))
   }
 
-  // MARK: Ways in
+  // MARK: Input sources
 
   /// `sizes` reads all of the log before it is verified.
   @Test(arguments: [

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Reduced searches of the specifications that there are, against full ones.
+/// Compares reduced and full searches of the existing specifications.
 @Suite(.timed, .serialized) struct ReduceTests {
   private static let specifications = Scale.first(
     1, of: ["peterson", "ring-election", "bloom-filter", "dining-philosophers"])
@@ -12,7 +12,7 @@ import Testing
     var properties: [String]
   }
 
-  /// By model, what came of it, and how many states there were.
+  /// The result and the state count of each model.
   private func results(_ name: String, _ arguments: String = "") async throws -> [String: (result: Result, states: Int)]
   {
     let workspace = try Workspace()
@@ -27,7 +27,7 @@ import Testing
       else { continue }
       #expect((report["reductions"] as? [String] ?? []).contains("partial-order") == arguments.contains("--reduce"))
       let properties = (report["properties"] as? [[String: Any]] ?? []).compactMap { $0["verdict"] as? String }
-      // Of several things that are wrong, the shortest way can be to another one.
+      // If several properties are violated, the reduced search may reach a different violation first.
       results[model] = (Result(verdict: verdict, properties: verdict == "holds" ? properties : []), states)
     }
     return results

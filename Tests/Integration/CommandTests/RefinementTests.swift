@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `Refines`: each step is one of another specification, or changes nothing that it sees.
+/// `Refines`: each step is a step of the abstract specification, or leaves its state unchanged.
 @Suite(.timed, .serialized) struct RefinementTests {
-  /// A clock with minutes is one with hours. It can be set back, jump, or begin at the wrong time.
+  /// A clock with minutes refines a clock with hours. Its variants go back, jump, or start at the wrong time.
   static let clock: String = """
     import DistCheck
 

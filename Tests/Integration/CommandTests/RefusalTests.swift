@@ -4,10 +4,10 @@ import Testing
 
 /// The table in `Documentation/Limits.md` of what is refused, and of what is inconclusive, row by row.
 ///
-/// Each row has an example in a file of `Tests/Refusals`, which names it by its first cell and says with which options the
-/// file is run: `// row: …`, and below it `// options: …`. Such a file can have several examples. What is in backticks in
-/// the second cell has to be printed, and the command has to end with the code in the third.
-/// A line such as `// command: prove` before the options chooses a subcommand.
+/// Each row has an example in a file of `Tests/Refusals`, which names it by its first cell and says with which options
+/// the file is run: `// row: …`, and below it `// options: …`. Such a file can have several examples. What is in
+/// backticks in the second cell has to be printed, and the command has to exit with the code in the third. A line such
+/// as `// command: prove` before the options chooses a subcommand.
 @Suite(.timed) struct RefusalTests {
   @Test func everyRowHasAnExample() throws {
     let rows = try Row.all().map(\.what)

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Mistakes that were made once.
+/// Regression tests for earlier bugs.
 @Suite(.timed) struct RegressionTests {
   let workspace = try! Workspace()
 

@@ -42,7 +42,7 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains(".ndjson: accepted\n"), "\(outcome.output)\(outcome.errors)")
   }
 
-  /// A replica says that it has stored what a crash makes it forget: both name the line with which it starts again.
+  /// A replica acknowledges data that it loses in a crash. Both checks name the line at which it restarts.
   @Test func bug() async throws {
     let run = try await run("logs --bug")
     #expect(run.code == 1 && run.errors.isEmpty, "\(run.output)\(run.errors)")

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--self-check`: what a specification cannot be trusted in.
+/// `--self-check` detects specifications that behave inconsistently.
 @Suite(.timed) struct SelfCheckTests {
   /// Counts to 200; from 100 on something in it is not a function of the state, or of the state alone.
   private static let shaky = Fixture(
@@ -107,7 +107,7 @@ import Testing
     #expect(checked.stableOutput == plain.stableOutput)
   }
 
-  /// Evaluated twice in the same build, and named.
+  /// The check evaluates the code twice in the same build, and names the part that differs.
   @Test(
     arguments: [
       ("effect", "action Up"), ("always", "property \"calm\""), ("sometimes", "property \"met\""),

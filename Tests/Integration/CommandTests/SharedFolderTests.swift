@@ -23,7 +23,7 @@ import Testing
     try await workspace.shell(line, environment: Fixture.long.environment + environment)
   }
 
-  /// The second is refused and told who has the folder; the first comes to the right numbers.
+  /// The second search is refused and told who holds the folder. The first finishes with the right counts.
   @Test(
     arguments: [
       "--spill disk", "--spill disk --checkpoint CK", "--spill . --checkpoint saved", "--checkpoint saved",
@@ -72,7 +72,7 @@ import Testing
     #expect(workspace.names(in: "saved").isEmpty && workspace.names(in: "disk").isEmpty)
   }
 
-  /// What the user has in the folder, or what links there lead to, stays as it is.
+  /// The user's files in the folder, and the targets of links there, stay unchanged.
   @Test(arguments: ["states", "items", "checkpoint", "checkpoint.new"], [false, true])
   func filesOfTheUser(name: String, isLink: Bool) async throws {
     if isLink {
@@ -93,7 +93,7 @@ import Testing
     #expect(try workspace.contents(of: "here/\(name)") == "precious\n")
   }
 
-  /// A state that is lost on disk meanwhile is no verdict.
+  /// If a spilled state is lost during the search, the search gives no verdict.
   @Test(.needs(.nightly)) func changedMeanwhile() async throws {
     let outcome = try await shell(
       """

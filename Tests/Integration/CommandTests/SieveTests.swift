@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A search with a sieve says what a search without one says.
+/// A search gives the same results with and without the guard filter.
 @Suite(.timed, .serialized) struct SieveTests {
   /// In each model, something happens only in a successor outside the state constraint.
   private static let counters = """
@@ -61,7 +61,7 @@ import Testing
     return workspace
   }
 
-  /// By model: what does not depend on time, and the number of sieved states.
+  /// For each model: what does not depend on time, and the number of sieved states.
   private func reports(_ options: String) async throws -> [String: (said: NSDictionary, sieved: Int)] {
     let outcome = try await Self.workspace.get().shell(
       "exec \"$distcheck\" counters.swift --json --optimize always --no-self-check \(options)")
@@ -104,7 +104,7 @@ import Testing
     #expect(verdicts == chosen)
   }
 
-  /// The cache has the sieve of another run, in which a guard read another global constant.
+  /// The cache has the guard filter of another run, in which a guard read another global constant.
   @Test func sieveThatDisagreesIsNoticed() async throws {
     let workspace = try Self.workspace.get()
     try workspace.write(

@@ -73,7 +73,7 @@ import Testing
   private func isGone(_ process: pid_t) async throws -> Bool {
     for _ in 0..<1200 {
       if kill(process, 0) != 0 && errno == ESRCH { return true }
-      // Nobody may have asked yet how it has ended.
+      // The process may be a zombie that has not been reaped yet.
       let status = (try? String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8)) ?? ""
       if status.contains(") Z ") { return true }
       try await Task.sleep(for: .milliseconds(100))
@@ -81,7 +81,7 @@ import Testing
     return false
   }
 
-  /// Whatever the parent dies of, what it has started ends, also in an endless effect.
+  /// Child processes end however their parent dies, even in an effect that never returns.
   @Test(.needs(.pgrep), arguments: [SIGHUP, SIGKILL], ["-D hangs=true", ""])
   func orphans(number: Int32, options: String) async throws {
     try await Library.compiled.wait(for: .large)
@@ -116,7 +116,7 @@ import Testing
     #expect(outcome.errors.isEmpty)
   }
 
-  /// A SIGHUP that the parent has set aside stays so.
+  /// If the parent process ignores SIGHUP, so does the command.
   @Test func withoutHangup() async throws {
     try await Library.compiled.wait(for: .long)
     // The search cannot end before the signal is sent, and pauses in many levels after it.
@@ -148,7 +148,7 @@ import Testing
     #expect(outcome.output.hasSuffix("\n    continue with: distcheck resume saved\n"))
   }
 
-  /// With its last checkpoint.
+  /// The search writes a final checkpoint on SIGHUP.
   @Test func checkpointAtHangup() async throws {
     try await Library.compiled.wait(for: .large)
     let outcome = try await workspace.interrupt("../large.swift --checkpoint saved --no-self-check", with: SIGHUP)

@@ -34,7 +34,7 @@ import Testing
     }
   }
 
-  /// Walks that run into something else first do not hide what a model is there to show.
+  /// Walks that find another violation first do not hide the expected one.
   @Test func whatIsExpectedIsWaitedFor() async throws {
     let file = try Library.workspace.write(
       "both.swift",

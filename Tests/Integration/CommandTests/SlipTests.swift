@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A slip within a role is reported at its own line.
+/// A mistake within a role is reported at its own line.
 @Suite(.timed) struct SlipTests {
   let workspace = try! Workspace()
 
@@ -45,7 +45,7 @@ import Testing
     """#
   }
 
-  /// Statements with a slip in their last line, each with a part of its message.
+  /// Statements with a mistake in their last line, each with a part of its message.
   private static let slips: [(String, String)] = [
     (#"Call("a", to: \.bank, retries: 2) { s, me in 1 }"#, #"write Call("name""#),
     ("If({ s, me in s.x == 1 }) { Break() }", "can read only the locals"),

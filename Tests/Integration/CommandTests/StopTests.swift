@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A search that time or a signal ends: what it has covered is still reported.
+/// A search that is stopped by a timeout or a signal still reports what it has covered.
 @Suite(.timed) struct StopTests {
   let workspace = try! Workspace(in: Library.workspace)
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `--strategy`: another order of exploration, and what is said of it.
+/// Tests the exploration orders of `--strategy`, and their reports.
 @Suite(.timed, .serialized) struct StrategyTests {
   /// A long way and a short one to the same place.
   private static let ways = Fixture(
@@ -28,7 +28,7 @@ import Testing
 
       """)
 
-  /// Once, because the tests run side by side.
+  /// The file is written only once, because the tests run in parallel.
   private static let written: URL? = try? Library.workspace.write(ways.name, ways.source)
 
   private func run(_ arguments: String) async throws -> Outcome {

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What is wrong around distcheck: exit code 70, one line, and nothing left behind.
+/// A problem in the environment gives exit code 70 and a one-line message, and leaves no files behind.
 @Suite(.timed) struct SurroundingsTests {
   let workspace: Workspace
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The models of `Shapes/table-facts.swift` meet their expectations with tables.
+/// The models of `Shapes/table-facts.swift` meet their expectations with the transition cache.
 @Suite(.timed, .serialized, .needs(.linux)) struct TableFactTests {
   private func check(_ options: String) async throws -> (Outcome, tables: [JSON]) {
     let outcome = try await Workspace().shell(

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A search with tables says what a search without them says.
+/// A search gives the same results with and without the transition cache.
 @Suite(.timed, .serialized, .needs(.linux)) struct TableTests {
-  /// Its network only grows, so the tables split it. Each twist is something that they must not miss.
+  /// Its network only grows, so the transition cache splits it. Each twist is a case that the cache must not miss.
   private static let votes = """
     import DistCheck
 
@@ -155,7 +155,7 @@ import Testing
     return workspace
   }
 
-  /// By model: what does not depend on time, and the number of states that the tables have served.
+  /// For each model: the report without timings, and the number of states that the transition cache has served.
   private func reports(_ options: String, of file: String = "votes.swift") async throws -> [String: (
     said: NSDictionary, served: Int
   )] {
@@ -190,7 +190,8 @@ import Testing
         let other = try #require(tabled[model])
         #expect(report.served == 0 && other.served > 0, "\(model), \(tables)")
         if ["sound", "loads"].contains(model) {
-          // The compiled code explores a block in which a set gets an element that the tables do not know yet.
+          // The compiled code explores a block in which a set gets an element that the transition cache has not seen
+          // yet.
           #expect(2 * other.served > other.said["distinctStates"] as? Int ?? .max, "\(model), \(tables)")
         }
         #expect(report.said == other.said, "\(model), \(tables)")
@@ -198,7 +199,8 @@ import Testing
     }
   }
 
-  /// The twin of this property copies whole processes to the stack. Their taints must not count as reads of later actions.
+  /// The instrumented copy of this property copies whole processes to the stack. Their taints must not count as reads
+  /// of later actions.
   @Test func taintsThatAPropertyLeavesBehind() async throws {
     let incident = try String(
       contentsOf: Checkout.root.appending(path: "Examples/Incidents/lost-lease.swift"), encoding: .utf8)

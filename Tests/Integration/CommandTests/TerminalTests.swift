@@ -42,7 +42,7 @@ import Testing
     #expect(outcome.output.contains("\u{1B}[31m"))
   }
 
-  /// Whoever has just saved a file sees what it says when it is run again, only sooner.
+  /// The first run after saving a file gives the same verdicts as a run from the cache.
   @Test(.needs(.terminal)) func firstVerdicts() async throws {
     let workspace = try Workspace()
     func verdicts() async throws -> String {

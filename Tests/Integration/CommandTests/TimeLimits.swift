@@ -2,7 +2,7 @@ import TestSupport
 
 /// Runs a command that can never finish under a time limit, however slow the machine is.
 ///
-/// A limit can strike before the command has come to the point that a test is about. Then it is doubled, up to seven times.
+/// If the limit expires before the command reaches the point under test, it is doubled, up to seven times.
 ///
 /// - Parameters:
 ///   - milliseconds: The first limit.

@@ -109,7 +109,7 @@ import Testing
         """)
   }
 
-  /// Why something is a violation: what decides, and nothing else.
+  /// The explanation of a violation shows only the values that decide it.
   @Test func reasons() async throws {
     let workspace = try Workspace()
     try workspace.write(
@@ -182,7 +182,7 @@ import Testing
         """))
   }
 
-  /// What is expected is only counted, unless it is asked for by name.
+  /// An expected counterexample is only counted, unless it is requested by name.
   @Test func expectedCounterexample() async throws {
     let all = try await Library.run(.verdicts, "--verbose")
     #expect(

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// What pages, drawings and the explorer say of states is so.
+/// HTML pages, diagrams and the explorer describe states accurately.
 @Suite(.timed, .serialized) struct TruthfulViewTests {
   private let workspace = try! Workspace()
 

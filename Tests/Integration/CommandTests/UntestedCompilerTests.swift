@@ -7,7 +7,7 @@ import Testing
   private let workspace = try! Workspace()
 
   /// - Parameters:
-  ///   - swiftc: A line of shell that runs before the real compiler.
+  ///   - swiftc: A shell command that runs before the real compiler.
   ///   - clang: A script, in which `$real` is the folder of the real tools.
   private func install(swiftc: String = "", clang: String) async throws {
     let real = try await workspace.shell(#"printf %s "$(dirname "$(realpath "$(command -v swiftc)")")""#).output

@@ -105,7 +105,8 @@ import Testing
         for range in line.ranges(of: old) {
           var lines = Self.good
           lines[number].replaceSubrange(range, with: new)
-          // Who is meant is said twice on some lines: then one of both is wrong. A TM that aborts is one that is done.
+          // Some lines name the RM twice, so changing one name makes them inconsistent. An abort is skipped, because it
+          // leaves the TM in the same "done" state.
           if new == "\"TMAbort\"" { continue }
           // A message that is received again is a step of the specification: only a later line can tell.
           if number == 3 && new == "\"rm-0\"" { continue }
@@ -120,7 +121,7 @@ import Testing
     #expect(tried > 15)
   }
 
-  // MARK: Ways in
+  // MARK: Input sources
 
   @Test func standardInput() async throws {
     try write("good.ndjson", Self.good)
@@ -135,7 +136,7 @@ import Testing
     #expect(empty.errors == "distcheck: standard input: the log is empty\n")
   }
 
-  /// The verdict comes as soon as there is one, though whoever writes goes on.
+  /// The verdict is printed as soon as it is known, even if the log is still being written.
   @Test func aLogThatIsStillWritten() async throws {
     try write("bad.ndjson", [Self.good[0], Self.good[0]])
     let outcome = try await workspace.shell(
@@ -147,7 +148,7 @@ import Testing
     #expect(outcome.code == 12 && outcome.output.hasPrefix("standard input: rejected at line 2"))
   }
 
-  /// A signal is heard before the first line is complete, and after it.
+  /// The command can be interrupted both before and after the first line is complete.
   @Test func signals() async throws {
     // A pipe holds much less than these files: once one is written, the command is reading its log.
     let padding = String(repeating: " ", count: 4096)
@@ -187,7 +188,7 @@ import Testing
     ] { #expect(outcome.output.contains(part), "\(part) in \(outcome.output)") }
   }
 
-  /// Counts of several runs are added; a file of others is left alone.
+  /// The counts of several runs are added up. An unrelated file is not overwritten.
   @Test func coverageOfManyLogs() async throws {
     try write("good.ndjson", Self.good)
     try write("half.ndjson", Array(Self.good.prefix(3)))
@@ -266,7 +267,7 @@ import Testing
     #expect(few.code == 65, "\(few.errors)")
   }
 
-  // MARK: The logs of others
+  // MARK: Third-party logs
 
   /// Logs with known verdicts.
   @Test(.needs(.shared("traces/two-phase-commit"), .nightly), arguments: ["E", "EA", "V", "VEA", "VpEA"])

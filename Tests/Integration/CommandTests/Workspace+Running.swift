@@ -6,7 +6,7 @@ extension Workspace {
   /// The environment for a test that needs the optimised build. It costs seconds for each new specification.
   static let optimized: [String: String?] = ["DISTCHECK_OPTIMIZE": "always"]
 
-  /// The names in a cache, less its hidden file of digests.
+  /// The names in a cache folder, except its hidden digest file.
   func entries(in cache: String = "cache") -> [String] { names(in: cache).filter { !$0.hasPrefix(".") } }
 
   /// Runs `distcheck` here.
@@ -25,9 +25,9 @@ extension Workspace {
     try await run(Executable.url, arguments, environment: [:], mostlyWaits: false)
   }
 
-  /// Runs a line of shell here, in which `$distcheck` is the executable.
+  /// Runs a shell command here, in which `$distcheck` is the executable.
   ///
-  /// - Parameter limit: After that time it is killed.
+  /// - Parameter limit: The time after which the process is killed.
   func shell(
     _ line: String, environment: [String: String?] = [:], mostlyWaits: Bool = false, limit: Duration = .seconds(900)
   ) async throws -> Outcome {
@@ -53,7 +53,7 @@ extension Workspace {
 }
 
 extension [String: String?] {
-  /// Both sets of changes to an environment; the second prevails.
+  /// Merges two sets of environment changes. The second takes precedence.
   static func + (first: Self, second: Self) -> Self { first.merging(second) { _, later in later } }
 }
 
@@ -76,7 +76,7 @@ extension Outcome {
 /// Admits one process for each core: more compilers than cores would only wait for each other.
 private actor Turnstile {
   static let workers = Turnstile()
-  /// Commands that mostly sleep keep no worker out. They are limited too, since it takes a core to start one.
+  /// A separate limit for commands that mostly sleep. They need a limit too, because starting one takes a core.
   static let sleepers = Turnstile()
 
   private var free = ProcessInfo.processInfo.activeProcessorCount

@@ -5,16 +5,17 @@ import Testing
 /// Runs what the documentation shows, in the order in which it shows it, with the real executable.
 ///
 /// - `swift file=NAME`: the whole file NAME, until a later block of that name.
-/// - `swift` with a specification in it: a file of its own, which is checked; `exit=12` says with what it ends, if not 0.
+/// - `swift` with a specification in it: a file of its own, which is checked; `exit=12` gives its exit code, if not 0.
 /// - `swift` otherwise: lines that occur in this order in a Swift file of the document, or of the package.
-/// - `console`, beginning with `$ distcheck …`: the command and all that it prints, on standard output and then on standard
-///   error. `exit=12` says with what it ends, if not 0. A line `…` stands for any lines. Times, amounts of memory and the
-///   tokens of replay lines are not compared. A block that is marked `nightly` takes too long without the optimiser; it may
-///   name only files of the package.
+/// - `console`, beginning with `$ distcheck …`: the command and all that it prints, on standard output and then on
+///   standard error. `exit=12` gives its exit code, if not 0. A line `…` stands for any lines. Times, amounts of memory
+///   and the tokens of replay lines are not compared. A block that is marked `nightly` takes too long without the
+///   optimiser; it may name only files of the package.
 /// - `json` after a `console` block: the object that the command printed, but for time and memory.
-/// - Any language, `of=FILE`: lines that stand in this file of the package, one after the other.
+/// - Any language, `of=FILE`: lines that appear in this file of the package, one after the other.
 ///
-/// `ShellBlockTests` runs the `sh` blocks. A file that no command names is checked by itself, and has to end with 0.
+/// `ShellBlockTests` runs the `sh` blocks. A file that no command names is checked by itself, and has to exit with code
+/// 0.
 @Suite(.timed) struct DocumentationTests {
   private static let tutorial = "Documentation/FirstSpec.md"
 
@@ -89,7 +90,7 @@ extension Document {
   fileprivate var longTranscripts: [Block] { blocks.filter { $0.isNightly && $0.language != "sh" } }
 }
 
-/// A reader can get from the README to every page, and no link leads nowhere.
+/// Every page is reachable from the README, and no link is broken.
 @Suite(.timed) struct LinkTests {
   @Test func readmeListsEveryPage() throws {
     let rows = try prose(of: Package.root.appending(path: "README.md")).drop { $0 != "## Documentation" }
@@ -172,7 +173,7 @@ private func lines(_ text: Substring) -> [String] {
   return lines
 }
 
-/// Whether what was printed is what is shown, `…` standing for any lines.
+/// Whether the actual output matches the documented output, in which `…` matches any lines.
 private func agree(shown: [String], printed: [String]) -> Bool {
   guard let place = shown.firstIndex(of: "…") else { return shown == printed }
   guard printed.starts(with: shown[..<place]) else { return false }

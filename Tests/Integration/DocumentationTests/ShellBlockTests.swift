@@ -4,8 +4,8 @@ import Testing
 
 /// The commands that the documents tell a reader to type.
 ///
-/// - `sh`: the block is run, with the other blocks of its page. Each command has to end with 0, or with a verdict of
-///   distcheck. `prints=TEXT` says what the output has to contain.
+/// - `sh`: the block is run, with the other blocks of its page. Each command has to exit with code 0, or with a verdict
+///   of distcheck. `prints=TEXT` says what the output has to contain.
 /// - `sh nightly`: the same, but it takes long, or needs Z3 or Graphviz.
 /// - `sh by=FILE`: it builds or installs something, or needs a cluster or a repository. That file runs such commands.
 @Suite(.timed) struct ShellBlockTests {
@@ -48,7 +48,7 @@ import Testing
     }
   }
 
-  /// Also of the commands within sentences and tables, and of those that only the night runs.
+  /// This also covers commands in sentences and tables, and those that only run nightly.
   @Test func optionsFilesAndModelsExist() async throws {
     let dump = try await Outcome.of(Executable.url, ["--experimental-dump-help"], in: Package.root).output
     let options = Set(

@@ -25,7 +25,7 @@ import Testing
     #expect(Set(linked) == Set(files))
   }
 
-  /// That a model does what it expects is checked by `distcheck Specs`.
+  /// `distcheck Specs` checks that each model meets its expectation.
   @Test func eachTopicHasAModelThatHoldsAndOneThatFails() throws {
     let topics = try text(of: "README.md").split(separator: "\n### ").dropFirst()
     #expect(topics.count == 21)

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Stored data opens: checkpoints that each release wrote in the midst of a search.
+/// Checkpoints that each release wrote in the middle of a search can still be resumed.
 @Suite(.timed, .serialized) struct CheckpointTests {
   @Test(arguments: Release.all, ["in-memory", "spilled"])
   func resumesToTheCountsOfAWholeSearch(release: Release, kind: String) async throws {
@@ -41,7 +41,7 @@ import Testing
       #"distcheck resume "$scratch/saved" --optimize never --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
-    // As that release counts them in a search that is not stopped.
+    // These are that release's counts for an uninterrupted search.
     #expect(values[".distinctStates"] == ["2268"])
     #expect(values[".generatedStates"] == ["5941"])
   }
@@ -54,7 +54,7 @@ import Testing
       #"distcheck resume "$scratch/saved" --optimize never --json"#, workspace)
     try #require(outcome.code == 0, "\(outcome.output)\(outcome.errors)")
     let values = try PrintedJSON(outcome.output).values
-    // As that release counts them in a search that is not stopped.
+    // These are that release's counts for an uninterrupted search.
     #expect(values[".distinctStates"] == ["653"])
     #expect(values[".generatedStates"] == ["2189"])
   }
@@ -124,7 +124,7 @@ import Testing
     try relocate(format: release.checkpointFormat, of: release, in: workspace)
   }
 
-  /// Has the checkpoint in `saved` name the files of this checkout.
+  /// Rewrites the checkpoint in `saved` to refer to the files of this checkout.
   private func relocate(format: UInt64, of release: Release, in workspace: Workspace) throws {
     let file = workspace.folder.appending(path: "saved/checkpoint")
     let written = try Data(contentsOf: file)

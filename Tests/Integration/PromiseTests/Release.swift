@@ -26,7 +26,7 @@ struct Release: Sendable, CustomTestStringConvertible {
     try String(contentsOf: folder.appending(path: name), encoding: .utf8).split(separator: "\n").map(String.init)
   }
 
-  /// Runs a line of the shell among the files of the release.
+  /// Runs a shell command among the files of the release.
   ///
   /// In it `distcheck` is today's executable, and `$scratch` is the folder of the workspace.
   func shell(_ line: String, _ workspace: Workspace, arguments: [String] = []) async throws -> Outcome {
@@ -36,7 +36,7 @@ struct Release: Sendable, CustomTestStringConvertible {
       environment: [
         "executable": Executable.url.path, "scratch": workspace.folder.path,
         "DISTCHECK_CACHE": Self.build.appending(path: "test-cache").path,
-        // The models are small, and an optimised build would be begun in vain.
+        // The models are small, so an optimised build would be wasted.
         "DISTCHECK_OPTIMIZE": Scale.isNightly ? nil : "never",
       ])
     withExtendedLifetime(workspace) {}

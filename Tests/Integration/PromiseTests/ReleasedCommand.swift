@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A command line, with what a released executable made of it.
+/// A command line, and the result that a released executable gave for it.
 struct ReleasedCommand: Decodable, Sendable {
   var name: String
   var line: String

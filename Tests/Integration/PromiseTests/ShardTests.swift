@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Stored data opens: what a release has printed with `--shard`.
+/// The `--shard` output of each release can still be read.
 @Suite(.timed) struct ShardTests {
   /// The first two releases had no shards.
   @Test(arguments: Array(Release.all.dropFirst(2)))

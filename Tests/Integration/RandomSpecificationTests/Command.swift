@@ -8,7 +8,7 @@ struct Command {
 
   init() throws { workspace = try Workspace() }
 
-  /// After that time a process is killed. Beside the other tests, to compile some specifications takes minutes.
+  /// The time after which a process is killed. Some specifications take minutes to compile while other tests run.
   static let mostSeconds = 600
 
   /// Whether the cache that all tests share is left alone. Programs for new seeds would only fill it up, and the cached

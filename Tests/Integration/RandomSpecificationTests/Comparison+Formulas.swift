@@ -20,7 +20,7 @@ extension Comparison {
         let arguments = ["--model", model.name, "--self-check", "2000", "--timeout", "20s", "--json"]
         let outcome = try await command.run(["prove", name] + arguments)
         let report = try? JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any]
-        // Whether it compiles, and is refused rightly, is compared elsewhere.
+        // Other comparisons check that the model compiles, and that a refusal is justified.
         let differences = report?["differences"] as? [String] ?? (mayRefuse ? [] : ["no report: \(outcome.errors)"])
         for difference in differences.prefix(1) {
           found.append(Difference(seed: seed, model: model.name, run: "", kind: "formulas", details: difference))

@@ -1,20 +1,20 @@
 import Foundation
 import TestSupport
 
-/// A difference between what is right and what is given.
+/// A difference between the expected and the actual result.
 struct Difference: CustomStringConvertible {
   var seed: Int
   var model: String
-  /// The options of the run, or how far it did not get.
+  /// The options of the run, or the stage at which it failed.
   var run: String
-  /// What differs: `states`, or the first words of a message. Two differences of a kind may have the same cause.
+  /// The kind of difference: `states`, or the first words of a message. Differences of one kind may share a cause.
   var kind: String
   var details: String
 
   var description: String { "seed \(seed), \(model)\(run.isEmpty ? "" : ", \(run)"): \(kind): \(details)" }
 }
 
-/// Runs specifications and compares what is reported with what is right.
+/// Runs specifications and compares their reports with the expected results.
 struct Comparison {
   let command: Command
 
@@ -34,7 +34,7 @@ struct Comparison {
 
   /// Compares some specifications, which are compiled together.
   ///
-  /// - Parameter stopsEarly: Whether the first way to search that differs is enough.
+  /// - Parameter stopsEarly: Whether to stop at the first search configuration that differs.
   func differences(_ batch: [(seed: Int, expected: Expected)], stopsEarly: Bool = false) async throws -> [Difference] {
     let name = "random-\(batch.map { "\($0.seed)" }.joined(separator: "-")).swift"
     let file = command.folder.appending(path: name)
@@ -46,7 +46,7 @@ struct Comparison {
       let outcome = try await command.run([name, "--json"] + arguments)
       let reports = Report.reports(in: outcome.output)
       if reports.isEmpty {
-        // One that does not compile must not hide the others.
+        // A specification that does not compile must not hide the others.
         if batch.count > 1 {
           for one in batch { found += try await differences([one], stopsEarly: stopsEarly) }
           return found
@@ -92,7 +92,7 @@ struct Comparison {
     return outcome.code == 65 ? "does not compile" : "no report, exit code \(outcome.code)"
   }
 
-  /// What is said of a model that has no report.
+  /// The error message for a model that has no report.
   static func refusal(of model: String, _ outcome: Outcome) -> (kind: String, message: String) {
     if outcome.code == -SIGKILL { return ("killed", "no report within \(Command.mostSeconds) s, or no memory") }
     let line = outcome.errors.split(separator: "\n").first { $0.contains("model \"\(model)\"") }
@@ -106,7 +106,7 @@ struct Comparison {
     return (telling.isEmpty ? lines : telling).prefix(2).joined(separator: " | ")
   }
 
-  /// Compares what a search says that is not breadth-first.
+  /// Compares the report of a search that is not breadth-first.
   private static func compareRoughly(_ report: Report, _ right: Exploration) -> [(kind: String, details: String)] {
     let isTemporal = right.outcomes.contains { $0.name.hasPrefix("temporal") }
     if right.verdict == .fails || right.mayFailToo || isTemporal { return [] }

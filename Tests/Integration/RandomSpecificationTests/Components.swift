@@ -1,7 +1,7 @@
 /// The strongly connected components of a part of a graph. (Tarjan, "Depth-first search and linear graph algorithms",
 /// 1972, with a stack of its own.)
 struct Components {
-  /// Those with a cycle.
+  /// The components that contain a cycle.
   private(set) var cyclic: [[Int]] = []
 
   init(_ nodes: Set<Int>, _ successors: (Int) -> [Int]) {

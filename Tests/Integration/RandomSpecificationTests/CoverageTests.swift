@@ -1,8 +1,8 @@
 import Testing
 
-/// Whether the generator makes all of the language.
+/// Checks that the generator covers the whole language.
 struct CoverageTests {
-  /// Pieces of text, each of which stands for something that specifications can be made of.
+  /// Source fragments, one for each language feature.
   private static let pieces = [
     // Types
     ": Enumeration", "ID<K0, size>", "<let size: Int>", "Bounded<-", "Bounded<0, 65535>", "UInt64", "Int8", "Optional<",

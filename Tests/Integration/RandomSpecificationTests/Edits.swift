@@ -4,7 +4,7 @@ struct Edits {
 
   init(_ specification: RandomSpecification) { self.specification = specification }
 
-  /// All specifications that are one edit away. Some make no sense; ``Validity`` tells.
+  /// All specifications that are one edit away. Some of them are invalid.
   func all() -> [RandomSpecification] {
     parts() + lists() + actions() + statements() + fields() + expressions()
   }
@@ -63,7 +63,7 @@ struct Edits {
     return edits
   }
 
-  /// Half of the statements of a list gone.
+  /// The edits that remove half of a statement list.
   private func lists() -> [RandomSpecification] {
     nodes(statements: true).filter { $0 > 2 }.indices.flatMap { list in
       [0, 1].map { part in
@@ -123,7 +123,7 @@ struct Edits {
 
   // MARK: Fields
 
-  /// A field less of the state or another struct, where nothing names it.
+  /// The edits that remove an unused field from the state or another struct.
   private func fields() -> [RandomSpecification] {
     let types = Scopes(specification).types
     return specification.declarations.structures.indices.flatMap { number in

@@ -1,9 +1,9 @@
-/// A specification of a size that can be explored, and what is right for each of its models.
+/// A specification that is small enough to explore, and the expected result of each of its models.
 struct Expected {
   var specification: RandomSpecification
   var models: [(model: RandomModel, exploration: Exploration)]
 
-  /// Makes what a seed stands for: of some attempts the first one with enough states, or the one with most.
+  /// Generates the specification for a seed: the first attempt with enough states, or else the largest attempt.
   init(seed: Int) {
     var best: Expected?
     for attempt in 0..<8 {
@@ -17,7 +17,7 @@ struct Expected {
 
   private var size: Int { models[0].exploration.distinct }
 
-  /// With fewer steps the more states it has.
+  /// Generates one attempt, and lowers its step limit if it has too many states.
   private static func fitting(seed: Int, attempt: Int) -> Expected? {
     for isCyclic in [nil, false] as [Bool?] {
       for steps in stride(from: Generator.mostSteps, through: 0, by: -1) {
@@ -51,7 +51,7 @@ struct Expected {
 }
 
 extension Exploration {
-  /// Whether a state, a step or a deadlock is wrong: then temporal properties are not decided.
+  /// Whether there is a safety violation or an evaluation error. If so, temporal properties are not decided.
   var isUnsafe: Bool { verdict == .fails || outcomes.contains { $0.verdict == .violated && $0.length != nil } }
 
   /// Decides the temporal properties.

@@ -1,9 +1,9 @@
-/// What a specification does, found out state by state.
+/// The result of exploring a specification with the interpreter.
 struct Exploration {
   enum Verdict: String { case holds, violated, inconclusive, fails = "spec-error" }
 
   var verdict = Verdict.holds
-  /// Whether something is wrong and the specification fails in the same level: then either may be reported.
+  /// Whether a violation and an evaluation error occur in the same level, so that either may be reported.
   var mayFailToo = false
   /// Whether any behaviour is fair and stays within the constraint; known where there are temporal properties.
   var hasFairBehaviour = true
@@ -11,7 +11,7 @@ struct Exploration {
   var generated = 0
   var depth = 0
   var outside = 0
-  /// By action: in how many states it is enabled, and how many instances were taken.
+  /// For each action: in how many states it is enabled, and how many instances were taken.
   var enabled: [Int] = []
   var taken: [Int] = []
   /// By property, and last the absence of deadlocks: the verdict, and the states of a shortest counterexample.
@@ -19,7 +19,7 @@ struct Exploration {
 }
 
 extension Interpreter {
-  /// Explores level by level; the level in which something is wrong is the last.
+  /// Explores level by level, and stops after the first level with a violation or an error.
   ///
   /// - Parameters:
   ///   - orbits: For a symmetric model, what makes a state the least of its orbit.

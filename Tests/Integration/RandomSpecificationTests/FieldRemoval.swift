@@ -1,6 +1,6 @@
-/// A specification with a field less in one of its structs.
+/// Removes a field from one of a specification's structs.
 struct FieldRemoval {
-  /// nil where the field is named.
+  /// Nil if the field is in use.
   private(set) var result: RandomSpecification?
   private let structure: Int
   private let field: Int

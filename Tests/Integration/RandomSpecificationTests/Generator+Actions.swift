@@ -25,7 +25,7 @@ extension Generator {
     specification.actions.append(action)
   }
 
-  /// Moves the counter of steps on, first of all so that nothing returns before.
+  /// Increments the step counter. This comes first, so that an early return cannot skip it.
   private func addStep(to action: inout RandomAction) {
     let step = Place(root: .state, path: [.field(0)])
     let isNotLast = RandomExpression.apply(.less, stepType, [.read(step), .literal(stepType, .number(style.steps))])
@@ -129,7 +129,7 @@ extension Generator {
     }
   }
 
-  /// What a guard finds out: a part of the message that is received, or else of anything that it sees; and its type.
+  /// A value for a guard to bind, and its type. It is part of the received message, or else of any variable in scope.
   private mutating func content(_ choice: RandomAction.Choice, _ scope: Scope) -> (RandomExpression, Type)? {
     var seen = scope
     if case .receiving(_, .network(_, let message), let variable) = choice, random.chance(0.8) {

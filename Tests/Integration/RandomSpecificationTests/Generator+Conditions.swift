@@ -14,7 +14,7 @@ extension Generator {
     return .literal(.bool, .bool(random.chance(0.5)))
   }
 
-  /// Something that can be asked of a value.
+  /// A random condition on a value.
   private mutating func condition(
     of value: RandomExpression, _ type: Type, _ scope: Scope, _ depth: Int
   ) -> RandomExpression? {

@@ -52,7 +52,7 @@ extension Generator {
     ]
   }
 
-  /// A statement in braces of its own, so that what it declares ends.
+  /// A statement in its own block, which limits the scope of its declarations.
   mutating func nested(_ scope: Scope) -> [Statement]? {
     [.conditional(.literal(.bool, .bool(true)), statements(scope, count: 2, depth: 0), [])]
   }
@@ -106,7 +106,7 @@ extension Generator {
     }
   }
 
-  /// What can be done with each of some values so that it does not matter in which order they come.
+  /// A loop body whose result does not depend on the iteration order.
   private mutating func withoutOrder(_ variable: Variable, _ type: Type, _ scope: Scope) -> [Statement]? {
     let element = RandomExpression.read(Place(root: variable))
     let targets = places(scope, mutable: true).filter { place, target in
@@ -122,7 +122,7 @@ extension Generator {
       if random.chance(0.5) { return [insertion] }
       return [.conditional(predicate(variable, type, Scope()), [insertion], [])]
     }
-    // The key is the value itself: no two write to the same place. What is written depends on it only.
+    // Each iteration uses its element as the key, so writes never collide. The written value depends only on that key.
     var only = Scope()
     only.variables = [(variable, type, false)]
     return literal(target) == nil ? nil : value(target, only, depth: 1).map { [.assign(place, $0)] }

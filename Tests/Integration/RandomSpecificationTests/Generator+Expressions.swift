@@ -14,7 +14,7 @@ extension Generator {
     _ place: Place, _ type: Type, _ scope: Scope, _ found: inout [(place: Place, type: Type)]
   ) {
     if place.path.count > 5 { return }
-    // The counter of steps is for the actions to move.
+    // Only the actions may change the step counter.
     if type == stepType && !style.isCyclic && place.path == [.field(0)] { return }
     found.append((place, type))
     switch type {
@@ -95,7 +95,7 @@ extension Generator {
     return values(types, scope, depth - 1).map { .construct(type, $0) }
   }
 
-  /// What an operation gives.
+  /// A value that is computed by an operation.
   private mutating func computed(_ type: Type, _ scope: Scope, _ depth: Int) -> RandomExpression? {
     switch type {
     case .bool: return condition(scope, depth: depth - 1)

@@ -1,5 +1,5 @@
 extension Generator {
-  /// Some statements that change something of a scope.
+  /// Random statements that change variables in the scope.
   mutating func statements(_ scope: Scope, count: Int, depth: Int = 2) -> [Statement] {
     var scope = scope
     var statements: [Statement] = []
@@ -49,7 +49,7 @@ extension Generator {
     return assign(place, type, scope)
   }
 
-  /// Never to itself, which Swift refuses.
+  /// Generates an assignment. It avoids self-assignment, which Swift rejects.
   private mutating func assign(_ place: Place, _ type: Type, _ scope: Scope) -> [Statement]? {
     guard let value = value(type, scope), value != .read(place) else { return nil }
     return [.assign(place, value)]
@@ -156,7 +156,7 @@ extension Generator {
 
   /// A condition on the value of a variable.
   mutating func predicate(_ variable: Variable, _ type: Type, _ scope: Scope) -> RandomExpression {
-    // Nothing that can be changed: it would be read while a part of it changes.
+    // Excludes mutable variables, because the predicate could read one while it is being modified.
     var only = scope
     only.variables = only.variables.filter { !$0.isMutable && $0.variable.number >= Variable.firstFree }
     only.variables += [(variable, type, false), (variable, type, false)]
@@ -182,7 +182,7 @@ extension Generator {
 
   // MARK: Whole values
 
-  /// Two different places of the same type that Swift knows to be apart.
+  /// Two places of the same type that Swift knows do not overlap.
   private mutating func twins(_ scope: Scope) -> (first: Place, second: Place, type: Type)? {
     let fixed = places(scope, mutable: true).filter { place, _ in
       place.path.allSatisfy {
@@ -261,7 +261,7 @@ extension Generator {
       guard function.result == nil, function.receiver != nil || scope.hasFunctions else { continue }
       let type = function.receiver.map { Type.structure($0) } ?? function.parameters[0].type
       let others = function.receiver == nil ? Array(function.parameters.dropFirst()) : function.parameters
-      // The state as a whole would be passed with its counter of steps, which is not to be changed twice.
+      // The state as a whole would be passed with its step counter, which is not to be changed twice.
       guard let (place, _) = candidates.filter({ $0.type == type }).randomElement(using: &random) else { continue }
       var arguments: [RandomExpression] = []
       for parameter in others {

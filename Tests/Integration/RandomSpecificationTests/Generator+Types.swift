@@ -1,5 +1,5 @@
 extension Generator {
-  /// A type of at most a depth: half of the time one that there is already.
+  /// A new type with at most this nesting depth, or sometimes a type that was generated earlier.
   mutating func type(depth: Int) -> Type {
     let known = made.filter { $0 != .structure(0) }
     if depth > 0 && !known.isEmpty && random.chance(0.3) { return random.pick(known) }
@@ -75,7 +75,7 @@ extension Generator {
     }
   }
 
-  /// A struct that is finite because it says so.
+  /// A struct with its own conformance to `Finite`.
   private mutating func ownFinite() -> Type {
     let fields: [Type] = [
       random.chance(0.5) ? .bool : enumeration(), random.chance(0.5) ? identity() : .optional(.bool),
@@ -100,7 +100,8 @@ extension Generator {
     }
     // A payload that makes the enum large.
     if random.chance(0.25) { cases[0].append(.inline(random.int(2...8), type(depth: 0))) }
-    // Swift 6.3 dies of an enum of one case around an `InlineArray` in a generic specification (Documentation/Limits.md).
+    // Swift 6.3 crashes on a single-case enum around an `InlineArray` in a generic specification
+    // (Documentation/Limits.md).
     if cases.count == 1, cases[0].contains(where: { if case .inline = $0 { true } else { false } }) { cases.append([]) }
     declarations.payloads.append(Payload(cases: cases, isLabelled: random.chance(0.3)))
     return .payload(declarations.payloads.count - 1)

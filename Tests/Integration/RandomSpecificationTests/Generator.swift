@@ -1,12 +1,12 @@
 /// Makes random specifications.
 ///
-/// What it makes compiles, and is of a size that can be explored. It uses few values of each type, and types more than
-/// once, so that values meet: they are compared, copied from one place to another, and become equal.
+/// The specifications compile, and are small enough to explore. They reuse types and take few values of each, so that
+/// values are often compared, copied and equal.
 struct Generator {
   var random: RandomSource
   var specification: RandomSpecification
   var style: Style
-  /// Types that were made, to be used once more.
+  /// The types generated so far, for reuse.
   var made: [Type] = []
   /// The values of each type that are written as literals.
   var pool: [Type: [Plain]] = [:]
@@ -15,13 +15,13 @@ struct Generator {
   struct Style {
     /// Whether there is an interchangeable kind of identities, all of whom are treated alike.
     var isSymmetric = false
-    /// Whether states come again: then it is small and has temporal properties.
+    /// Whether states can repeat. Such a specification is small and has temporal properties.
     var isCyclic = false
-    /// Whether capacities and ranges are now and then not looked after.
+    /// Whether the code sometimes omits its capacity and range checks.
     var isCareless = false
     /// How deeply types are nested.
     var depth = 3
-    /// How many steps a behaviour has, if states do not come again.
+    /// How many steps a behaviour has, if states never repeat.
     var steps = 7
 
     init(using random: inout RandomSource) {
@@ -47,7 +47,7 @@ struct Generator {
   ///
   /// - Parameters:
   ///   - attempt: Another one for each attempt.
-  ///   - steps: How many steps a behaviour has, if states do not come again.
+  ///   - steps: How many steps a behaviour has, if states never repeat.
   ///   - isCyclic: Whether they do; nil if that is left to chance.
   static func specification(seed: Int, attempt: Int, steps: Int, isCyclic: Bool?) -> RandomSpecification {
     var generator = Generator(seed: seed &* 16 &+ attempt, "Random\(seed)")
@@ -70,7 +70,7 @@ struct Generator {
     return Variable(number: specification.variableCount)
   }
 
-  /// The bounded counter that every action moves on, if states do not come again.
+  /// The limit of the step counter, which every action increments if states never repeat.
   static let mostSteps = 7
   var stepType: Type { .bounded(0, Self.mostSteps) }
 
@@ -159,7 +159,7 @@ struct Generator {
       specification.models.append(model)
       model.isSymmetric = false
     }
-    // A loss has no parameters by which it could be told from another.
+    // A loss action has no parameters that distinguish its instances.
     let hasLoss = specification.actions.contains { if case .losing = $0.choice { true } else { false } }
     if style.isCyclic && random.chance(0.5) {
       model.name = "\(name) fair"
@@ -180,7 +180,7 @@ struct Scope {
   var variables: [(variable: Variable, type: Type, isMutable: Bool)] = []
   /// Whether the functions of the specification can be called: not from the methods of a struct.
   var hasFunctions = false
-  /// What a `return` gives back: nothing, or not allowed.
+  /// Whether a `return` without a value is allowed.
   var returnsNothing = false
 
   func adding(_ variable: Variable, _ type: Type, isMutable: Bool = false) -> Scope {
@@ -189,7 +189,7 @@ struct Scope {
     return scope
   }
 
-  /// The same, with nothing that can be changed.
+  /// A copy of this scope in which every variable is read-only.
   var readOnly: Scope {
     var scope = self
     for index in scope.variables.indices { scope.variables[index].isMutable = false }

@@ -3,7 +3,7 @@ struct PlainStep {
   var action: Int
   /// The values of the parameters, by which fairness tells instances apart.
   var instance: [Plain]
-  /// Whether it is of the part of the action that fairness is said of; nil where that fails.
+  /// Whether the action's fairness applies to this instance. Nil if evaluating that condition fails.
   var isFair: Bool?
   var target: Plain
 }
@@ -31,7 +31,7 @@ extension Interpreter {
   private struct Instance {
     var bindings: [(Variable, Plain)] = []
     var values: [Plain] { bindings.map { $0.1 } }
-    /// A network with the message taken off, or the state itself.
+    /// The state before the effect, after any message has been taken from its network.
     var state: Plain
   }
 

@@ -198,7 +198,7 @@ struct PlainTransport {
 
   static let all = (0..<12).map { PlainTransport(raw: $0) }
 
-  /// As it is written.
+  /// The transport as Swift source.
   var source: String {
     "Transport" + [".growing", ".unordered", ".fifo"][raw / 4] + (raw % 2 == 1 ? ".losing" : "")
       + (raw / 2 % 2 == 1 ? ".duplicating" : "")

@@ -1,13 +1,13 @@
-/// Says what the expressions, statements and actions of a specification mean, on plain values.
+/// Evaluates the expressions, statements and actions of a specification on plain values.
 ///
 /// It knows nothing of bytes, and is slow: every assignment rebuilds the whole value.
 struct Interpreter {
   let specification: RandomSpecification
   let declarations: Declarations
-  /// What is known everywhere: the constants.
+  /// The base environment, which contains the constants.
   private let basis: Environment
 
-  /// By the numbers of the variables.
+  /// The values of the variables, indexed by variable number.
   typealias Environment = [Plain]
 
   /// The specification has failed: a capacity is exceeded, or a value is out of its range.

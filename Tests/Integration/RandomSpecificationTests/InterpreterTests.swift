@@ -1,6 +1,6 @@
 import Testing
 
-/// The interpreter, on specifications of which it is known what is right.
+/// Tests the interpreter on specifications with known results.
 struct InterpreterTests {
   /// Two-phase commit, as in `Specs`, of three resource managers: 288 states.
   @Test(.serialized, arguments: [(3, false, 288, 1_146, 11), (3, true, 80, 318, 11)])
@@ -16,7 +16,7 @@ struct InterpreterTests {
     #expect(result.depth == depth)
   }
 
-  /// A counter that goes round: what is true of it again and again, under which fairness.
+  /// Checks temporal formulas on a cyclic counter, under different fairness assumptions.
   @Test func temporalFormulas() throws {
     var specification = RandomSpecification(name: "Ring")
     let type = Type.bounded(0, 3)

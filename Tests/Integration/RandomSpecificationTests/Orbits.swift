@@ -1,7 +1,7 @@
 /// The permutations of interchangeable identities, tried one after the other.
 struct Orbits {
   private let declarations: Declarations
-  /// By the number of an identity type, where each identity goes.
+  /// Each permutation gives the image of each identity, indexed by identity type.
   private let permutations: [[[Int]]]
 
   init(_ declarations: Declarations) {
@@ -21,7 +21,7 @@ struct Orbits {
     return all(Array(0..<count))
   }
 
-  /// The least state into which exchanges turn a state.
+  /// The least state in the orbit of `state`.
   func least(_ state: Plain) -> Plain {
     permutations.map { image(state, .structure(0), $0) }.min()!
   }

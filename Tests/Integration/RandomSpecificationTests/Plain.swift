@@ -1,4 +1,4 @@
-/// A value of any type that a specification can have, with nothing of how it lies in memory.
+/// A value of any specification type, independent of its memory layout.
 ///
 /// Two values of a type are equal exactly if they are the same case with the same parts:
 /// - `number`: an integer (by its bits), a `Bool`, a `Bounded`, the index of an identity or of a case without payload;
@@ -22,7 +22,7 @@ indirect enum Plain: Hashable {
 
   var isTrue: Bool { number != 0 }
 
-  /// The parts, whatever they are parts of.
+  /// The components of a list or a tagged value.
   var parts: [Plain] {
     switch self {
     case .number: preconditionFailure("\(self) has no parts")
@@ -35,13 +35,13 @@ indirect enum Plain: Hashable {
     return tag
   }
 
-  /// The same with other parts.
+  /// A copy of this value with different components.
   func with(_ parts: [Plain]) -> Plain {
     if case .tagged(let tag, _) = self { .tagged(tag, parts) } else { .list(parts) }
   }
 }
 
-/// An order of no meaning, by which bags and sets are sorted so that equal ones are equal.
+/// An arbitrary total order. Sorting by it gives equal bags and sets the same representation.
 extension Plain: Comparable {
   static func < (left: Plain, right: Plain) -> Bool {
     switch (left, right) {

@@ -18,10 +18,10 @@ struct RandomSource: RandomNumberGenerator {
 
   mutating func chance(_ probability: Double) -> Bool { Double.random(in: 0..<1, using: &self) < probability }
 
-  /// One of the elements, of which there must be one.
+  /// A random element of a non-empty collection.
   mutating func pick<C: Collection>(_ elements: C) -> C.Element { elements.randomElement(using: &self)! }
 
-  /// One of some values, each as often as its weight says.
+  /// A random value, chosen in proportion to its weight.
   mutating func weighted<Value>(_ choices: [(Int, Value)]) -> Value {
     var rest = int(0...choices.reduce(-1) { $0 + $1.0 })
     for (weight, value) in choices {

@@ -5,14 +5,15 @@ import Testing
 /// Random specifications, each explored by the executable in several ways and by an interpreter that shares nothing
 /// with it.
 ///
-/// Variables of the environment say what is run:
-/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long. Without it, the test takes the seeds that
-///   notice the faults of `Tests/Scripts/Mutation/seed-faults`, and more at a higher `Scale`;
+/// Environment variables select what runs:
+/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are started for that long. Without it, the test takes the seeds
+///   that notice the faults of `Tests/Scripts/Mutation/seed-faults`, and more at a higher `Scale`;
 /// - `DISTCHECK_RANDOM_COUNT`: that many new specifications;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed, by default 1; the others follow it;
-/// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else is
-///   run then. `Tests/Scripts/Comparisons/shrink` sets it;
-/// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets it.
+/// - `DISTCHECK_RANDOM_SHRINK`: a seed whose specification is made as small as it gets while it differs; nothing else
+///   is run then. `Tests/Scripts/Comparisons/shrink` sets it;
+/// - `DISTCHECK_RANDOM_FORMULAS`: formulas are compared with compiled code, and nothing else is. `Tests/agreement` sets
+///   it.
 @Suite(.timed, .serialized) struct RandomSpecificationTests {
   private static func variable(_ name: String) -> Int? {
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"].flatMap { Int($0) }

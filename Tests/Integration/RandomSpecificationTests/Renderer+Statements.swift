@@ -82,7 +82,7 @@ extension Renderer {
       let binding = action.binding
       var finding = binding.map { ", finding: \(type(wrapped($0.type))).self" } ?? ""
       var result = ""
-      // What is received can be taken apart without it.
+      // A receiving action can bind its content without `finding:`.
       if let binding, header.hasPrefix(", receiving: "), binding.variable.number % 2 == 0 {
         finding = ""
         result = " -> \(type(binding.type))"
@@ -134,7 +134,7 @@ extension Renderer {
     }
   }
 
-  /// With the name that a formula has, where it has one.
+  /// Renders a temporal property, using a named form such as `Eventually` if the formula has one.
   private func temporal(_ name: String, _ formula: RandomFormula) -> [String] {
     func closure(_ holds: RandomExpression) -> String { "{ s in \(expression(holds)) }" }
     switch formula {

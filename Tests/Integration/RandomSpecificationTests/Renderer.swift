@@ -200,7 +200,7 @@ struct Renderer {
       + (model.fairness.map { ".fairness(\(fairness($0)))" } ?? "")
   }
 
-  /// A literal that does not name its type: within a generic type the types of another size are others.
+  /// A literal that omits its type name, because the nested types of a generic specification differ between sizes.
   private func argument(_ value: Plain, _ type: Type) -> String {
     switch type {
     case .enumeration: ".c\(value.number)"
@@ -211,7 +211,7 @@ struct Renderer {
 
   // MARK: Types
 
-  /// A name for a range, because `<-` is an operator: in an expression, `Bounded<-1, 3>` is none.
+  /// A type alias for a range. `Bounded<-1, 3>` does not parse in an expression, because `<-` is an operator.
   private static func bounded(_ lower: Int, _ upper: Int) -> String {
     func word(_ number: Int) -> String { number < 0 ? "m\(-number)" : "\(number)" }
     return "B\(word(lower))to\(word(upper))"

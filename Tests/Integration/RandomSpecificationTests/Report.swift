@@ -1,6 +1,6 @@
 import Foundation
 
-/// What the executable says of a model: one line of its JSON.
+/// The executable's result for a model: one line of its JSON.
 struct Report {
   var verdict = ""
   var isComplete = false
@@ -10,7 +10,7 @@ struct Report {
   var outside = 0
   var sieved = 0
   var tabled = 0
-  /// Whether tables gave the successors of some states, and were not given up.
+  /// Whether the transition cache supplied some successors, and was not abandoned.
   var isServed = false
   var enabled: [Int] = []
   var taken: [Int] = []

@@ -1,12 +1,12 @@
 /// Traverses a specification and rebuilds it.
 struct Rewriter {
-  /// What an expression becomes, or nil to go on inside it.
+  /// Returns the replacement for an expression, or nil to rewrite its subexpressions.
   var expression: (RandomExpression) -> RandomExpression? = { _ in nil }
-  /// What a list of statements becomes, before it is gone into.
+  /// Rewrites a statement list before its statements are visited.
   var statements: ([Statement]) -> [Statement] = { $0 }
-  /// What a place becomes, before its keys are gone into.
+  /// Rewrites a place before its keys are visited.
   var place: (Place) -> Place = { $0 }
-  /// What a function call becomes.
+  /// Maps the number of a called function to its new number.
   var function: (Int) -> Int = { $0 }
 
   func rewrite(_ specification: RandomSpecification) -> RandomSpecification {

@@ -1,4 +1,4 @@
-/// What the variables of a specification are, and whether each is known where it is used.
+/// Collects the variables of a specification, and checks that each is in scope where it is used.
 struct Scopes {
   private(set) var types: [Variable: Type] = [.state: .structure(0), .after: .structure(0)]
   /// Whether all variables that are used have been declared before, in the same function or action.
@@ -106,7 +106,7 @@ struct Scopes {
   }
 
   private mutating func visit(_ statements: [Statement]) {
-    // What a block declares ends with it.
+    // Declarations go out of scope at the end of their block.
     let outer = known
     for statement in statements { visit(statement) }
     known = outer

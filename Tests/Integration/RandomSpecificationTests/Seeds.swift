@@ -2,7 +2,7 @@
 actor Seeds {
   private var rest: AnyIterator<Int>
   private let time: Duration?
-  /// Set by who comes first: other tests can keep all threads busy for minutes before.
+  /// Set on first use, because other tests can keep all threads busy for minutes before that.
   private var deadline: ContinuousClock.Instant?
   /// How many were handed out.
   private(set) var count = 0

@@ -14,7 +14,7 @@ struct Shrinker {
       isSmaller = false
       var size = Self.size(best.0.specification)
       var first = 0
-      // After an edit that is kept, those before it are not tried again at once: most that failed go on failing.
+      // After a successful edit, earlier edits are not retried at once, because most would fail again.
       while true {
         let candidates = Edits(best.0.specification).all()
         var batch: [Expected] = []

@@ -27,11 +27,11 @@ struct Constant {
 
 struct RandomModel {
   var name: String
-  /// By constant; nil for the default.
+  /// For each constant; nil for the default.
   var constants: [Plain?] = []
   var isSymmetric = false
   var mayStopAnywhere = false
-  /// Fairness of all actions, instead of what they say.
+  /// Overrides the fairness of all actions.
   var fairness: RandomFairness?
   /// The names of the properties that it checks; nil for all.
   var checked: [String]?
@@ -47,7 +47,7 @@ struct InitialState {
 struct Variable: Hashable {
   var number: Int
 
-  /// The state that an action, a guard or a property is of.
+  /// The state parameter of an action, a guard or a property.
   static let state = Variable(number: 0)
   /// The state after a step.
   static let after = Variable(number: 1)
@@ -65,7 +65,7 @@ struct Variable: Hashable {
   }
 }
 
-/// A part of a variable: what can be read, and where it can be changed assigned.
+/// A part of a variable, which can be read and, if it is mutable, assigned.
 struct Place: Hashable {
   var root: Variable
   var path: [Step] = []
@@ -81,7 +81,7 @@ struct Place: Hashable {
     case key(Type, RandomExpression)
     /// The entry of a log at an index, from 1.
     case entry(Int)
-    /// What is in an optional, if something is: `?`.
+    /// Optional chaining with `?`.
     case wrapped
     /// `from`, `to` or `body` of a packet: the fields are in that order, body first.
     case packet(Int)
@@ -101,7 +101,7 @@ indirect enum RandomExpression: Hashable {
   case apply(Operation, Type, [RandomExpression])
   /// `contains`, `allSatisfy` or `count` of the elements that a predicate is true of.
   case quantified(Quantifier, Type, RandomExpression, Variable, RandomExpression)
-  /// The same of all values of a finite type.
+  /// A quantifier over all values of a finite type.
   case overAll(Quantifier, Type, Variable, RandomExpression)
   /// The set of the values of a finite type that a predicate is true of.
   case filtered(Type, Variable, RandomExpression)
@@ -149,7 +149,7 @@ indirect enum Statement: Hashable {
   /// Over the elements of a set, log, queue or bag, in their order.
   case forEach(Variable, Type, RandomExpression, [Statement])
   case forAll(Variable, Type, [Statement])
-  /// While the condition is true, but at most some times: the variable counts.
+  /// A `while` loop with an iteration limit. The variable counts the iterations.
   case loop(Variable, Int, RandomExpression, [Statement])
   case mutate(Mutation, Place, Type, [RandomExpression])
   /// A `mutating` method of the struct at a place, or a function with an `inout` parameter: the first one.
@@ -204,8 +204,8 @@ struct RandomAction {
     case losing(Place, Type)
   }
 
-  /// What a guard finds out for the effect: an optional, and the variable that has its value. Such an action has no other
-  /// guard.
+  /// An optional that the guard computes, and the variable that passes its value to the effect. Such an action has no
+  /// other guard.
   struct Binding {
     var content: RandomExpression
     var type: Type

@@ -12,13 +12,13 @@ struct Tableau {
   }
 
   private(set) var atoms: [RandomFormula] = []
-  /// The parts of whose truth at the next step there is a guess.
+  /// The subformulas whose truth at the next step is guessed.
   private(set) var temporal: [Node] = []
   private var root = Node.constant(true)
 
   /// What is true at a step, if a guess is right.
   struct Truth {
-    /// Whether the formula is.
+    /// Whether the whole formula is true.
     var isTrue = false
     /// What the guess of the step before must have been: the truth of each temporal part, or of what is next.
     var needed = 0

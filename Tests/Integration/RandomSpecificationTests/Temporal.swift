@@ -10,11 +10,11 @@ struct TemporalGraph {
     var target: Int
     /// Whether the behaviour stops here: the step is repeated forever.
     var isStop = false
-    /// Conditions of fairness that it satisfies by being taken, and those that are enabled in its source.
+    /// The fairness conditions that taking this step satisfies.
     var taken: Set<Condition> = []
   }
 
-  /// An assumption of fairness: of an action, or of one of its instances.
+  /// A fairness assumption for an action, or for one of its instances.
   struct Condition: Hashable {
     /// The action, or the group of actions that are taken together.
     var subject: Int
@@ -26,7 +26,7 @@ struct TemporalGraph {
   var states: [Plain] = []
   var initial: [Int] = []
   var edges: [Edge] = []
-  /// By state.
+  /// Indexed by state.
   var outgoing: [[Int]] = []
   var enabled: [Set<Condition>] = []
   var conditions: Set<Condition> = []
@@ -133,8 +133,8 @@ struct TemporalGraph {
     var enabled: Set<Condition>
   }
 
-  /// Whether some cycle of nodes fulfils what is promised and is fair: strongly connected components, each of which is
-  /// looked at once more without the states in which a strong condition is enabled that is never taken.
+  /// Whether some fair cycle fulfils every `until`. If a strongly connected component enables a strong fairness
+  /// condition but never takes it, the component is searched again without the states that enable it.
   private func hasFairCycle(
     _ nodes: Set<Int>, _ successors: (Int) -> [Int], labels: (Int) -> Labels, isFulfilled: (UInt64) -> Bool
   ) -> Bool {

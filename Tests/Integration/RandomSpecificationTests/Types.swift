@@ -23,7 +23,7 @@ indirect enum Type: Hashable {
 /// A struct of the specification. The first one declared is the state.
 struct Structure {
   var fields: [Type]
-  /// Whether it is a message, and by which field its link is, if that is not 0 for all. (`nil` is link 0.)
+  /// Whether the struct is a message. If so, `link` is the field that selects its link, or nil for link 0.
   var isMessage = false
   var link: Int?
   /// Whether it is a finite type of the specification's own: all of its fields are finite, the first changes fastest.
@@ -36,7 +36,7 @@ struct Payload {
   /// Whether payloads have labels.
   var isLabelled = false
   var isMessage = false
-  /// The link of the messages of each case; nil when all are on the one that they have if nothing is said.
+  /// The link for the messages of each case. Nil if they all use the default link.
   var links: [Int]?
 }
 
@@ -120,7 +120,7 @@ extension Declarations {
     }
   }
 
-  /// Whether `==` is there for a type without a word of the specification.
+  /// Whether a type has `==` without the specification declaring it.
   func isEquatable(_ type: Type) -> Bool {
     switch type {
     case .bool, .bounded, .integer, .enumeration, .identity, .subset, .bag, .valueSet: true

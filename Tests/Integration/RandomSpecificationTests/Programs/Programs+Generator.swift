@@ -15,7 +15,7 @@ extension Programs {
     /// The names of lines and procedures, for each role.
     var names: [[String]] = [[], [], []]
     var acceptings: [Accepting] = []
-    /// What the code lies in.
+    /// The constructs that enclose the code being generated.
     var context = Context()
 
     init(seed: Int, attempt: Int) {

@@ -183,7 +183,7 @@ extension Programs.Generator {
 }
 
 extension Programs.Routine {
-  /// A further thread of a handler of several steps.
+  /// A further thread of a multi-step handler.
   fileprivate func copy(rank: Int) -> Self {
     func copy(_ statement: Programs.Instruction) -> Programs.Instruction {
       let result = Programs.Instruction(statement.kind, name: statement.name, statement.blocks.map { $0.map(copy) })

@@ -2,7 +2,7 @@
 extension Programs.Generator {
   typealias Instruction = Programs.Instruction
 
-  /// What a block lies in.
+  /// The constructs that enclose the code being generated.
   struct Context {
     var mayJump = false
     var isInFirstThread = false
@@ -10,9 +10,9 @@ extension Programs.Generator {
     var isConcurrent = false
     var hasPerRequestLocal = false
     var isInLoop = false
-    /// Whether it lies in a procedure or in Swift's `for`.
+    /// Whether it is in a procedure or in Swift's `for`.
     var isRepeated = false
-    /// Whether it lies in a `ForEach`.
+    /// Whether it is in a `ForEach`.
     var hasCurrent = false
   }
 

@@ -5,7 +5,7 @@ extension Programs {
   struct Graph {
     typealias Edge = (step: Step, target: Int)
 
-    /// The most requests and replies that may be on their way together.
+    /// The most requests and replies that may be in flight together.
     private static let mostInService = 6
 
     let interpreter: Interpreter

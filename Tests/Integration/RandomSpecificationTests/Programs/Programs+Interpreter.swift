@@ -1,9 +1,9 @@
 extension Programs {
   struct Step {
-    /// As a trace shows it, with `*` for the value of a counter.
+    /// The title as a trace shows it, with `*` for the value of a counter.
     var title: String
     var fault: Fault?
-    /// Whose fairness it belongs to.
+    /// The agent whose fairness covers this step.
     var agent: Agent?
     /// The state after the step, before its counters are renumbered.
     var state: State

@@ -1,5 +1,5 @@
 extension Programs {
-  /// Compares what the executable says of a trial with what the interpreter has found.
+  /// Compares the executable's results for a trial with the interpreter's.
   struct Judge {
     let trial: Trial
     /// In a reduced search, counts are smaller and counterexamples need not be shortest.

@@ -1,7 +1,7 @@
 import Foundation
 
 extension Programs {
-  /// What the executable says of a model or a scenario. Unlike `Report`, it has the steps of the trace.
+  /// The executable's result for a model or a scenario. Unlike `Report`, it has the steps of the trace.
   struct Result {
     struct Step {
       var title: String

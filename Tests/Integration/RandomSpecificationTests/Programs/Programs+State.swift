@@ -2,7 +2,7 @@ extension Programs {
   /// Something that a thread still has to do.
   enum Frame: Hashable {
     case run(Instruction)
-    /// The end of a round of a loop, or of a procedure.
+    /// The end of a loop iteration or of a procedure.
     case end(Instruction)
   }
 
@@ -61,7 +61,7 @@ extension Programs {
 
   struct Cache: Hashable {
     var content = Snapshot()
-    /// The list that is on its way.
+    /// The list that is in flight.
     var list: Snapshot?
     var isSynced = false
     var isWatching = false
@@ -78,7 +78,7 @@ extension Programs {
     var values: [Int]
     /// The number of a request, which its reply repeats. It is 0 once nobody can wait for it.
     var number = 0
-    /// It is 0 on an open connection, 1 on the one that was closed last, and so on.
+    /// The age of the connection: 0 if it is open, 1 if it was closed last, and so on.
     var age = 0
     /// Whether it is a leased put whose sender has crashed since. Only a store with holders notes that.
     var isOrphan = false
@@ -105,7 +105,7 @@ extension Programs {
     var compacted = 0
     /// The role, identity and thread that hold the lease of a key.
     var holders: [Int: [Int]] = [:]
-    /// Those of the clients, then those of the servers.
+    /// The clients' clocks, followed by the servers' clocks.
     var clocks: [Int] = []
     /// The faults that count against the budget.
     var faults: [Fault?: Int] = [:]
@@ -128,7 +128,7 @@ extension Programs {
       replies[request.service].append(Message(link: request.link, values: values, number: request.number))
     }
 
-    /// Lets some requests get no reply.
+    /// Marks the matching requests as no longer awaited.
     mutating func abandon(where test: (Message) -> Bool) { changeCalls { if test($0) { $0.number = 0 } } }
 
     mutating func closeConnections(where test: (Message) -> Bool) {
@@ -144,7 +144,7 @@ extension Array {
 }
 
 extension PlainTransport {
-  /// The messages in one order for all lists that mean the same.
+  /// Sorts the messages into a canonical order.
   func arranged(_ messages: [Programs.Message]) -> [Programs.Message] {
     guard messages.count > 1 else { return messages }
     func key(_ message: Programs.Message) -> [Int] {

@@ -55,7 +55,7 @@ extension Programs.State {
   }
 }
 
-/// The store of keys. Its replies are value, success and version.
+/// The key-value store. A reply consists of a value, a success flag and a version.
 extension Programs.Interpreter {
   func addStore(_ action: Int, _ start: Evaluation) {
     let name = design.actions[action].name

@@ -9,7 +9,7 @@ extension Programs {
   struct Scenario {
     var name: String
     var titles: [String] = []
-    /// It is true after the steps.
+    /// A condition that is true after the steps.
     var check = Condition.always
     /// A further step, which is not enabled.
     var impossible: String?

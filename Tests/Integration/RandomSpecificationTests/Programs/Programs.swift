@@ -68,7 +68,7 @@ extension Programs {
     case current, stored(key: Int)
     /// How many of the collected replies are less than a number.
     case votes(below: Int)
-    /// How many requests and replies of a service are on their way.
+    /// How many requests and replies of a service are in flight.
     case traffic(Int)
     /// The value of a key in the cache, or else how many keys have one.
     case cached(key: Int?)
@@ -117,7 +117,7 @@ extension Programs {
 
   enum Accepting: CaseIterable { case toLastAttempt, toAnyAttempt, toAnyCall }
 
-  /// Whom a call asks. `owner` is the caller itself while there is none.
+  /// The targets of a call. `owner` means the caller itself while there is no owner.
   enum Targets { case fixed(Int), computed(Term), owner, current, all, others, upTo(Term) }
   enum Quorum { case all, majority, count(Int), condition(Condition) }
 
@@ -134,7 +134,7 @@ extension Programs {
   struct Server {
     var service: Int
     var body: Body
-    /// Nil for the first step of a handler of several steps.
+    /// Nil for the first step of a multi-step handler.
     var result: Term?
     var isFaulty = false
   }

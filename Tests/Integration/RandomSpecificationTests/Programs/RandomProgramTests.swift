@@ -4,16 +4,16 @@ import Testing
 
 /// Random specifications with roles, each checked by the executable and by an interpreter that shares nothing with it.
 ///
-/// Variables of the environment say what is run:
+/// Environment variables select what runs:
 /// - `DISTCHECK_RANDOM_SEED` and `DISTCHECK_RANDOM_COUNT`: the first seed, and how many are run, by default one;
 /// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets each specification that differs.
 ///
 /// Without a seed, the tests take `fixedSeeds`, and more at a higher `Scale`.
 @Suite(.timed) struct RandomProgramTests {
-  /// Few seeds that have everything between them; see `ProgramCoverageTests`.
+  /// A few seeds that together cover every feature; see `ProgramCoverageTests`.
   ///
-  /// CI checks only the first in the optimised build. It has a budget, and late requests that are dropped.
-  /// It has no view, which would rule out tables.
+  /// CI checks only the first in the optimised build. It has a budget, and late requests that are dropped. It has no
+  /// view, which would rule out the transition cache.
   static let fixedSeeds = [
     225910, 8092, 8595, 9176, 9485, 9536, 9744, 10155, 43567, 44177, 44895, 47035, 50057, 117720, 219888, 459455,
   ]

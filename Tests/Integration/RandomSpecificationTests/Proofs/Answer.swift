@@ -1,6 +1,6 @@
 import Foundation
 
-/// What the executable says of one model: an object of its JSON, from a search or from a proof.
+/// The executable's result for one model: an object of its JSON, from a search or from a proof.
 struct Answer {
   let json: [String: Any]
 
@@ -25,7 +25,7 @@ struct Answer {
 
   private var error: String { (json["error"] as? [String: Any])?["message"] as? String ?? "" }
 
-  /// The verdict, with what kept the executable from a better one.
+  /// The verdict, and the reason if it is inconclusive.
   var summary: String {
     [verdict, json["stopReason"] as? String ?? "", error].filter { !$0.isEmpty }.joined(separator: ", ")
   }

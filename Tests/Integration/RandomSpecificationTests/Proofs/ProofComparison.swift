@@ -52,7 +52,7 @@ struct ProofComparison {
     let (answers, outcome) = try await comparison.search(batch.flatMap(\.searchedModels))
     comparison.plain = answers
     if answers.isEmpty && batch.count > 1 {
-      // One that does not compile must not hide the others.
+      // A specification that does not compile must not hide the others.
       var all = Findings()
       for one in batch { all.add(try await findings([one], command, isThorough: isThorough)) }
       return all

@@ -5,9 +5,9 @@ import Testing
 /// Random specifications in ordinary Swift. `prove`, `--reduce`, `--fewest-faults` and `diff` must agree with the plain
 /// search on each.
 ///
-/// Variables of the environment say what is run:
+/// Environment variables select what runs:
 /// - `DISTCHECK_RANDOM_COUNT`: that many specifications. `Tests/nightly proofs` sets it to a thousand;
-/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are begun for that long;
+/// - `DISTCHECK_RANDOM_SECONDS`: new specifications are started for that long;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed of such a run. Without a count or a time, it is the only seed;
 /// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets both versions of each specification that differs.
 ///
@@ -17,7 +17,7 @@ import Testing
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"]
   }
 
-  /// Few seeds that have everything between them; see `fixedSeedsHaveEverything`.
+  /// A few seeds that together cover every feature; see `fixedSeedsHaveEverything`.
   private static let fixedSeeds = [1079, 39, 886]
 
   /// How many specifications are compiled together.
@@ -42,7 +42,7 @@ import Testing
     let counts = ProofComparison.Event.allCases.map { "\(findings.counts[$0] ?? 0) \($0.rawValue)" }
     print("random proofs: \(count) seeds; \(counts.joined(separator: ", "))")
     #expect(count > 0)
-    // A few seeds that somebody has chosen need not have everything.
+    // Seeds that the user has chosen need not cover every feature.
     var required: [ProofComparison.Event] = []
     if !isChosen || count >= 100 {
       required += [.proved, .refuted, .refused, .reduced, .reducedWithSymmetry, .brokenByFaults, .same, .changed]

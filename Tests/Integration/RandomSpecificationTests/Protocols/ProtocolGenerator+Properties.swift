@@ -41,12 +41,13 @@ extension ProtocolGenerator {
     }
   }
 
-  /// A search has no tables if it checks temporal properties under symmetry, so different models do these two things.
+  /// Checking temporal properties under symmetry disables the transition cache, so separate models test the two
+  /// features.
   mutating func makeModels() {
     let name = specification.name
     let temporal = specification.properties.dropFirst(2).map(\.name)
     var other = fairness(probability: 0.85)
-    // A loss has no parameters by which it could be told from another.
+    // A loss action has no parameters that distinguish its instances.
     if specification.actions.last?.name == "lose" { other.isEach = false }
     specification.models = [
       RandomModel(name: name, mayStopAnywhere: true, checked: temporal),

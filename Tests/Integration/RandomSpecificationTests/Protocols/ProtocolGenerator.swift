@@ -13,7 +13,8 @@ struct ProtocolGenerator {
   var specification: RandomSpecification
   /// The stages that a process can repeat. The stage after them means that it has finished.
   let loop: ClosedRange<Int>
-  /// Whether messages are never received, and conditions look for one message. Then tables can keep the medium split.
+  /// Whether messages are never received, and conditions look for one message. The transition cache can then keep the
+  /// medium split.
   let onlyLooksUp: Bool
   /// A network, a set or a bag of messages.
   private(set) var medium: Field?
@@ -60,7 +61,7 @@ struct ProtocolGenerator {
   }
 
   private mutating func makeMedium(_ shared: inout RandomSource) {
-    // Tables split a list only if its capacity is 9 or more.
+    // The transition cache splits a list only if its capacity is 9 or more.
     let capacity = shared.pick([8, 9, 9, 12])
     switch shared.int(onlyLooksUp ? 2...4 : 0...9) {
     case 0, 1: return

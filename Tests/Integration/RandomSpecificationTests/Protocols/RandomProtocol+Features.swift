@@ -1,4 +1,4 @@
-/// What the models of a protocol put to the test.
+/// The features that a protocol's models exercise.
 extension RandomProtocol {
   /// The feature of a model whose temporal verdicts are compared.
   static let temporal = "temporal"

@@ -15,7 +15,7 @@ enum RandomProtocol {
     // These seeds have no `Programs.Goal`. Few designs would reach one and also be protocols.
     var trial = Programs.Trial(seed: seed / 50 * 17 + 16) { design in
       let hasBudget = if case .unlimited = design.budget { false } else { true }
-      // A view rules out tables.
+      // A view rules out the transition cache.
       return design.clients > 1 && design.roles.contains { $0.family == .client } && !design.services.isEmpty
         && design.features.isDisjoint(with: [.view, .asymmetry]) && (hasBudget || seed % 3 == 0)
     }
@@ -44,7 +44,7 @@ enum RandomProtocol {
 
   /// Compares the results of some models with those of the interpreter.
   ///
-  /// - Parameter reports: Those of the outcome.
+  /// - Parameter reports: The reports that were parsed from `outcome`.
   func differences(of names: [String], _ reports: [String: Report], _ outcome: Outcome) -> [String] {
     if let name = names.first(where: { reports[$0] == nil }) {
       return ["\(name): no report, exit code \(outcome.code): \(Comparison.refusal(of: name, outcome).message)"]

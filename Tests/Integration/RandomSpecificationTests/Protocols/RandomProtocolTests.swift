@@ -2,11 +2,12 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Random protocols, each searched with tables and by an interpreter that shares nothing with the executable.
+/// Random protocols, each searched with the transition cache and by an interpreter that shares nothing with the
+/// executable.
 ///
-/// Variables of the environment say what is run:
+/// Environment variables select what runs:
 /// - `DISTCHECK_RANDOM_COUNT`: that many protocols;
-/// - `DISTCHECK_RANDOM_SECONDS`: new protocols are begun for that long;
+/// - `DISTCHECK_RANDOM_SECONDS`: new protocols are started for that long;
 /// - `DISTCHECK_RANDOM_SEED`: the first seed of such a run. Without a count or a time, it is the only seed;
 /// - `DISTCHECK_RANDOM_KEEP`: a folder, which gets each specification that differs.
 ///
@@ -16,7 +17,7 @@ import Testing
     ProcessInfo.processInfo.environment["DISTCHECK_RANDOM_\(name)"]
   }
 
-  /// Few seeds that have all features between them. A change to a generator changes what a seed means.
+  /// A few seeds that together cover every feature. A change to a generator changes what a seed means.
   private static let fixedSeeds = [1, 4, 5, 12, 21, 24, 29, 53, 59, 62, 63, 67, 82, 85, 97, 100, 350]
 
   /// How many specifications are compiled together.
@@ -37,7 +38,7 @@ import Testing
   private struct Candidate {
     let seed: Int
     let subject: RandomProtocol
-    /// The models for which tables have served in each search with `--tables always`.
+    /// The models that used the transition cache in every search with `--tables always`.
     var served: Set<String>
     var differs = false
 
@@ -80,7 +81,7 @@ import Testing
       "random protocols: \(counts.all) specifications, \(counts.temporal) with temporal properties, "
         + "\(counts.served) served by tables, \(counts.both) both, \(counts.differing) with a difference")
     #expect(counts.all > 0)
-    // A few seeds that somebody has chosen need not have everything.
+    // Seeds that the user has chosen need not cover every feature.
     let isFixed = seconds == nil && wanted == nil
     if isFixed || counts.all >= 40 {
       #expect(counts.served * 10 >= counts.all * 9)
