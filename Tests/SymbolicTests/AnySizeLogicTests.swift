@@ -141,8 +141,10 @@ private struct Generator {
     var splitsBySide = 0
     for seed in 0..<300 * Scale.factor {
       let made = (0..<3).map { formula(seed: 3 * seed + $0) }
+      let both = made[0].term & made[1].term
+      let isEquivalence = seed % 3 == 0
       let violation = Violation(
-        formula: made[0].term & made[1].term | made[2].term,
+        formula: isEquivalence ? !both.equals(made[2].term) : both | made[2].term,
         branches: [Branch(condition: made[0].term, place: ("a.swift", 1))])
       let parts = violation.parts
       let sides = violation.sides ?? [violation]
@@ -151,7 +153,8 @@ private struct Generator {
 
       let unions = [parts, sides].map(violation.union)
       forEachAssignment { structure, values in
-        let expected = made[0].value(values) & made[1].value(values) | made[2].value(values)
+        let left = made[0].value(values) & made[1].value(values)
+        let expected = isEquivalence ? left ^ made[2].value(values) : left | made[2].value(values)
         #expect(unions.allSatisfy { structure[$0] == expected }, "seed \(seed)")
         for side in sides where structure.holds(side.formula) {
           #expect(side.path.allSatisfy { $0.isTrue == (made[0].value(values) == 1) }, "seed \(seed)")

@@ -53,7 +53,7 @@ struct Attempt {
   static let forCases: [Attempt] = [
     directed(.related, effort: 1000, depth: 8), directed(.uncounted, effort: 700, depth: 7),
     directed(.lemmas, effort: 1500, depth: 7), directed(.lemmas, effort: 1500, depth: 4),
-    directed(.all, effort: 1500, depth: 7, exposesKeys: true),
+    directed(.lemmas, effort: 700, depth: 10, exposesKeys: true),
   ]
 
   /// The attempts that are made for many steps at once.

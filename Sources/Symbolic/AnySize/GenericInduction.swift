@@ -17,6 +17,8 @@ package final class GenericInduction {
     fileprivate var transition: Transition?
     /// The condition that all claims hold before the step, and that the step breaks this one.
     fileprivate var formula: Term = .no
+
+    package var hasCountsOrSums: Bool { formula.hasCounts || formula.first { $0.operation == .bind(.sum) } != nil }
   }
 
   package struct Result {
@@ -419,7 +421,7 @@ package final class GenericInduction {
 
     let whole = Term.all(obligation.premises + [obligation.step])
     gap.formula = whole
-    gap.sizes = try smallest(whole, among: system.ladder.prefix(4))
+    gap.sizes = try smallest(whole, among: firstSizes(for: obligation, whole)[...])
 
     if gap.sizes == nil, isDirected(gap.claim), isPatient() {
       guard let open = try undecidedBranch(of: obligation) else { return argument(for: obligation) }
@@ -444,6 +446,22 @@ package final class GenericInduction {
       if gap.isBeyondAxioms { break }
     }
     return nil
+  }
+
+  /// The sizes at which a counterexample is sought before any slow attempt.
+  ///
+  /// A wrong quorum often fails only with a few more nodes than the model has. A query is too large if all sizes grow
+  /// that far, so each size that the step counts also grows alone.
+  private func firstSizes(for obligation: Obligation, _ formula: Term) -> [Sizes] {
+    let small = Array(system.ladder.prefix(4))
+    guard obligation.gap.claim.kind != .inferred, system.openSizes.count > 1 else { return small }
+
+    let counted = system.openSizes.filter { name in
+      obligation.step.first { $0.operation == .bind(.count) && $0.parts[0].sort.size?.operation == .size(name) } != nil
+    }
+    let grown = counted.flatMap { name in (1...3).map { system.start.merging([name: $0], uniquingKeysWith: +) } }
+    let candidates = small + grown.filter { system.allows($0) && !small.contains($0) }
+    return candidates.sorted { Structure($0).cost(of: formula) < Structure($1).cost(of: formula) }
   }
 
   /// The sizes in the solver's latest model, if the specification can have them.

@@ -73,6 +73,11 @@ import Testing
             for i in s.backup.count..<s.primary.count { logs[.max].append(s.primary[i + 1]) }
             return logs[.max] == s.primary && logs[0] == s.backup
           }
+          Always("nested lengths") { s in
+            var total = 0
+            for _ in Index.all { for _ in s.backup { total += 1 } }
+            return !s.backup.isEmpty || total == 0
+          }
           Always("nested counts") { s in
             var k = 0
             for a in 0..<6 { for b in 0..<6 where s.primary.count > a + b { k += 1 } }

@@ -58,7 +58,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
 
   @OptionGroup var timeout: TimeoutOption<Self>
   static let timeoutHelp = """
-    The time limit for each model, such as 90s, 5m or 2h. (default: 3m with --any-size; otherwise none, except that \
+    The time limit for each model, such as 90s, 5m or 2h. (default: 5m with --any-size; otherwise none, except that \
     the search for invariants stops after 1m)
     """
 

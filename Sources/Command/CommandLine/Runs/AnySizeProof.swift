@@ -34,7 +34,7 @@ final class AnySizeProof {
     start = .now
     chosen = try await command.choice.compile(for: "prove --any-size", prefersHolding: true, optimization: .never)
       .chosen
-    deadline = .now + (command.timeout.limit?.duration ?? .seconds(180))
+    deadline = .now + (command.timeout.limit?.duration ?? .seconds(300))
   }
 
   private func isStopped() -> Bool { Interrupts.count > 0 || .now > deadline }
@@ -62,6 +62,8 @@ final class AnySizeProof {
           system = try translate(sil, first)
         }
 
+        let isSuspect = chosen.model.expectation != "holds" || first.resemblesFailingModel
+
         // Compile the other sizes while this thread compares the formulas with the sample.
         let compilation = Task { [small = system.ladder.prefix(2).map { configuration(at: $0, .unoptimized) }] in
           for configure in small { _ = try await configure() }
@@ -69,7 +71,7 @@ final class AnySizeProof {
         defer { compilation.cancel() }
 
         try take(first, violated)
-        report = try await decide()
+        report = try await decide(expectingViolation: isSuspect)
         for name in system.givenNumbers.sorted() {
           report.notes.append(
             "\(name) keeps this model's value at every size; only a constant's default value can depend on the sizes")
@@ -125,7 +127,7 @@ final class AnySizeProof {
     return system.pinnedConstants.contains { written[$0] != sample.json["constants"][$0] }
   }
 
-  private func decide() async throws -> ProofReport {
+  private func decide(expectingViolation: Bool) async throws -> ProofReport {
     let goals = system.claims.filter { $0.kind == .property }
     guard !goals.isEmpty else {
       throw CommandError(
@@ -151,7 +153,7 @@ final class AnySizeProof {
     summary.fixed = system.fixedConstants + system.fixedTypes
     summary.derived = system.derivedConstants
 
-    if chosen.model.expectation != "holds" { try await searchLonger(at: system.start) }
+    if expectingViolation { try await searchLonger(at: system.start) }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
 
     var sizes = system.start
@@ -398,10 +400,13 @@ final class AnySizeProof {
   // MARK: Reports
 
   private func smallestViolation() async throws -> ProofReport {
+    // If the search needed another model's state constraint, short searches would only overflow at other sizes too.
+    let isSearchable = chosen.model.isOnlyProved != true || searched.contains(openPart(of: violation!.sizes))
+
     var known: Sizes
     repeat {
       known = violation!.sizes
-      for name in system.openSizes { try await lower(name) }
+      for name in system.openSizes where isSearchable { try await lower(name) }
     } while violation!.sizes != known
 
     let lower = system.openSizes.flatMap { system.lowering($0, in: known) }
@@ -436,12 +441,13 @@ final class AnySizeProof {
     guard let sizes = gap.sizes else {
       let tests = gap.branch.map { "\($1) at \(URL(filePath: $0.file).lastPathComponent):\($0.line)" }
       let branch = tests.isEmpty ? "" : ", in the branch where the condition is " + tests.joined(separator: " and ")
+      let advice =
+        "it may be false at a large size, so search one with -D"
+        + (gap.hasCountsOrSums ? ", or write a lemma that relies less on counting" : "")
       return
         "Z3 could not decide for all sizes whether \(claim) holds \(gap.action.map { "after \($0)" } ?? "initially")"
         + branch
-        + (gap.isBeyondAxioms
-          ? ": no small size violates it, but the axioms cannot prove it; write a lemma that relies less on counting"
-          : "")
+        + (gap.isBeyondAxioms ? ": no small size violates it, but the axioms cannot prove it; \(advice)" : "")
     }
     return "at \(label(sizes)), "
       + (gap.action.map { "\($0) can make \(claim) false, from a state that may be unreachable" }

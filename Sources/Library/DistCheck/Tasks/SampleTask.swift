@@ -54,6 +54,7 @@ struct SampleTask: ModelTask {
       "initialCount": .integer(system.initialStates.count),
       "reached": .array(stride(from: 0, to: reached.count, by: 1 + reached.count / 200).map { json(reached[$0]) }),
       "states": .array(entries), "notes": .array(notes.map(JSON.string)),
+      "resemblesFailingModel": .boolean(resemblesFailingModel),
     ])
     channel.send(.line(sample.description))
     search(since: start)
@@ -101,14 +102,16 @@ struct SampleTask: ModelTask {
     ])
   }
 
-  /// Searches with symmetry reduction if the specification allows it, because quorums of many nodes are otherwise out
-  /// of reach.
+  /// Tries symmetry reduction first if the specification declares interchangeable identities, because quorums of many
+  /// nodes are otherwise out of reach.
   private func search(_ searched: TransitionSystem, for time: Duration) -> CheckResult {
-    let bounds = Bounds(maxStates: isLong ? 10_000_000 : 100_000, timeout: time)
+    let end = ContinuousClock.now + time
+    var bounds: Bounds { Bounds(maxStates: isLong ? 10_000_000 : 100_000, timeout: max(end - .now, .seconds(1))) }
+
     if isLong, !searched.isSymmetric, !searched.interchangeable.isEmpty, let symmetric = try? searched.symmetric() {
       let result = Checker.search(symmetric, bounds, threads: nil)
-      // The error may only mean that this model is not symmetric.
-      if result.verdict != .specificationError { return result }
+      // The model does not claim to be symmetric, so only a plain search can show that it holds or has an error.
+      if result.verdict != .specificationError, result.verdict != .holds { return result }
     }
     return Checker.search(searched, bounds, threads: nil)
   }
@@ -117,23 +120,55 @@ struct SampleTask: ModelTask {
     result.properties.first { $0.verdict == .violated }.map { ($0.name, $0.trace) }
   }
 
-  /// The state constraint of the searchable model whose constants are most like this model's.
-  ///
-  /// A model that is only proved has no bounds, so its search soon overflows a network. Any run within another model's
-  /// constraint is still a run of this model. A model that expects a violation is preferred, since it has room for one.
-  private func borrowedConstraint() -> ((UnsafeRawPointer) -> Bool)? {
+  /// The searchable models whose Boolean constants are most like those of this model, if this model is only proved.
+  private var closestModels: [Model] {
+    guard isOnlyProved else { return [] }
+
     let own = Dictionary(system.constants.map { ($0.name, $0.value) }) { $1 }
-    func distance(_ other: Model) -> (switches: Int, holds: Int) {
-      let switches = other.constants.count { name, value in
+    func distance(_ other: Model) -> Int {
+      other.constants.count { name, value in
         if case .boolean = value { own[name] != value } else { false }
       }
-      return (switches, claims.contains { other.expectation.outcome == .violates($0.name) } ? 0 : 1)
     }
 
     let others = listedModels.filter {
       $0.type == model.type && !$0.isOnlyProved && $0.script == nil && $0.faultBudget == .unlimited
     }
-    return try? others.min { distance($0) < distance($1) }?.lowered().isWithinConstraint
+    let least = others.map(distance).min()
+    return others.filter { distance($0) == least }
+  }
+
+  private func expectsViolation(_ other: Model) -> Bool {
+    claims.contains { other.expectation.outcome == .violates($0.name) }
+  }
+
+  private var resemblesFailingModel: Bool {
+    let closest = closestModels
+    return !closest.isEmpty && closest.allSatisfy(expectsViolation)
+  }
+
+  /// Searches within the state constraint of a similar model.
+  ///
+  /// A model that is only proved has no bounds, so its search soon overflows a network. Any run within another model's
+  /// constraint is still a run of this model. A model that expects a violation is preferred, since it has room for one.
+  private func searchWithBorrowedConstraint(_ searched: TransitionSystem) -> (name: String, trace: Trace?)? {
+    let closest = closestModels
+    let lender = closest.first(where: expectsViolation) ?? closest.first
+    guard let constraint = try? lender?.lowered().isWithinConstraint else { return nil }
+
+    var bounded = searched
+    bounded.isWithinConstraint = { constraint($0) && searched.isWithinConstraint($0) }
+
+    // Unlimited faults multiply the states, and many violations need none. The actions keep their numbers, so that a
+    // replay token fits the model.
+    if bounded.actions.contains(where: \.isAlwaysFault) {
+      var faultless = bounded
+      for index in bounded.actions.indices where bounded.actions[index].isAlwaysFault {
+        faultless.actions[index].expand = { _, _, _, _ in -1 }
+      }
+      if let found = Self.violation(in: search(faultless, for: .seconds(searchSeconds))) { return found }
+    }
+    return Self.violation(in: search(bounded, for: .seconds(searchSeconds)))
   }
 
   /// Runs a short search. Unless it has an evaluation error, it sends a line that says whether all properties hold. It
@@ -146,11 +181,7 @@ struct SampleTask: ModelTask {
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
 
     var found = Self.violation(in: result)
-    if found == nil, result.verdict != .holds, isLong, isOnlyProved, let constraint = borrowedConstraint() {
-      var bounded = searched
-      bounded.isWithinConstraint = { [system] in constraint($0) && system.isWithinConstraint($0) }
-      found = Self.violation(in: search(bounded, for: .seconds(searchSeconds)))
-    }
+    if found == nil, result.verdict != .holds, isLong { found = searchWithBorrowedConstraint(searched) }
 
     // With many nodes, the search does not get deep enough to form two quorums, so try random walks too.
     if found == nil, result.verdict == .inconclusive {

@@ -53,6 +53,11 @@ struct Violation {
       found = alternatives(of: formula.parts[0]).flatMap { left in right.map { left & $0 } }
     case .not where formula.parts[0].operation == .and:
       found = formula.parts[0].parts.flatMap { alternatives(of: !$0) }
+    case .not where formula.parts[0].operation == .equal && formula.parts[0].parts[0].sort == .boolean:
+      // An equivalence is the conjunction of its two directions.
+      let left = formula.parts[0].parts[0]
+      let right = formula.parts[0].parts[1]
+      found = [left & !right, !left & right].flatMap(alternatives)
     default:
       break
     }

@@ -287,6 +287,9 @@ final class Loop {
     case .add where !isCarried(new.parts[1]), .subtract where !isCarried(new.parts[1]):
       let last = Summand(condition: .yes, amount: .arithmetic(new.operation, .number(0), new.parts[1]))
       return summands(in: new.parts[0], after: old).map { $0 + [last] }
+    case .add where !isCarried(new.parts[0]):
+      let last = Summand(condition: .yes, amount: new.parts[0])
+      return summands(in: new.parts[1], after: old).map { $0 + [last] }
     case .choose where !isCarried(new.parts[0]):
       guard let one = summands(in: new.parts[1], after: old), let other = summands(in: new.parts[2], after: old)
       else { return nil }

@@ -10,6 +10,8 @@ package struct Sample {
   package let json: JSON
   /// The notes about this model that every report of a proof includes.
   package var notes: [String] { json["notes"].array.compactMap(\.string) }
+  /// Whether the listed model that is most like this one is expected to violate one of its properties.
+  package var resemblesFailingModel: Bool { json["resemblesFailingModel"] == true }
 
   /// - Parameter holds: Nil if the search has failed.
   package init(_ json: JSON, sizeNames: [String], holds: Bool?) {

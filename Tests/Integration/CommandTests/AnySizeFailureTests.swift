@@ -1,0 +1,103 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// What `prove --any-size` shows when there is no proof.
+@Suite(.timed, .serialized, .needs(.z3)) struct AnySizeFailureTests {
+  /// The assumption allows only one small size, so that few sizes are compiled.
+  private static let source = #"""
+    import DistCheck
+    struct Pings<let nodes: Int>: Specification {
+      typealias Node = ID<Nodes, nodes>
+      struct Ping: NetworkMessage { var to: Node }
+      var topic = 0
+      var stops = true
+      var isBounded = true
+      struct State: Variables {
+        var x: Bounded<0, 2000> = 0
+        var y: Bounded<0, 60> = 0
+        var leader: Node?
+        var network = Network<2, Ping>(.unordered.losing)
+      }
+      var actions: Actions<State> {
+        if topic == 0 {
+          Action("Lose", losing: \.network)
+          Action("Send", for: Node.self) { s, n in s.network.send(Ping(to: n)) }
+          Action("Hear", receiving: \.network) { s, _ in if !stops || s.y < 19 { s.y += 1 } }
+        } else if topic == 1 {
+          Action("Jump") { s in s.x == 7 && s.y == 3 } then: { s in s.y = 20 }
+        } else if topic == 2 {
+          Action("Grow", for: Bool.self) { s, isFast in
+            if isFast { s.y = Bounded(min(nodes, 20)) } else { s.y = 1 }
+          }
+        } else {
+          Action("X") { s in s.x < 2000 } then: { s in s.x += 1 }
+          Action("Y") { s in s.y < 60 } then: { s in s.y += 1 }
+          Action("Elect", for: Node.self) { s, _ in s.x == 2000 && s.y == 60 && s.leader == nil } then: { s, n in s.leader = n }
+        }
+      }
+      func constraint(_ s: State) -> Bool { !isBounded || s.network.count <= 1 }
+      var assumptions: Assumptions { Assume("two or many") { nodes == 2 || nodes > 100 } }
+      var interchangeable: Interchangeable { Node.self }
+      var properties: Properties<State> {
+        Always("safe") { s in topic == 3 ? s.leader?.index != 1 : s.y < 20 }
+        if topic == 2 { Inductive("no leader") { s in s.leader == nil } }
+      }
+      static var models: Models {
+        Model("small", Pings<2>())
+        Model("endless", Pings<2>(stops: false)).expects(.violates("safe"))
+        Model("all sizes", Pings<2>(isBounded: false)).onlyProved()
+        Model("asymmetric", Pings<2>(topic: 3)).expects(.violates("safe"))
+      }
+    }
+    """#
+
+  private func run(_ arguments: String) async throws -> Outcome {
+    let workspace = try Workspace()
+    try workspace.write("pings.swift", Self.source)
+    return try await workspace.shell(#""$distcheck" \#(arguments)"#)
+  }
+
+  private func prove(_ options: String) async throws -> Outcome {
+    try await run("prove pings.swift --any-size --no-inference \(options)")
+  }
+
+  @Test func anUnboundedModelIsSearchedWithinAnotherConstraint() async throws {
+    let outcome = try await prove("--model 'all sizes' -D stops=false")
+    #expect(outcome.code == 12 && outcome.output.contains("40 steps, 0 SMT queries"), "\(outcome)")
+
+    let command = try #require(outcome.output.firstMatch(of: /replay: distcheck (.*)/))
+    let replay = try await run(String(command.1))
+    #expect(replay.output.contains("violates \"safe\""), "\(replay)")
+  }
+
+  @Test func aCounterexampleToInductionIsPrinted() async throws {
+    let outcome = try await prove("-D topic=1")
+    #expect(outcome.code == 20 && outcome.output.contains(/may be unreachable\n +x: 7\n +y: 3 → 20\n/), "\(outcome)")
+  }
+
+  @Test func anUndecidedQueryNamesItsClaimAndBranch() async throws {
+    let outcome = try await prove("-D topic=2")
+    let place = "\"safe\" holds after Grow, in the branch where the condition is true at pings.swift:23"
+    #expect(outcome.code == 20 && outcome.output.contains(place), "\(outcome)")
+    #expect(outcome.output.contains("it may be false at a large size"), "\(outcome)")
+  }
+
+  /// The asymmetry shows too late for the sampled test of symmetry.
+  @Test func unrequestedSymmetryHidesNoViolation() async throws {
+    let outcome = try await prove("--model asymmetric")
+    #expect(outcome.code == 12 && !outcome.output.contains("a complete search finds no violation"), "\(outcome)")
+  }
+
+  /// Two acceptors intersect every majority of up to four acceptors.
+  @Test(.needs(.deep)) func paxosWithAFirstQuorumOfTwoBreaksWithFiveAcceptors() async throws {
+    let outcome = try await Workspace().shell(
+      """
+      cp -R "$specs/Companions" "$specs/voting.swift" "$specs/consensus.swift" . &&
+      sed 's/q.count == quorumSize/q.count == min(2, quorumSize)/' "$specs/paxos.swift" > paxos.swift &&
+      "$distcheck" prove paxos.swift --any-size --model 'all sizes' --timeout 15m
+      """,
+      environment: ["specs": Checkout.root.appending(path: "Specs").path])
+    #expect(outcome.code == 12 && outcome.output.contains("it is violated at acceptors=5"), "\(outcome)")
+  }
+}
