@@ -1,30 +1,29 @@
 import DistCheck
 
-/// A replicated counter that can only grow: each node counts its own increments, and tells others what it knows of
-/// everybody's.
+/// A replicated counter that can only grow: each node counts its own increments, and gossips the counts that it knows.
 ///
 /// Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Convergent and Commutative Replicated Data
 /// Types", 2011; actions and names as in the modules `CRDT` and `MCCRDT` by Helwer, Merz and Kuppe.
 ///
-/// Assumed: gossip reaches the other node at once. Increments come to an end some time: convergence is claimed only of
-/// such behaviour.
+/// Assumptions: gossip reaches the other node at once. Convergence is checked only for behaviours in which increments
+/// eventually stop.
 ///
-/// The constraint bounds what a node counts. For there to be increments without end, what all nodes have in common can
-/// be subtracted from all counters, in the same step as an increment or gossip.
+/// The state constraint bounds each count. To allow unlimited increments, the lowest count can be subtracted from all
+/// counters, in the same step as an increment or gossip.
 ///
-/// The value of a node is the sum of its counts, plus what was subtracted. The specification, in the sense of
+/// The value of a node is the sum of its counts, plus the subtracted amounts. The specification, in the sense of
 /// `crdt.swift`, says that this is the number of increments that the node has seen.
 struct CRDTCounter<let nodes: Int>: Specification {
   typealias Node = ID<Nodes, nodes>
   typealias Count = Bounded<0, 4>
 
-  /// How far a node counts.
+  /// The maximum count of a node.
   var limit = 3
-  /// Whether what is common to all is subtracted.
+  /// Whether the lowest count is subtracted from all counts.
   var reduces = true
-  /// Whether a node keeps what it knows where it hears of less.
+  /// Whether a node keeps its count when gossip brings a lower one.
   var keepsGreater = true
-  /// Whether convergence is claimed only of behaviour in which increments come to an end.
+  /// Whether convergence is checked only for behaviours in which increments eventually stop.
   var assumesEnd = true
   /// Whether values are compared with the specification. That needs a history, so increments are bounded.
   var checksValue = false
@@ -34,7 +33,7 @@ struct CRDTCounter<let nodes: Int>: Specification {
   typealias Increments = Subset<Bounded<1, 16>>
 
   struct State: Variables, Equatable {
-    /// What each node knows of the increments of each.
+    /// For each node, the number of increments that it knows each node to have made.
     var counter = Node.Map<Node.Map<Count>>(Node.Map(0))
     /// The increments that each node has seen.
     @Ghost var seen = Node.Map<Increments>([])
@@ -53,9 +52,10 @@ struct CRDTCounter<let nodes: Int>: Specification {
     if checksValue { s.$seen.update { seen in seen[n].insert(Bounded(Self.increments(in: seen) + 1)) } }
   }
 
-  /// Tells node o what node n knows.
+  /// Merges the counts of node n into those of node o.
   func gossip(_ s: inout State, _ n: Node, _ o: Node) {
-    let (told, known) = (s.counter[n], s.counter[o])
+    let told = s.counter[n]
+    let known = s.counter[o]
     s.counter[o] = Node.Map { node in keepsGreater ? max(told[node], known[node]) : told[node] }
     s.$seen.update { seen in seen[o].formUnion(seen[n]) }
   }
@@ -88,7 +88,7 @@ struct CRDTCounter<let nodes: Int>: Specification {
       && (!checksValue || Self.increments(in: s.seen) <= maxIncrements)
   }
 
-  /// Whether a step is nothing but gossip.
+  /// Whether a step is only gossip.
   func isGossip(_ before: State, _ after: State) -> Bool {
     Node.all.contains { n in
       Node.all.contains { o in
@@ -129,7 +129,7 @@ struct CRDTCounter<let nodes: Int>: Specification {
     // There is always an increment that some node has not heard of.
     Model("increments without end", CRDTCounter<3>(assumesEnd: false)).expects(.violates("convergence"))
     Model("no gossip", CRDTCounter<2>()).fairness(.none, of: "Gossip").expects(.violates("convergence"))
-    // Gossip that tells nothing new is no progress, so it is enough that somebody tells somebody something.
+    // Gossip that changes nothing does not count as a step, so fairness of the action as a whole is enough.
     Model("fair to nobody in particular", CRDTCounter<3>()).fairness(.weak, of: "Gossip")
     // Gossip overwrites greater counts, so a node forgets its own increments.
     Model("the latest news", CRDTCounter<3>(keepsGreater: false))

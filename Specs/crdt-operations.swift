@@ -1,16 +1,16 @@
 // distcheck: with crdt.swift
 import DistCheck
 
-/// Conflict-free replicated data types, operation-based. An update is an operation that its source carries out at once,
-/// and sends to all other replicas. They carry it out when it arrives.
+/// Conflict-free replicated data types, operation-based. An update is an operation that its source applies at once,
+/// and sends to all other replicas. They apply it when it arrives.
 ///
 /// The specifications are those of Shapiro et al., 2011. `crdt.swift` has the reference, and the shared properties.
 ///
-/// The idea: concurrent operations commute, so replicas can carry them out in different orders. The network keeps all
-/// others in order.
+/// The idea: concurrent operations commute, so replicas can apply them in different orders. The network keeps all other
+/// operations in order.
 ///
-/// Assumed: every operation arrives, and arrives only once. It does so in causal order, which is after all operations
-/// that its source had carried out before. Not every type needs all of that, as the models show:
+/// Assumptions: every operation arrives, and arrives only once. It does so in causal order, which is after all
+/// operations that its source had applied before. Not every type needs all of that, as the models show:
 ///
 /// | needs    | causal order | only once |
 /// |----------|--------------|-----------|
@@ -22,17 +22,17 @@ import DistCheck
 /// no restriction, because updates happen in every order that agrees with causality.
 protocol OperationBased: ReplicatedType where State.Payload == Payload {
   associatedtype Payload: Variables, Equatable
-  /// What a user asks for.
+  /// The operation that a user requests.
   associatedtype Operation: BitwiseCopyable
-  /// What the source makes of an operation, and sends.
+  /// The effect that the source computes from an operation, and broadcasts.
   associatedtype Effect: BitwiseCopyable
 
-  /// Whether operations can arrive before others that their source had carried out.
+  /// Whether operations can arrive before others that their source had applied.
   var deliversTooEarly: Bool { get }
   /// Whether operations can arrive again.
   var deliversAgain: Bool { get }
 
-  /// Carries out an operation, at its source and everywhere else.
+  /// Applies an operation, at its source and everywhere else.
   func downstream(_ x: inout Payload, _ effect: Effect)
 }
 
@@ -48,7 +48,7 @@ struct Broadcast<let n: Int, let updates: Int, CRDT: OperationBased>: Variables,
   }
 
   var payload = Replica.Map<CRDT.Payload>(CRDT.Payload())
-  /// The updates that each replica has carried out.
+  /// The updates that each replica has applied.
   var delivered = Replica.Map<Subset<Update>>([])
   /// All messages ever sent.
   var sent = Network<updates, Message>(.growing)
@@ -58,7 +58,7 @@ struct Broadcast<let n: Int, let updates: Int, CRDT: OperationBased>: Variables,
 
   subscript(i: Replica) -> (payload: CRDT.Payload, delivered: Subset<Update>) { (payload[i], delivered[i]) }
 
-  /// Whether it is a message's turn at replica i, in causal order.
+  /// Whether causal order allows replica i to deliver a message next.
   func isNext(_ message: Message, at i: Replica) -> Bool {
     !delivered[i].contains(message.number) && message.after.isSubset(of: delivered[i])
   }
@@ -81,8 +81,8 @@ struct Broadcast<let n: Int, let updates: Int, CRDT: OperationBased>: Variables,
     $reads.update { $0.insert(value) }
   }
 
-  /// Operations arrive. Each type hands its `downstream` in, since `distcheck mutate` changes only the functions that
-  /// `actions` calls by name.
+  /// Delivers an operation. Each type passes in its `downstream`, since `distcheck mutate` changes only the functions
+  /// that `actions` calls by name.
   @ActionsBuilder<Self> static func delivery(of crdt: CRDT, _ downstream: @escaping Downstream) -> Actions<Self> {
     Action("Deliver", for: Replica.self, each: { s, _ in s.sent }, fairness: .weak) { s, i, message in
       s.isNext(message, at: i)
@@ -105,14 +105,15 @@ struct Broadcast<let n: Int, let updates: Int, CRDT: OperationBased>: Variables,
     }
   }
 
-  /// Where it is the turn of two operations, it does not matter which comes first.
+  /// If two operations are both ready for delivery, it does not matter which comes first.
   static func commutativity(of crdt: CRDT) -> Property<Self> {
     Always("concurrent operations commute") { s in
       Replica.all.allSatisfy { i in
         s.sent.allSatisfy { m in
           s.sent.allSatisfy { n in
             if m.number == n.number || !s.isNext(m, at: i) || !s.isNext(n, at: i) { return true }
-            var (x, y) = (s.payload[i], s.payload[i])
+            var x = s.payload[i]
+            var y = s.payload[i]
             crdt.downstream(&x, m.effect)
             crdt.downstream(&x, n.effect)
             crdt.downstream(&y, n.effect)
@@ -186,8 +187,8 @@ struct OpBasedCounter<let replicas: Int, let updates: Int>: OperationBased, Spec
   }
 }
 
-/// Specification 9: a register in which the last writer wins. A write that is older than the value has no effect, when
-/// and however often it arrives.
+/// Specification 9: a register in which the last writer wins. A write that is older than the value has no effect,
+/// whenever and however often it arrives.
 struct OpBasedRegister<let replicas: Int, let updates: Int>: OperationBased, Specification {
   var deliversTooEarly = false
   var deliversAgain = false

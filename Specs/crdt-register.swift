@@ -1,14 +1,17 @@
 // distcheck: with crdt.swift
 import DistCheck
 
-/// A replicated register in which the last writer wins (LWW-Register). Who was last is for the clocks to say.
+/// A replicated register in which the last writer wins (LWW-Register). Timestamps decide which write is last.
 ///
-/// Specification 8 of Shapiro et al., 2011. `crdt.swift` has the reference, and what all state-based types assume.
+/// Specification 8 of Shapiro et al., 2011. `crdt.swift` has the reference, and the assumptions of all state-based
+/// types.
 ///
-/// Assumed: no two writes have the same timestamp, and a write has a later one than all writes that its replica knew
-/// of. Lamport's logical clocks see to that, together with the identity of the replica. Clocks that show the time do so
-/// while they are synchronised. Of two concurrent writes one is lost in any case.
-struct LWWRegister<let replicas: Int, let updates: Int, let maxTime: Int>: StateBased, Specification {
+/// Assumptions: no two writes have the same timestamp, and a write has a later one than all writes that its replica
+/// knew of. Lamport's logical clocks guarantee this, together with the identity of the replica. Physical clocks
+/// guarantee it while they are synchronised. One of two concurrent writes is always lost.
+///
+/// `maxTime` is the highest value of a clock. Models write `LWWRegister<3, 4>`, which fixes it.
+struct LastWriterWins<let replicas: Int, let updates: Int, let maxTime: Int>: StateBased, Specification {
   enum Clock: Enumeration {
     /// Shows one more than the latest timestamp that the replica knows of.
     case logical
@@ -18,9 +21,9 @@ struct LWWRegister<let replicas: Int, let updates: Int, let maxTime: Int>: State
     case skewed
   }
   var clock = Clock.logical
-  /// Whether the identity of the replica decides where two writes have the same time.
+  /// Whether the identity of the replica breaks the tie between two writes with the same time.
   var breaksTies = true
-  /// Whether the value is compared with the specification. The history that this needs makes more states.
+  /// Whether the value is compared with the specification. This needs a history, which adds states.
   var checksValue = true
 
   typealias Time = Bounded<0, maxTime>
@@ -74,7 +77,7 @@ struct LWWRegister<let replicas: Int, let updates: Int, let maxTime: Int>: State
   func merge(_ r: Payload, _ o: Payload) -> Payload { compare(r, o) ? o : r }
 
   var properties: Properties<State> {
-    // Without a tie-break merge is not commutative. A write with a clock that is behind leads downwards.
+    // Without a tie-break merge is not commutative. A write with a clock that is behind makes the state smaller.
     if breaksTies && clock != .skewed { Lemmas { semilattice } }
     eventualConsistency
     // So a write is never lost to one that its replica knew of.
@@ -93,18 +96,18 @@ struct LWWRegister<let replicas: Int, let updates: Int, let maxTime: Int>: State
   }
 
   static var models: Models {
-    Model("LWW-Register", LWWRegister<3, 4, 99>(checksValue: false))
+    Model("LWW-Register", LWWRegister<3, 4>(checksValue: false))
       .expects(.holds, distinctStates: 10_632, generatedStates: 68_311, depth: 10)
-    Model("LWW-Register with synchronised clocks", LWWRegister<3, 4, 99>(clock: .synchronised))
-    // Whoever merges two such writes keeps the one that it hears of last.
-    Model("LWW-Register without a tie-break", LWWRegister<3, 4, 99>(breaksTies: false))
+    Model("LWW-Register with synchronised clocks", LWWRegister<3, 4>(clock: .synchronised))
+    // A replica that merges two writes with the same time keeps the write that arrives last.
+    Model("LWW-Register without a tie-break", LWWRegister<3, 4>(breaksTies: false))
       .refutes("strong eventual consistency")
     // A replica replaces a value that came from the clock that is ahead. The next merge brings the old value back.
-    Model("LWW-Register with skewed clocks", LWWRegister<3, 4, 99>(clock: .skewed))
+    Model("LWW-Register with skewed clocks", LWWRegister<3, 4>(clock: .skewed))
       .refutes("a value that was replaced does not come back")
-    Model("LWW-Register and its specification", LWWRegister<3, 4, 99>()).checking("the last writer wins")
+    Model("LWW-Register and its specification", LWWRegister<3, 4>()).checking("the last writer wins")
     // For `prove --any-size`: any number of replicas and updates, and logical clocks of any range.
-    Model("all sizes", LWWRegister<3, 4, 99>()).onlyProved().checking(
+    Model("all sizes", LWWRegister<3, 4>()).onlyProved().checking(
       "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
       "states only grow", "strong eventual consistency")
   }
@@ -132,3 +135,6 @@ struct LWWRegister<let replicas: Int, let updates: Int, let maxTime: Int>: State
     }
   }
 }
+
+/// The register with clocks up to 99, which is enough for every search. The proof covers clocks of any range.
+typealias LWWRegister<let replicas: Int, let updates: Int> = LastWriterWins<replicas, updates, 99>

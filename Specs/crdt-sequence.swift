@@ -4,14 +4,14 @@ import DistCheck
 
 /// A replicated sequence, such as a text that several people edit at the same time: a replicated growable array (RGA).
 ///
-/// The data type of Roh et al. (2011); names and algorithm as in specification 19 of Shapiro et al., 2011. What it has
-/// in common with other operation-based types, and the assumptions, are in `crdt-operations.swift`.
+/// The data type of Roh et al. (2011); names and algorithm as in specification 19 of Shapiro et al., 2011. The code
+/// that it shares with other operation-based types, and the assumptions, are in `crdt-operations.swift`.
 ///
 /// The idea: an operation does not name an index, which would change with every edit. It names the element to the right
-/// of which another one is added. Where two replicas do so in the same place, the element with the later timestamp
+/// of which another one is added. If two replicas do so in the same place, the element with the later timestamp
 /// comes first. A removed element stays as a tombstone, since others may still be added to its right.
 ///
-/// What users may expect is the strong list specification of Attiya, Burckhardt, Gotsman, Morrison, Yang and Zawirski,
+/// Users can rely on the strong list specification of Attiya, Burckhardt, Gotsman, Morrison, Yang and Zawirski,
 /// "Specification and Complexity of Collaborative Text Editing", 2016, as Kleppmann, Gomes, Mulligan and Beresford
 /// quote it in `OpSets`, in Isabelle's Archive of Formal Proofs:
 ///
@@ -27,13 +27,13 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
   var heedsTimestamps = true
   /// Whether removed elements stay as tombstones.
   var keepsTombstones = true
-  /// Whether all lists that were ever read are compared. To remember them makes more states.
+  /// Whether all lists that were ever read are compared. Remembering them adds states.
   var checksListOrder = true
 
-  /// An element of the sequence. Its timestamp stands for it.
+  /// An element of the sequence, represented by its timestamp.
   typealias Vertex = Update
   typealias Vertices = Log<updates, Vertex>
-  /// How many elements stand to the left of a place in the list that a user sees.
+  /// The number of elements to the left of a position in the list that a user sees.
   typealias Index = Bounded<0, updates>
   typealias State = Broadcast<replicas, updates, Self>
   var interchangeable: Interchangeable { Replica.self }
@@ -41,7 +41,7 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
   struct Payload: Variables, Equatable {
     /// All vertices, from left to right.
     var VA = Vertices()
-    /// Those that were removed.
+    /// The vertices that were removed.
     var VR = Updates()
   }
 
@@ -76,7 +76,7 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
     case .addRight(let u, let w):
       // In causal order u is always there.
       guard var l = x.VA.place(of: u) else { return }
-      // Passes the vertices with later timestamps that stand there.
+      // Skip the vertices with later timestamps.
       for r in x.VA.indices where heedsTimestamps && r == l + 1 && w < x.VA[r] { l = r }
       x.VA.insert(w, after: l)
     case .remove(let w):
@@ -94,8 +94,8 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
     }
   }
 
-  /// As if one person made all insertions in the order of their timestamps, each directly after the element that its
-  /// user saw to the left, and made the deletions last.
+  /// The list that results if one person makes all insertions in the order of their timestamps, each directly after the
+  /// element that its user saw to the left, and makes the deletions last.
   func specification(_ seen: Updates, _ history: State.History) -> Vertices {
     var list = Vertices()
     for a in seen {
@@ -109,7 +109,8 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
   @PropertiesBuilder<State> var strongListSpecification: Properties<State> {
     Always("a list has what was inserted and not deleted") { s in
       Replica.all.allSatisfy { i in
-        let (list, expected) = (query(s.payload[i]), elements(s.delivered[i], s.history))
+        let list = query(s.payload[i])
+        let expected = elements(s.delivered[i], s.history)
         return Updates(list) == expected && list.count == expected.count
       }
     }
@@ -149,9 +150,9 @@ struct RGA<let replicas: Int, let updates: Int>: OperationBased, Specification {
   static var models: Models {
     Model("sequence", RGA<3, 4>(checksListOrder: false)).symmetric()
       .expects(.holds, distinctStates: 23_053, generatedStates: 69_155, depth: 13)
-    // Each replica puts what arrives last first.
+    // Each replica puts the element that arrives last in front.
     Model("sequence without timestamps", RGA<3, 4>(heedsTimestamps: false)).refutes("strong eventual consistency")
-    // Where the neighbour is gone, there is no place for what was added next to it.
+    // An element cannot be placed once its left neighbour is gone.
     Model("sequence without tombstones", RGA<3, 4>(keepsTombstones: false)).refutes("strong eventual consistency")
     // An element is lost if it arrives before its left neighbour.
     Model("sequence without causal delivery", RGA<3, 4>(deliversTooEarly: true)).refutes("strong eventual consistency")

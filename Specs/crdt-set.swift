@@ -5,16 +5,17 @@ import DistCheck
 /// others. So an element can be added again, and an add wins over a concurrent remove.
 ///
 /// Specification 15 of Shapiro et al., 2011, for two elements, and with states instead of operations. So this set keeps
-/// tombstones. `crdt.swift` has the reference, and what all state-based types assume.
+/// tombstones. `crdt.swift` has the reference, and the assumptions of all state-based types.
 ///
-/// A tombstone tells a removed add from a new one. It can be forgotten once no replica has that add. Here a replica just
-/// knows when that is so. A real one has to hear it from all others, and states that are under way count as well.
+/// A tombstone distinguishes a removed add from a new one. It can be forgotten once no replica has that add. Here a
+/// replica just knows when that is so. A real replica has to ask all the others, and must consider states in flight as
+/// well.
 struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
   /// Whether replicas forget tombstones.
   var collects = false
-  /// Whether they keep a tombstone as long as a replica has the add.
+  /// Whether replicas keep a tombstone for as long as any replica has the add.
   var waits = true
-  /// Whether the value is compared with the specification. The history that this needs makes more states.
+  /// Whether the value is compared with the specification. This needs a history, which adds states.
   var checksValue = true
 
   typealias Element = SetElement
@@ -65,7 +66,7 @@ struct ORSet<let replicas: Int, let updates: Int>: StateBased, Specification {
   }
 
   var properties: Properties<State> {
-    // A replica that forgets goes back in the order of states.
+    // Forgetting a tombstone makes a state smaller, which breaks these laws.
     if !collects { Lemmas { semilattice } }
     eventualConsistency
     if checksValue { meetsSpecification("a remove takes away what it had observed, and nothing else") }

@@ -3,16 +3,16 @@
 import DistCheck
 
 /// Conflict-free replicated data types, state-based. Each replica can be updated at any time, without asking the
-/// others. Now and then it merges the state of another replica into its own. In the end all replicas have the same
+/// others. Now and then it merges the state of another replica into its own. Eventually all replicas have the same
 /// value.
 ///
 /// Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Convergent and Commutative Replicated Data
 /// Types", 2011; the numbers of specifications below are theirs. The same authors define strong eventual consistency in
 /// "Conflict-free Replicated Data Types", 2011.
 ///
-/// The idea: states are partially ordered. An update leads upwards, and `merge` gives the least state above two others.
-/// So `merge` is associative, commutative and idempotent: it does not matter in which order states are merged, nor how
-/// often. These laws are checked for all states that the replicas can have at the same time.
+/// The idea: states are partially ordered. An update makes a state greater, and `merge` gives the least state above two
+/// others. So `merge` is associative, commutative and idempotent: it does not matter in which order states are merged,
+/// nor how often. These laws are checked for all states that the replicas can have at the same time.
 ///
 /// Two counters come first. The gossip, the laws and the assumptions of all such types follow, in ``StateBased``.
 ///
@@ -20,7 +20,7 @@ import DistCheck
 struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification {
   /// Whether all replicas count in the same entry.
   var sharesEntry = false
-  /// Whether replica 0 may stop for ever, at any moment.
+  /// Whether replica 0 may stop forever, at any moment.
   var oneMayStop = false
 
   typealias Counts = Replica.Map<Bounded<0, updates>>
@@ -58,7 +58,7 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
   static var models: Models {
     Model("G-Counter", GCounter<3, 4>()).expects(.holds, distinctStates: 7_397, generatedStates: 47_575, depth: 10)
     Model("G-Counter without gossip", GCounter<3, 4>()).fairness(.none, of: "Merge").expects(.violates("convergence"))
-    // Two increments at the same time become one. All laws hold, so the replicas agree: on the wrong number.
+    // Two concurrent increments count as one. All laws hold, so the replicas agree, but on the wrong number.
     Model("G-Counter with one entry for all", GCounter<3, 4>(sharesEntry: true)).expects(
       .violates("every increment counts"))
     // The others converge without replica 0. But an increment is lost if its replica stops before it gossips.
@@ -71,11 +71,12 @@ struct GCounter<let replicas: Int, let updates: Int>: StateBased, Specification 
   }
 }
 
-/// Specification 7: a counter that can be decremented as well. Decrements are counted apart, since states only grow.
+/// Specification 7: a counter that can be decremented as well. Decrements are counted separately, since states only
+/// grow.
 struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification {
   /// Whether counts are added when states are merged. Otherwise the greater one is taken.
   var mergesByAddition = false
-  /// Whether the value is compared with the specification. The history that this needs makes more states.
+  /// Whether the value is compared with the specification. This needs a history, which adds states.
   var checksValue = true
 
   typealias Count = Bounded<0, updates>
@@ -111,10 +112,11 @@ struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification
   func specification(_ seen: Updates, _ history: State.History) -> Int { history.sum(of: seen) }
 
   var properties: Properties<State> {
-    // Addition breaks these laws at once. Without them the search goes on, to what comes of that.
+    // Addition breaks these laws at once. They are left out, so that the search can show the consequence.
     if !mergesByAddition { Lemmas { semilattice } }
     eventualConsistency
     if checksValue { meetsSpecification("every increment and decrement counts") }
+    if !mergesByAddition { proof }
     Sometimes("the value is negative") { s in s.payload.contains { x in query(x) < 0 } }
     Sometimes("the value is positive") { s in s.payload.contains { x in query(x) > 0 } }
   }
@@ -126,28 +128,33 @@ struct PNCounter<let replicas: Int, let updates: Int>: StateBased, Specification
     Model("PN-Counter merged by addition", PNCounter<3, 4>(mergesByAddition: true))
       .refutes("strong eventual consistency")
     Model("PN-Counter and its specification", PNCounter<3, 4>()).checking("every increment and decrement counts")
+    // For `prove --any-size`: any number of replicas and updates.
+    Model("PN-Counter, all sizes", PNCounter<3, 4>()).onlyProved().checking(
+      "merge is associative", "merge is commutative", "merge is idempotent", "merge agrees with the order",
+      "states only grow", "strong eventual consistency")
   }
 }
 
-/// What the counters above have in common with the types of `crdt-register.swift` and `crdt-set.swift`. Types that send
-/// operations instead of states are in `crdt-operations.swift` and `crdt-sequence.swift`.
+/// The protocol that the counters above share with the types of `crdt-register.swift` and `crdt-set.swift`. Types that
+/// send operations instead of states are in `crdt-operations.swift` and `crdt-sequence.swift`.
 ///
 /// Agreement alone says little: a counter that ignores its updates converges too. So each type also has a
 /// specification, which gives its value as a function of the operations that a replica has seen. That form is due to
 /// Burckhardt et al. (2014), as described in Attiya et al., "Specification and Complexity of Collaborative Text
 /// Editing", 2016.
 ///
-/// Assumed: a replica merges the state that another one has now, so no state is under way or late. Every replica hears
-/// of every other again and again, and none loses its state. Only the G-Counter has models in which one replica stops.
-/// Updates are bounded, so that replicas can converge after the last one. In `crdt-counter.swift` they need not end.
+/// Assumptions: a replica merges the state that another one has now, so no state is in flight or late. Every replica
+/// keeps hearing from every other replica, and none loses its state. Only the G-Counter has models in which one replica
+/// stops. Updates are bounded, so that replicas can converge after the last one. In `crdt-counter.swift` they need not
+/// end.
 protocol StateBased: ReplicatedType where State.Payload: Equatable {
-  /// Whether x is below y, or equal.
+  /// Whether x is less than or equal to y in the order of states.
   func compare(_ x: State.Payload, _ y: State.Payload) -> Bool
   func merge(_ x: State.Payload, _ y: State.Payload) -> State.Payload
 }
 
 extension Replicas {
-  /// Replica i merges the state of replica j into its own. Each type hands its `merge` in, since `distcheck mutate`
+  /// Replica i merges the state of replica j into its own. Each type passes in its `merge`, since `distcheck mutate`
   /// changes only the functions that `actions` calls by name.
   static func gossip(oneMayStop: Bool = false, _ merge: @escaping (Payload, Payload) -> Payload) -> Action<Self> {
     let action = Action<Self>("Merge", for: Replica.self, Replica.self, fairness: .weak.each) { _, i, j in

@@ -18,15 +18,15 @@ import DistCheck
 /// restarts here: ``Raft`` has restarts, and the messages of elections.
 struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   var maxTerm = 2
-  /// The length of the longest log.
+  /// The maximum length of a log.
   var maxEntries = 2
-  /// How many messages can be on their way at once. With a single one there is no reordering.
+  /// How many messages can be in flight at once. With a single one there is no reordering.
   var maxMessages = 1
   /// Whether a follower commits no further than the request reaches, rather than as far as its own log does.
   var commitsOnlyWhatMatches = true
   /// Whether a leader counts replicas only for entries of its own term (section 5.4.2).
   var commitsOnlyOwnTerm = true
-  /// The servers that may stop for ever, at any moment. If there are any, the others have to make progress.
+  /// The servers that may stop forever, at any moment. If there are any, the others have to make progress.
   var failing = Server.Set()
 
   typealias Server = ID<Servers, servers>
@@ -95,7 +95,7 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     /// A server that lacks a committed entry does not lead the latest term, and no majority would vote for it.
     Always("leader completeness") { s in s.onlyCompleteLogsCanWin && s.latestLeaderIsComplete }
 
-    /// No two servers, at whatever times, take different entries at the same index for committed.
+    /// No two servers ever commit different entries at the same index.
     Always("state machine safety") { s in
       Server.all.allSatisfy { i in s.log[i].agrees(with: s.committed, upTo: s.commitIndex[i].value) }
     }
@@ -137,7 +137,7 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
     RaftFigures.figure8("figure 8, committed", .committed)
     RaftFigures.figure8("figure 8, committed too early", .committedTooEarly).refutes("leader completeness")
 
-    // A message to a server that has stopped is lost in the end, which makes room for the next.
+    // A message to a server that has stopped is lost eventually, which makes room for the next.
     Model("one of three stops", RaftBatches<3, 3>(maxEntries: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("one of three stops, two entries", RaftBatches<3, 3>(maxTerm: 1, failing: [0])).fairness(.weak, of: "Lose")
     Model("two of three stop", RaftBatches<3, 3>(maxTerm: 1, maxEntries: 1, failing: [0, 1]))
@@ -145,11 +145,11 @@ struct RaftBatches<let servers: Int, let capacity: Int>: Specification {
   }
 }
 
-/// What ``RaftBatches`` and ``RaftSnapshots`` have in common, however a server stores its log.
+/// The state and rules that ``RaftBatches`` and ``RaftSnapshots`` share, however a server stores its log.
 ///
-/// Assumptions: messages are lost, and reordered if several are on their way; a request that is sent again stands for a
-/// duplicate. An election is a single step of a majority. An entry is nothing but its term. Guards bound the terms, the
-/// logs and the messages on their way.
+/// Assumptions: messages are lost, and reordered if several are in flight; a request that is sent again stands for a
+/// duplicate. An election is a single step of a majority. An entry is represented by its term alone. Guards bound the
+/// terms, the logs and the messages in flight.
 struct RaftCluster<let servers: Int, let capacity: Int, let terms: Int, Stored: RaftLog, Message: BitwiseCopyable>
 where Stored.Entry == Bounded<0, terms>, Stored.Whole == Log<capacity, Bounded<0, terms>> {
   var maxTerm: Int
@@ -157,7 +157,7 @@ where Stored.Entry == Bounded<0, terms>, Stored.Whole == Log<capacity, Bounded<0
   var failing: Server.Set
 
   typealias Server = ID<Servers, servers>
-  /// 0 is the term before the first election, and of the entry that is not there.
+  /// Term 0 is the initial term, and the last term of an empty log.
   typealias Term = Bounded<0, terms>
   typealias Index = Bounded<0, capacity>
   typealias Entries = Log<capacity, Term>
@@ -167,7 +167,7 @@ where Stored.Entry == Bounded<0, terms>, Stored.Whole == Log<capacity, Bounded<0
     var log = Server.Map(Stored())
     var commitIndex = Server.Map<Index>(0)
     var leaders = Server.Set()
-    /// Of a leader: up to where each other server's log is known to agree with its own.
+    /// For each leader, the index up to which each other server's log is known to match the leader's log.
     var matchIndex = Server.Map(Server.Map<Index>(0))
     var network = Network<2, Packet<Server, Message>>(.unordered.losing)
 
@@ -204,7 +204,8 @@ where Stored.Entry == Bounded<0, terms>, Stored.Whole == Log<capacity, Bounded<0
       s.leaders.contains(i) && s.log[i].lastIndex < maxEntries
     } then: { s, i in
       s.log[i].append(s.currentTerm[i])
-      let (term, log) = (s.currentTerm[i], s.log[i].whole)
+      let term = s.currentTerm[i]
+      let log = s.log[i].whole
       s.$written.update { $0[term] = log }
     }
     .fair(for: Server.self) { _, i in survivors.contains(i) }
@@ -238,7 +239,7 @@ protocol RaftLog: BitwiseCopyable {
   associatedtype Whole
   init()
   var lastIndex: Int { get }
-  /// Of two logs, the one with the larger end is more up-to-date.
+  /// The log with the larger end is more up-to-date.
   var end: (term: Entry, index: Int) { get }
   /// For the properties: all entries, even those that are no longer stored.
   var whole: Whole { get }
@@ -261,7 +262,7 @@ extension RaftBatches {
 
 /// The figures of the paper, step by step.
 enum RaftFigures {
-  /// Server i is elected for the next term, and appends so many entries.
+  /// Server i is elected for the next term, and appends the given number of entries.
   static func lead(_ i: Int, by voters: [Int], appending count: Int) -> [String] {
     let names = (voters + [i]).sorted().map { "s\($0)" }.joined(separator: ", ")
     return ["Elect(s\(i), {\(names)})"] + Array(repeating: "ClientRequest(s\(i))", count: count)

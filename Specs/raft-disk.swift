@@ -80,7 +80,7 @@ struct RaftDisk<let servers: Int>: Specification {
     var memory = Server.Map(Memory())
     var up = Server.Set.all
     var network = Network<2, Message>(.unordered.losing)
-    /// Who was elected in each term, and what that leader has reported as committed.
+    /// The leader of each term, and the entries that it has reported as committed.
     var elected = Map<Term, 5, Server.Set>(Server.Set())
     var committed = Map<Term, 5, Entries>(Entries())
 
@@ -89,7 +89,7 @@ struct RaftDisk<let servers: Int>: Specification {
     func leads(_ i: Server) -> Bool { memory[i].role == .leader }
     var isIdle: Bool { memory.allSatisfy { $0.pending.isEmpty } }
 
-    /// The others wait while a server has work to do, or a message is on its way to it.
+    /// The others wait while a server has work to do, or a message to it is in flight.
     func hasTurn(_ i: Server) -> Bool {
       up.contains(i) && (isIdle ? network.allSatisfy { $0.to == i } : !memory[i].pending.isEmpty)
     }

@@ -13,7 +13,7 @@ import DistCheck
 /// Assumptions: servers crash and restart, but do not lie. Not modelled: commitment, and that voters compare logs
 /// (section 3.6.1). Neither property needs that. Bounds: terms, and the length of logs.
 struct RaftCore<let servers: Int, let entries: Int, let terms: Int>: Specification {
-  /// Whether a server still knows after a crash for whom it voted.
+  /// Whether a server remembers its vote after a crash.
   var persistsVote = true
   /// Whether a follower refuses an entry when its log has another one just before it (section 3.5).
   var checksPreviousEntry = true

@@ -2,7 +2,7 @@ import DistCheck
 
 // The replicas of `crdt.swift` and of the other replicated types, and the history by which their values are specified.
 
-/// What a type has, whether its replicas send states or operations.
+/// A replicated data type, whether its replicas send states or operations.
 protocol ReplicatedType: Specification where State: ReplicatedState {
   associatedtype Value: BitwiseCopyable, Equatable
 
@@ -15,12 +15,12 @@ protocol ReplicatedType: Specification where State: ReplicatedState {
   func specification(_ seen: Updates, _ history: State.History) -> Value
 }
 
-/// What the shared properties read, whatever the sizes are.
+/// The parts of a state that the shared properties read.
 protocol ReplicatedState {
   associatedtype Replica: Finite
   /// Updates are numbered in the order in which they happen, at whatever replica.
   associatedtype Update: Finite
-  /// What a replica keeps.
+  /// The data that a replica stores.
   associatedtype Payload
   associatedtype History
 
@@ -39,7 +39,7 @@ extension ReplicatedState {
   }
 }
 
-/// What users have done. Only specifications read it, and a search stores only the fields that they read.
+/// The operations so far. Only specifications read them, and a search stores only the fields that they read.
 struct UpdateHistory<Replica: Finite, let updates: Int, Operation: BitwiseCopyable>: Variables {
   typealias Update = Bounded<1, updates>
   typealias Updates = Subset<Update>
@@ -59,7 +59,7 @@ struct UpdateHistory<Replica: Finite, let updates: Int, Operation: BitwiseCopyab
 enum CounterOperation: Enumeration { case increment, decrement }
 
 extension UpdateHistory where Operation == CounterOperation {
-  /// The specification of a counter: the increments less the decrements.
+  /// The specification of a counter: the increments minus the decrements.
   func sum(of seen: Updates) -> Int { seen.reduce(0) { sum, u in operation[u] == .increment ? sum + 1 : sum - 1 } }
 }
 

@@ -1,10 +1,10 @@
 import DistCheck
 
-// The invariants on which figure 3 rests. A mistake breaks one of them long before it loses an entry, so small models
-// show it. See Ongaro, "Consensus: Bridging Theory and Practice", 2014, appendix B. These lemmas are for searches; those
-// of the proof for all sizes are in raft-induction.swift.
+// The invariants that the guarantees of figure 3 depend on. A mistake breaks one of them long before it loses an entry,
+// so small models show it. See Ongaro, "Consensus: Bridging Theory and Practice", 2014, appendix B. These lemmas are
+// for searches; those of the proof for all sizes are in raft-induction.swift.
 extension RaftProtocol {
-  /// A model that leaves out a rule is there to show which guarantee of figure 3 breaks, so it checks no lemma.
+  /// A model that leaves out a rule exists to show which guarantee of figure 3 breaks, so it checks no lemma.
   var keepsAllRules: Bool { persistsVote && checksLogOnVote && checksPreviousEntry && commitsOnlyOwnTerm }
 
   var isUnbounded: Bool { maxMessages == nil }
@@ -16,8 +16,8 @@ extension RaftProtocol {
 
   @PropertiesBuilder<State> var lemmas: Properties<State> {
     if maxTerm <= lemmasUpToTerm && keepsAllRules {
-      /// Terms never fall, and a vote stands for its term. Only a restart lowers a commit index, and a leader lowers no
-      /// match index.
+      /// Terms never decrease, and a vote cannot change within its term. Only a restart lowers a commit index, and a
+      /// leader lowers no match index.
       Step("nothing goes back") { before, after in
         Server.all.allSatisfy { i in
           if after.commitIndex[i] < before.commitIndex[i] && after.restarts == before.restarts { return false }
@@ -54,7 +54,7 @@ extension RaftProtocol {
     }
 
     if maxTerm <= lemmasUpToTerm && keepsAllRules && maxEntries > 0 {
-      /// A follower that is still in an earlier term could let the leader of another term overwrite what was counted.
+      /// A follower that is still in an earlier term could let the leader of another term overwrite counted entries.
       Always("who is counted knows the leader's term") { s in
         Server.all.allSatisfy { i in
           s.role[i] != .leader
@@ -65,7 +65,7 @@ extension RaftProtocol {
       Always("only a leader counts replicas") { s in
         Server.all.allSatisfy { i in s.role[i] == .leader || s.matchIndex[i].max == 0 }
       }
-      /// Leader completeness one election ahead, which saves a term: figure 8 needs only three this way.
+      /// This checks leader completeness before the next election, so the bug of figure 8 shows with only three terms.
       Always("only a complete log could be elected") { s in
         s.committed.isEmpty
           || s.log.allSatisfy { log in

@@ -1,17 +1,18 @@
 import DistCheck
 
-// The properties that raft-batches.swift and raft-snapshots.swift have in common. They speak of whole logs.
+// The properties that raft-batches.swift and raft-snapshots.swift share. They read whole logs, ignoring compaction.
 extension RaftCluster {
   @PropertiesBuilder<State> var logMatching: Properties<State> {
     if maxEntries > 1 && maxTerm > 1 {
-      /// A log is the start of the log of the leader who wrote its last entry. So two logs that have an entry of the same
-      /// term at the same index are the same up to there, even if they exist at different times.
+      /// A log is a prefix of the log of the leader that wrote its last entry. So two logs that have an entry of the
+      /// same term at the same index are the same up to there, even if they exist at different times.
       Always("log matching") { s in s.wholeLogs.allSatisfy { log in log.isPrefix(of: s.written[log.last ?? 0]) } }
     }
   }
 
   @PropertiesBuilder<State> var lemmas: Properties<State> {
-    /// What commitment rests on. With three servers, a wrong count often does no harm that the other properties see.
+    /// Commitment depends on this lemma. With three servers, a wrong count often does no harm that the other properties
+    /// see.
     Always("acknowledged entries are there") { s in
       let log = s.wholeLogs
       return Server.all.allSatisfy { i in
@@ -56,7 +57,7 @@ extension RaftCluster.State {
     leaders.allSatisfy { i in currentTerm[i] < currentTerm.max || committed.isPrefix(of: log[i].whole) }
   }
 
-  /// Leader completeness one election ahead, which saves a term: figure 8 needs only three this way.
+  /// This checks leader completeness before the next election, so the bug of figure 8 shows with only three terms.
   var onlyCompleteLogsCanWin: Bool {
     let logs = wholeLogs
     return logs.allSatisfy { own in

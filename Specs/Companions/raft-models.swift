@@ -2,14 +2,14 @@ import DistCheck
 
 // The models of raft.swift: their bounds, their initial states, and what each is expected to show.
 //
-// The actions are without bounds; the state constraint bounds terms, logs, restarts, and messages on their way.
+// The actions are unbounded. The state constraint limits terms, logs, restarts, and messages in flight.
 // Log matching says nothing about logs of one entry, so the later models combine two entries with each other bound.
 //
-// Differences from raft.tla, which make for fewer states:
+// Differences from raft.tla, which reduce the number of states:
 // - A candidate votes for itself at once, instead of by a message to itself.
-// - A request is not sent again while a copy of it is on its way: only the network duplicates it.
-// - A follower removes what conflicts with a new entry, appends it, and replies in a single step.
-// - What only candidates or only leaders need is reset when they become followers. `matchIndex` never decreases.
+// - A request is not sent again while a copy of it is in flight: only the network duplicates it.
+// - A follower removes conflicting entries, appends the new entry, and replies in a single step.
+// - The variables of candidates and leaders are reset when they become followers. `matchIndex` never decreases.
 extension RaftProtocol {
   func constraint(_ s: State) -> Bool {
     guard let maxMessages else { return true }
@@ -36,11 +36,17 @@ extension RaftProtocol {
     var s = State(network: Network(transport))
     s.currentTerm = Server.Map { $0 == 0 ? 1 : 2 }
     s.votedFor = Server.Map { $0 == 0 ? 0 : 1 }
-    (s.role[0], s.role[1], s.elected[1], s.elected[2]) = (.leader, .leader, [0], [1])
+    s.role[0] = .leader
+    s.role[1] = .leader
+    s.elected[1] = [0]
+    s.elected[2] = [1]
     for _ in 0..<2 { s.log[0].append(1) }
     for _ in 0..<copied.value { s.log[1].append(1) }
-    (s.matchIndex[0][0], s.matchIndex[0][1], s.nextIndex[0][1]) = (2, copied, copied + 1)
-    (s.matchIndex[1][1], s.nextIndex[1]) = (copied, Server.Map(copied + 1))
+    s.matchIndex[0][0] = 2
+    s.matchIndex[0][1] = copied
+    s.nextIndex[0][1] = copied + 1
+    s.matchIndex[1][1] = copied
+    s.nextIndex[1] = Server.Map(copied + 1)
     return s
   }
 
@@ -75,7 +81,7 @@ extension RaftProtocol {
       .expects(.violates("log matching"))
 
     // Figure 8 of the paper, for which three servers are enough: the leader of terms 1 and 3 replicates its entry of
-    // term 1 to a majority and takes it for committed; the leader of term 2 can still win term 4 and overwrite it.
+    // term 1 to a majority and considers it committed. The leader of term 2 can still win term 4 and overwrite it.
     // Benchmarks compare the first model with other tools, whose models have no lemmas either.
     Model("four terms", Raft<3>(maxTerm: 4, transport: .unordered))
     Model("four terms, with lemmas", Raft<3>(maxTerm: 4, transport: .unordered, lemmasUpToTerm: 4)).nightly()
@@ -122,13 +128,13 @@ extension RaftProtocol {
 
     // Among three servers, one vote besides its own is all that a candidate needs, however it counts.
     Model("four servers elect a leader", Raft<4>(maxTerm: 1, maxEntries: 0)).symmetric()
-    // A leader restarts and is elected again, while a reply to its earlier request is still on its way.
+    // A leader restarts and is elected again, while a reply to its earlier request is still in flight.
     Model("a reply outlives a term", Raft<3>(maxRestarts: 1, maxMessages: 2, transport: .unordered)).symmetric()
       .nightly()
 
     for copied in 0...1 {
       let raft = Raft<3>(transport: .unordered)
-      // One message is on its way at a time, so the name of an action says which one is handled.
+      // One message is in flight at a time, so the name of an action says which one is handled.
       let vote = ["UpdateTerm", "HandleRequestVoteRequest", "HandleRequestVoteResponse", "BecomeLeader"]
       Scenario("two leaders, \(copied) of 2 entries copied", raft) {
         for step in ["Timeout(s0)", "RequestVote(s0, s1)"] + vote { step }

@@ -1,15 +1,15 @@
 import DistCheck
 
-// Liveness is claimed where election timeouts stop competing from some term on (`calmFrom`), as section 5.6 has it:
-// broadcastTime ≪ electionTimeout ≪ MTBF. Then a leader is elected and stays, and commits what it appends. We assume
-// that servers repeat their requests, that a message which is sent again and again is received in the end (strong
-// fairness of receiving each), and that there are at most `maxRestarts` crashes. Before `calmFrom`, candidates can
-// split the vote, but not for ever, since the constraint bounds the terms. raft-elections.swift has no such bound.
+// Liveness is checked in models whose election timeouts stop competing from some term on (`calmFrom`), as section 5.6
+// requires: broadcastTime ≪ electionTimeout ≪ MTBF. Then a leader is elected and stays, and commits what it appends. We
+// assume that servers repeat their requests, that a message which is sent repeatedly is eventually received (strong
+// fairness for each message), and that there are at most `maxRestarts` crashes. Before `calmFrom`, candidates can split
+// the vote, but not forever, since the constraint bounds the terms. raft-elections.swift has no such bound.
 //
 // Nothing is assumed of the servers in `stopping`. So each can take its last step at any moment, also as the leader.
-// Once it is calm, the others no longer wait for them.
+// From the term `calmFrom` on, the other servers no longer wait for them.
 extension RaftProtocol {
-  /// Takes the fairness assumptions from the steps of the servers that may stop.
+  /// Removes the fairness assumptions from the steps of the servers that may stop.
   func excusingStopped(_ rules: Actions<State>, _ handlers: Actions<State>) -> Actions<State> {
     if stopping.isEmpty { return rules + handlers }
     return rules.map { $0.fair(for: Server.self) { _, i in staysUp(i) } }
@@ -35,11 +35,11 @@ extension RaftProtocol {
         })
   }
 
-  /// Whether the election timer of server i can fire. It always can, except in a model of liveness that has become calm.
+  /// Whether the election timer of server i can fire. It always can, until a liveness model reaches `calmFrom`.
   func mayTimeOut(_ s: State, _ i: Server) -> Bool { calmFrom == .max || s.currentTerm.max < calmFrom || isDue(s, i) }
 
-  /// Whether server i is one to time out where timeouts do not compete: there is no leader to hear from, no election
-  /// that can still succeed, and i has a log to be elected with. Randomised timeouts come to that sooner or later.
+  /// Whether server i may time out once timeouts no longer compete: there is no leader to hear from, no election
+  /// that can still succeed, and i's log is up-to-date enough to win. Randomised timeouts eventually have this effect.
   func isDue(_ s: State, _ i: Server) -> Bool {
     let up = stopping.complement
     let waits = up.contains { j in
@@ -68,7 +68,7 @@ extension RaftProtocol {
       if stopping.isEmpty {
         EventuallyAlways("a leader stays") { s in s.role.contains(.leader) }
       } else {
-        /// It also has to take commands, or there would be nothing to commit.
+        /// The leader also has to accept commands, or there would be nothing to commit.
         Temporal(
           "a leader stays",
           eventually(

@@ -4,6 +4,10 @@ import Testing
 
 @testable import Specs
 
+extension Raft {
+  fileprivate var majority: Int { Server.all.count / 2 + 1 }
+}
+
 /// That the specifications are a module whose types tests can use. What they claim is checked by `distcheck Specs`.
 struct SpecsTests {
   @Test func twoPhaseCommitHolds() throws {
@@ -26,6 +30,10 @@ struct SpecsTests {
     for model in Scale.first(2, of: TwoPhaseCommit<1>.models.prefix(5) + Voting<1, 1, 1>.models.suffix(2)) {
       #expect(model.expectation.mismatches(try check(model)) == [], "\(model.name)")
     }
+  }
+
+  @Test func raftCanBeExtendedThroughItsAlias() {
+    #expect(Raft<3>().majority == 2)
   }
 
   @Test func modelsHaveDifferentNames() {
