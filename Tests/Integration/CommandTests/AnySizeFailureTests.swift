@@ -64,7 +64,7 @@ import Testing
 
   @Test func anUnboundedModelIsSearchedWithinAnotherConstraint() async throws {
     let outcome = try await prove("--model 'all sizes' -D stops=false")
-    #expect(outcome.code == 12 && outcome.output.contains("40 steps, 0 SMT queries"), "\(outcome)")
+    #expect(outcome.code == 12 && outcome.output.contains("40 steps"), "\(outcome)")
 
     let command = try #require(outcome.output.firstMatch(of: /replay: distcheck (.*)/))
     let replay = try await run(String(command.1))

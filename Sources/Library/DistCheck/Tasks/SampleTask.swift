@@ -144,7 +144,12 @@ struct SampleTask: ModelTask {
 
   private var resemblesFailingModel: Bool {
     let closest = closestModels
-    return !closest.isEmpty && closest.allSatisfy(expectsViolation)
+    let others = closest.filter { !expectsViolation($0) }
+
+    // If a rule is switched off in its default value, a model that should fail has the same constants as another one.
+    return closest.filter(expectsViolation).contains { failing in
+      others.isEmpty || others.contains { $0.constants.map(\.value) == failing.constants.map(\.value) }
+    }
   }
 
   /// Searches within the state constraint of a similar model.
