@@ -16,7 +16,9 @@ extension LogReader {
     if !endsPairs, let form = try readPrefixedJSON(line, into: record) { return form }
 
     if let start {
-      if let offset = Logfmt.appendedEvent(in: plain[start...], firstKey: eventKeys.first) {
+      if let offset = Logfmt.appendedEvent(
+        in: plain[start...], firstKey: eventKeys.first, prefixWords: LinePrefix(plain[..<start]).wordCount)
+      {
         // The prefix of the second event cannot be told from the end of the first.
         guard start == 0 else { throw damage(Self.joinedLines, in: line, events: 2) }
         var second = line

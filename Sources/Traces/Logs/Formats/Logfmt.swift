@@ -51,8 +51,11 @@ enum Logfmt {
 
   /// The offset of an event that was appended to a cut line. Both parts begin with the same two keys.
   ///
-  /// - Parameter firstKey: The key with which events begin, if it is known.
-  static func appendedEvent(in line: ArraySlice<UInt8>, firstKey: String?) -> Int? {
+  /// - Parameters:
+  ///   - firstKey: The key with which events begin, if it is known.
+  ///   - prefixWords: The number of words before the pairs of each event.
+  static func appendedEvent(in line: ArraySlice<UInt8>, firstKey: String?, prefixWords: @autoclosure () -> Int) -> Int?
+  {
     let equals = UInt8(ascii: "=")
     let quote = UInt8(ascii: "\"")
     let key = firstKey.map { ArraySlice($0.utf8) } ?? line.prefix { $0 != equals }
@@ -66,7 +69,10 @@ enum Logfmt {
     guard line[offset...].count(where: { $0 == quote }) % 2 == 0, let second = fields(of: line[offset...]),
       second.count > 1, let first = fields(of: line[..<offset]) ?? fields(of: line[..<offset] + [quote])
     else { return nil }
-    return keys(first.prefix(2).map(\.name), begin: second.map(\.name)) ? offset : nil
+
+    // The second event's prefix is at the end of the first part, where its words look like keys.
+    let own = line[..<offset].split(whereSeparator: \.isSpace).count - prefixWords()
+    return keys(first.prefix(own > 1 ? 2 : 1).map(\.name), begin: second.map(\.name)) ? offset : nil
   }
 
   private static func isKey(_ bytes: ArraySlice<UInt8>) -> Bool {
