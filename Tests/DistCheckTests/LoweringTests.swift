@@ -65,6 +65,34 @@ import Testing
     }
   }
 
+  struct Configured<let n: Int>: Specification {
+    struct Configuration: Equatable {
+      var name = "cluster"
+      var limit = 2
+      static func == (left: Self, right: Self) -> Bool { left.name == right.name }
+    }
+    struct State: Variables { var count = 0 }
+
+    var configuration = Configuration()
+    var next: ((Int) -> Int)?
+    var actions: Actions<State> {
+      Action("Count") { s in s.count = min(next?(s.count) ?? s.count + 1, configuration.limit) }
+    }
+  }
+
+  @Test func resizingDoesNotTrustTheEqualityOfAConstant() throws {
+    let model = Model("nine", Configured<3>(configuration: .init(limit: 9)))
+    #expect(try DistCheck.check(model.resized(to: Configured<4>.self)).distinctStates == 10)
+  }
+
+  @Test func aSmallModelKeepsEverythingWhenItIsSpecialized() throws {
+    let model = Model("threes", small: Configured<3>(configuration: .init(limit: 9), next: { $0 + 3 }))
+      .expects(.holds, distinctStates: 4)
+    let specialized = model.resized(to: Configured<3>.self)
+    #expect(specialized.expectation == model.expectation)
+    #expect(try DistCheck.check(specialized).distinctStates == 4)
+  }
+
   @Test func otherSizes() throws {
     let model = Model("three", Sized<3>(leader: 1, names: ["a", "b"]))
     #expect(try DistCheck.check(model.resized(to: Sized<4>.self)).holds)

@@ -32,8 +32,9 @@ final class AnySizeProof {
   init(_ command: ProveCommand) async throws {
     self.command = command
     start = .now
-    chosen = try await command.choice.compile(for: "prove --any-size", prefersHolding: true, optimization: .never)
-      .chosen
+    chosen = try await command.choice.compile(
+      for: "prove --any-size", prefersHolding: true, optimization: .never, isForProofs: true
+    ).chosen
     deadline = .now + (command.timeout.limit?.duration ?? .seconds(300))
   }
 

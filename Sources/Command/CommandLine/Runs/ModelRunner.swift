@@ -124,6 +124,8 @@ struct ModelRunner: Sendable {
     _ program: URL, _ task: Request.Task, about model: Model?, deadline: SpecificationProcess.Deadline? = nil,
     progress: @escaping (Event) -> String = { _ in "" }
   ) async throws -> [Event] {
+    if case .prove = task { precondition(file.isForProofs, "this build may lack the lemmas") }
+
     let subject = "\(file.path)\(model.map { ": \($0.name)" } ?? "")"
     let process = SpecificationProcess(program: program, subject: subject)
     let answer = try await process.run(file.path, task, deadline: deadline) { event in

@@ -51,9 +51,7 @@ struct Target {
 
     let context = "computing its constants failed with these sizes"
     let result = try evaluate(context, model: given) { () throws(ConstantError) in
-      var resized = entry.resize?(given) ?? given
-      // A small model gets specialised code by being resized to the sizes that it already has.
-      if resized.type == given.type { resized = resized.withExpectations(of: given) }
+      let resized = entry.resize?(given) ?? given
       return settings.isEmpty ? resized : try resized.setting(settings)
     }
     do { model = try result.get() } catch {

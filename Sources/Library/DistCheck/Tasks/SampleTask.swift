@@ -19,8 +19,6 @@ struct SampleTask: ModelTask {
 
   private var isLong: Bool { searchSeconds > 2 }
   private var listedModels: [Model] { ((try? target.program.models()) ?? []).map(\.model) }
-  /// Whether the model is marked `.onlyProved()`. This looks at the declared model, because `-D` drops the mark.
-  private var isOnlyProved: Bool { listedModels.contains { $0.name == model.name && $0.isOnlyProved } }
 
   private var claims: [PropertyTable] {
     system.properties.filter { [.always, .step].contains($0.kind) && $0.refinement == nil }
@@ -122,7 +120,7 @@ struct SampleTask: ModelTask {
 
   /// The searchable models whose Boolean constants are most like those of this model, if this model is only proved.
   private var closestModels: [Model] {
-    guard isOnlyProved else { return [] }
+    guard model.isOnlyProved else { return [] }
 
     let own = Dictionary(system.constants.map { ($0.name, $0.value) }) { $1 }
     func distance(_ other: Model) -> Int {
@@ -182,7 +180,7 @@ struct SampleTask: ModelTask {
     var searched = system
     searched.properties = claims.filter { !$0.isStrengthening }
     searched.mayStop = { _ in true }
-    let result = search(searched, for: .seconds(isLong && isOnlyProved ? searchSeconds / 2 : searchSeconds))
+    let result = search(searched, for: .seconds(isLong && model.isOnlyProved ? searchSeconds / 2 : searchSeconds))
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
 
     var found = Self.violation(in: result)

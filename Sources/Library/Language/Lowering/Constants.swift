@@ -93,6 +93,14 @@ extension ConstantValue {
     return includingOrdinary ? finite + ordinary(of: type, at: specification) : finite
   }
 
+  /// The names of the constants whose contents differ between two values of a specification.
+  static func names(in type: Any.Type, thatDifferBetween first: UnsafeRawPointer, _ second: UnsafeRawPointer)
+    -> [String]
+  {
+    zip(all(of: type, at: first, includingOrdinary: true), all(of: type, at: second, includingOrdinary: true))
+      .filter { $0.value != $1.value }.map(\.0.name)
+  }
+
   private static func ordinary(of type: Any.Type, at specification: UnsafeRawPointer) -> [ConstantValue] {
     StoredProperty.all(of: type).compactMap { property in
       guard let layout = try? Layout.of(property.type), layout.has(\.isOrdinary),

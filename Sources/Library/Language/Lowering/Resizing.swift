@@ -20,11 +20,23 @@ extension Model {
   /// kept.
   @inlinable @inline(__always)
   public func resized<S: ValueSpecification>(to type: S.Type) -> Model {
-    Model(name, S(), file: location.file, line: location.line).adopting(constantsOf: self)
+    Model(name, startingValue(of: type), file: location.file, line: location.line).adopting(constantsOf: self)
+  }
+
+  /// A small model gets specialised code by being resized to the sizes that it has. Nothing else about it may change.
+  private func isOnlySpecialized(by type: Any.Type) -> Bool { isSmall && type == self.type }
+
+  @usableFromInline @inline(never)
+  func startingValue<S: ValueSpecification>(of type: S.Type) -> S {
+    var own: S?
+    if isOnlySpecialized(by: type) { given { own = $0.assumingMemoryBound(to: S.self).pointee } }
+    return own ?? S()
   }
 
   @usableFromInline @inline(never)
   func adopting(constantsOf other: Model) -> Model {
+    if other.isOnlySpecialized(by: self.type) { return withSettings(of: other).withExpectations(of: other) }
+
     let lower = self.lower
     let type = self.type
     let origin = other.origin.first ?? other
@@ -53,8 +65,13 @@ extension Model {
       try catchingTraps {
         given { given in
           defaults { defaults in
+            // A type's own `==` may ignore some of its fields.
+            let changed = ConstantValue.names(in: type, thatDifferBetween: given, defaults)
             do throws(ConstantError) {
-              for constant in constants { try constant.carry(from: given, defaults, to: target, properties) }
+              for constant in constants {
+                if !changed.contains(constant.name), try constant.isDefault(in: given, defaults) { continue }
+                try constant.carry(from: given, to: target, properties)
+              }
             } catch { failure = error }
           }
         }
@@ -65,16 +82,18 @@ extension Model {
 }
 
 extension StoredProperty {
-  /// Copies a constant's value into the specification with other sizes, unless the value is the default.
-  fileprivate func carry(
-    from given: UnsafeRawPointer, _ defaults: UnsafeRawPointer, to target: UnsafeMutableRawPointer,
-    _ properties: [StoredProperty]
-  ) throws(ConstantError) {
+  fileprivate func isDefault(in given: UnsafeRawPointer, _ defaults: UnsafeRawPointer) throws(ConstantError) -> Bool {
     guard let isDefault = ValueComparison.areEqual(given + offset, defaults + offset, type) else {
       throw ConstantError(
         name, "\(type) cannot be compared, so it is not known whether the model has changed the default")
     }
-    if isDefault { return }
+    return isDefault
+  }
+
+  /// Copies a constant's value into the specification with other sizes.
+  fileprivate func carry(
+    from given: UnsafeRawPointer, to target: UnsafeMutableRawPointer, _ properties: [StoredProperty]
+  ) throws(ConstantError) {
     guard let property = properties.first(where: { $0.name == name }) else {
       throw ConstantError(name, "the resized specification has no such constant")
     }

@@ -194,7 +194,7 @@ public struct Model {
   }
 
   /// A copy of the model that expects all that another does, including its counts and its claims about quantities.
-  package func withExpectations(of other: Model) -> Model {
+  func withExpectations(of other: Model) -> Model {
     var model = self
     model.expectation = other.expectation
     model.claims = other.claims
