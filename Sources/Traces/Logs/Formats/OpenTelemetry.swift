@@ -151,7 +151,9 @@ struct OpenTelemetry {
     let count = members.count
     if item["body"].isPresent {
       let body = item["body"]
-      if let object = try? body["stringValue"].parsed, object.kind == .object {
+      if body["stringValue"].stringIfPresent?.utf8.contains(UInt8(ascii: "{")) == true,
+        let object = try? body["stringValue"].parsed, object.kind == .object
+      {
         members += try object.fields.map { ($0.name, $0.value.source) }
       }
       members += try Self.attributes(body["kvlistValue"]["values"]) + [("body", try Self.plain(body))]
@@ -166,8 +168,8 @@ struct OpenTelemetry {
     if isSpan {
       hasSpans = true
       func span(_ field: String) -> String? {
-        guard let id = try? item[field].string, id.contains(where: { $0 != "0" }) else { return nil }
-        return "\((try? item["traceId"].string) ?? "")/\(id)".lowercased()
+        guard let id = item[field].stringIfPresent, id.contains(where: { $0 != "0" }) else { return nil }
+        return "\(item["traceId"].stringIfPresent ?? "")/\(id)".lowercased()
       }
       origin.span = span("spanId")
       // A link is no cause, because a span can add a link to another span that started after it.
@@ -200,7 +202,7 @@ struct OpenTelemetry {
     for reference in try span["references"].elementsOrNone where !reference["refType"].isString("FOLLOWS_FROM") {
       origin.causes.append(try id(reference))
     }
-    if (try? span["parentSpanID"].string)?.contains(where: { $0 != "0" }) == true {
+    if span["parentSpanID"].stringIfPresent?.contains(where: { $0 != "0" }) == true {
       origin.causes.append(try id(span, "parentSpanID"))
     }
 
@@ -226,13 +228,13 @@ struct OpenTelemetry {
     let trace = try span["traceId"].string
     let id = "\(trace)/\(try span["id"].string)".lowercased()
     var origin = Self.origin(of: resource, nanoseconds: nanoseconds)
-    if (try? span["shared"].boolean) == true {
+    if span["shared"].isPresent, (try? span["shared"].boolean) == true {
       // The server's half of a call has the id of the client's half. A call that is retried has several such halves.
       origin.span = "\(id) at \(nanoseconds)"
       origin.causes = [id]
     } else {
       origin.span = id
-      if let parent = try? span["parentId"].string, parent.contains(where: { $0 != "0" }) {
+      if let parent = span["parentId"].stringIfPresent, parent.contains(where: { $0 != "0" }) {
         origin.causes = ["\(trace)/\(parent)".lowercased()]
       }
     }
@@ -356,4 +358,9 @@ package struct RecordOrigin {
   /// The id of the event's span. `causes` has the ids of its parents.
   package var span: String?
   package var causes: [String] = []
+}
+
+extension LogValue {
+  /// Unlike `try? string`, this builds no error. Finding the path for an error takes time linear in the batch.
+  fileprivate var stringIfPresent: String? { kind == .string ? try? string : nil }
 }
