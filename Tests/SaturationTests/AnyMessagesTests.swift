@@ -257,6 +257,68 @@ private struct Scratch: Specification {
     #expect(result.holds && result.distinctStates == 4)
   }
 
+  /// No stored state has b after x is 10. The search fails its own test unless it knows that b can be in flight there.
+  @Test func theMessagesOfACoveredSuccessorAreVerified() throws {
+    let result = try checker(.growing) {
+      step("Show", 0, -1, sending: .a, .b)
+      step("Short", 0, 5)
+      for x in 0..<4 { step("Long \(x)", x, x + 1) }
+      step("Join", 4, 5, sending: .a)
+      step("Leave", 5, 10)
+      On("Answer", \.network, Note.a) { s in
+        s.x == 5
+      } then: { s in
+        s.x = 10
+        s.network.send(.b)
+      }
+    }.check()
+    #expect(result.holds && result.facts.coreCount == 8, "\(result)")
+  }
+
+  /// A dead message is stored only where it is sent. Symmetry renames its nodes in the steps that follow.
+  @Test func possibleMessagesFollowThePermutationsOfSteps() throws {
+    struct Race: Specification {
+      typealias Node = ID<Peers, 2>
+      struct State: Variables {
+        var position = Node.Map<Bounded<0, 9>>(0)
+        var delay = 0
+        var network = Network<2, Packet<Node, Bool>>(.growing)
+      }
+
+      var interchangeable: Interchangeable { Node.self }
+      var actions: Actions<State> {
+        Action("Wait") { s in if s.position.max == 0 && s.delay < 3 { s.delay += 1 } }
+        Action("Start", for: Node.self) { s, node in
+          s.position.max == 0 && (s.delay == 0 || s.delay == 3)
+        } then: { s, node in
+          if s.delay == 3 { s.network.send(true, from: node, to: node) }
+          s.position[node] = 1
+          s.delay = 0
+        }
+        Action("Overtake", for: Node.self, Node.self) { s, node, leader in
+          s.position[node] < s.position[leader] && s.position[leader] < 4
+        } then: { s, node, leader in
+          s.position[node] = s.position[leader] + 1
+        }
+        Action("Show", for: Node.self) { s, node in
+          s.position.max == 0 && s.delay == 0
+        } then: { s, node in
+          s.position[node] = 9
+          s.network.send(true, from: node, to: node)
+        }
+      }
+      var properties: Properties<State> { Sometimes("far") { s in s.position.max == 4 } }
+      static var models: Models { [] }
+    }
+
+    var checker = Checker(try Race().lowered().symmetric())
+    checker.options.anyMessages = true
+    checker.options.searchThresholds.learningEffort = 1_000
+    let result = checker.check()
+    // There are four delays, four positions of the leader, and the state after "Show".
+    #expect(result.holds && result.distinctStates == 9, "\(result)")
+  }
+
   @Test func anErrorCountsOnlyIfItsMessageIsInFlight() throws {
     for note in [Note.a, .b] {
       let result = try checker {
