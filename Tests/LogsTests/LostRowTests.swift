@@ -40,11 +40,9 @@ import Testing
     #expect(report.verdict == .inconclusive && report.stopReason?.hasPrefix("a reply omits row[") == true)
   }
 
-  @Test func aThinDriverMustSayThatItOmitsRows() throws {
+  @Test func aThinDriverReportsOnlyTheRowsThatChange() throws {
     let steps: [Driver.Reply] = [0, 1].map { ["action": "Set", "args": [$0]] }
     let report = try run(TableDriver(losesRows: true, more: ["steps": steps]))
-    #expect(report.verdict == .inconclusive && report.stopReason?.hasPrefix("a reply omits row[") == true)
-    #expect(try run(TableDriver(losesRows: true, more: ["steps": steps, "partial": true])).agrees)
-    #expect(try run(TableDriver(losesRows: false, more: ["steps": steps])).agrees)
+    #expect(report.agrees && report.notes.contains { $0.contains("taken to be unchanged") })
   }
 }

@@ -185,7 +185,6 @@ def main() -> None:
             else:
                 changed = [cluster.take(request["action"], request["args"])]
             reply = {"state": {"node": {server.number: server.state() for server in changed}}, "steps": cluster.steps()}
-            reply["partial"] = True
             reply["note"] = cluster.note
         except Exception as error:
             reply = {"error": repr(error)}

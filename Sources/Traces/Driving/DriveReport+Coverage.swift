@@ -79,6 +79,11 @@ extension DriveReport {
     if let most = all.map(\.mostStates).max(), most > 1 {
       notes.append("up to \(grouped(most)) states match the replies; every matching transition counts as taken")
     }
+    if let path = all.lazy.compactMap(\.keptStruct).first {
+      notes.append(
+        "structs that a reply omits, such as \(path.dropFirst()), were taken to be unchanged; "
+          + "if the code can lose them, make the map's values optional")
+    }
     if isThin, !system.isThin {
       notes.append("the driver lists its steps, so the actions of the specification were not used")
     }

@@ -80,6 +80,8 @@ final class Coverage {
   var results: Int = 0
   /// Describes something that the driver reported, but that nothing checked.
   var unchecked: String?
+  /// The path of a struct that a thin driver has omitted from a map, and that therefore kept its value.
+  var keptStruct: String?
   var reachedGoals: Set<Int> = []
   /// The number of runs that ended early, for each reason.
   var endings: [String: Int] = [:]

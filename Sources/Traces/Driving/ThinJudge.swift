@@ -96,10 +96,8 @@ final class ThinJudge: Judge {
 
         let current = all.baseAddress! + all.count - words
         if let key = decoder.lostKey(in: state, of: reply, current, initial: initialState) { coverage.noteLostKey(key) }
-        if decoder.hasMapOfStructs,
-          let key = decoder.lostKey(in: state, of: reply, current, initial: initialState, ofStructs: true)
-        {
-          coverage.noteLostKey(key)
+        if coverage.keptStruct == nil, decoder.hasMapOfStructs {
+          coverage.keptStruct = decoder.lostKey(in: state, of: reply, current, initial: initialState, ofStructs: true)
         }
       }
     } catch {
