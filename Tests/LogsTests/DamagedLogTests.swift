@@ -112,7 +112,10 @@ import Testing
     } catch { return "\(error)" }
   }
 
-  @Test(arguments: formats) func aFileThatEndsAtAnyByte(format: Format) throws {
+  /// A plain `swift test` cuts files of every fifth format.
+  static let cutFormats = stride(from: 0, to: formats.count, by: Scale.size(small: 5, ci: 1)).map { formats[$0] }
+
+  @Test(arguments: cutFormats) func aFileThatEndsAtAnyByte(format: Format) throws {
     for steps in [Self.good, Self.bad] {
       // The records of one telemetry document are in no order, so all of the document is evidence.
       let isUnordered = format.isDocument && format.isTelemetry
@@ -136,7 +139,7 @@ import Testing
   }
 
   /// After the crash, the program continues on a new line, or appends to the cut line.
-  @Test(arguments: formats.filter { !$0.isDocument }, ["\n", ""])
+  @Test(arguments: cutFormats.filter { !$0.isDocument }, ["\n", ""])
   func aLineInTheMiddleThatEndsAtAnyByte(format: Format, joint: String) throws {
     let good = format.events(["Take a", "Give a", "Take a", "Give a", "Take a", "Give a"])
     let early = format.events(["Take a", "Take b", "Take a", "Give a", "Take a"])
@@ -172,7 +175,7 @@ import Testing
   }
 
   /// The second node can take the lock only because the first node's last line gives it back.
-  @Test(arguments: formats) func oneOfTwoFilesEndsAtAnyByte(format: Format) throws {
+  @Test(arguments: cutFormats) func oneOfTwoFilesEndsAtAnyByte(format: Format) throws {
     let events = format.events(["Take a", "Give a", "Take b"])
     let first = format.head + events[0] + events[1]
     let second = format.head + events[2] + format.tail
