@@ -113,7 +113,7 @@ import Testing
   }
 
   /// A plain `swift test` cuts files of every fifth format.
-  static let cutFormats = stride(from: 0, to: formats.count, by: Scale.size(small: 5, ci: 1)).map { formats[$0] }
+  private static let cutFormats = stride(from: 0, to: formats.count, by: Scale.size(small: 5, ci: 1)).map { formats[$0] }
 
   @Test(arguments: cutFormats) func aFileThatEndsAtAnyByte(format: Format) throws {
     for steps in [Self.good, Self.bad] {
