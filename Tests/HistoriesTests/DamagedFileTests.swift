@@ -73,6 +73,20 @@ import Testing
 
   private func shown(_ bytes: [UInt8]) -> Comment { "\(String(decoding: bytes, as: UTF8.self).debugDescription)" }
 
+  @Test(arguments: [
+    (#""write", "value": 1, "start_time": 0, "end_time": 1, "rate": NaN}"#, "holds"),
+    (#""write", "value": NaN, "start_time": 0, "end_time": 1}"#, "violated"),
+    (#""write", "value": 1, "start_time": 0, "end_t"#, "inconclusive"),
+  ]) func aFirstRecordThatIsNotStrictJSON(rest: String, expected: String) {
+    let text = """
+      {"client_id": 0, "operation": \(rest)
+      {"client_id": 1, "operation": "read", "value": 1, "start_time": 2, "end_time": 3}
+      {"client_id": 0, "operation": "write", "value": 2, "start_time": 4, "end_time": 5}
+
+      """
+    #expect(answer(Array(text.utf8), .jsonRecords) == expected)
+  }
+
   @Test(arguments: Format.allCases, [true, false]) func cutAtEachByte(format: Format, isGood: Bool) {
     let (bytes, ends) = format.file(isGood: isGood)
     #expect(answer(bytes, format) == (isGood ? "holds" : "violated"))

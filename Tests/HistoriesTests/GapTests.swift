@@ -49,6 +49,16 @@ import Testing
     #expect(!history.report().canAcceptGaps)
   }
 
+  @Test func aLostTransactionMayWriteAValueAgain() throws {
+    let text = """
+      {"process": 0, "f": "txn", "value": [["w", "x", 1]], "start": 0, "end": 1}
+      {"process": 0, "f": "txn", "value": [["w", "x", 2]], "start": 2, "end": 3}
+      {"process": 0, "f": "txn", "value": [["r", "x", 1]], "start": 6, "end": 7}
+      """
+    #expect(try history(text).answer("strict-serializable") == "violated")
+    #expect(try history(text, isTruncated: true).answer("strict-serializable") == "inconclusive")
+  }
+
   private func history(_ lines: String..., isTruncated: Bool = false) throws -> RecordedHistory {
     var options = ReadingOptions()
     options.mayBeTruncated = isTruncated

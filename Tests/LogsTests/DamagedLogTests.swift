@@ -113,7 +113,9 @@ import Testing
   }
 
   /// A plain `swift test` cuts files of every fifth format.
-  private static let cutFormats = stride(from: 0, to: formats.count, by: Scale.size(small: 5, ci: 1)).map { formats[$0] }
+  private static let cutFormats = stride(from: 0, to: formats.count, by: Scale.size(small: 5, ci: 1)).map {
+    formats[$0]
+  }
 
   @Test(arguments: cutFormats) func aFileThatEndsAtAnyByte(format: Format) throws {
     for steps in [Self.good, Self.bad] {
@@ -172,6 +174,13 @@ import Testing
         try #require(verdict(text, format) == expected, "\(text.suffix(400))")
       }
     }
+  }
+
+  @Test(arguments: formats.filter { $0.isTelemetry && !$0.isDocument })
+  func aLostBatchMayHoldTheFirstSpan(format: Format) {
+    let rest = format.events(Self.good + ["Give c1"]).dropFirst().joined()
+    #expect(verdict(rest, format) == "rejected")
+    #expect(verdict(rest, format, isTruncated: true) == "inconclusive")
   }
 
   /// The second node can take the lock only because the first node's last line gives it back.

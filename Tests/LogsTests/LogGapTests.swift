@@ -111,6 +111,12 @@ import Testing
     }
   }
 
+  @Test func aRotatedFileMayHaveLostItsEnd() throws {
+    let names = ["r.log.1", "r.log"]
+    #expect(try verify(line("Take", "a"), line("Take", "b"), names: names).hasNote("lost at the end of r.log.1"))
+    #expect(try verify(line("Take", "a"), line("Take", "b"), names: names, isTruncated: true).verdict == .inconclusive)
+  }
+
   @Test func aPrefixAloneMayBeAnEmptyLine() throws {
     let log = "web | " + line("Take", "a") + "web | \nweb | " + line("Take", "b")
     #expect(try verify(log).verdict == .rejected && verify(log).hasNote("after the prefix at a:2"))

@@ -22,16 +22,21 @@ extension LogValue {
   /// - Throws: `LogError` if the value is not a string that contains JSON.
   public var parsed: LogValue {
     get throws(LogError) {
-      let part = LogRecord()
-      var bytes = Array(try string.utf8)
-      if bytes.contains(UInt8(ascii: "\\")) { bytes = EscapedJSON.content(of: bytes) ?? bytes }
-      if let failure = bytes.withUnsafeBytes({
-        part.parse($0, file: record.file, line: record.line, isTolerant: false)
-      }) {
-        throw error("\(shown) is not valid JSON: \(failure.reason)")
+      switch try parseString() {
+      case .success(let value): return value
+      case .failure(let failure): throw error("\(shown) is not valid JSON: \(failure.reason)")
       }
-      return attached(part).root
     }
+  }
+
+  /// Unlike `parsed`, this makes no `LogError` for invalid JSON. Finding the path for one scans the whole record.
+  func parseString() throws(LogError) -> Result<LogValue, JSONText.Failure> {
+    let part = LogRecord()
+    var bytes = Array(try string.utf8)
+    if bytes.contains(UInt8(ascii: "\\")) { bytes = EscapedJSON.content(of: bytes) ?? bytes }
+
+    let failure = bytes.withUnsafeBytes { part.parse($0, file: record.file, line: record.line, isTolerant: false) }
+    return failure.map { .failure($0) } ?? .success(attached(part).root)
   }
 
   /// The text before the line's JSON object or logfmt pairs, such as `web-1 |` of Docker Compose. It is missing if

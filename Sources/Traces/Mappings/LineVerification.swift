@@ -228,7 +228,8 @@ final class LineVerification {
     let position = source.position(file: line.place.file, line: line.place.line)
     pass.doubtFailure(
       after: (source.lostLines + source.possibleLosses).filter {
-        $0.position <= position && !($0.isBounded && trustsSubstitutes)
+        // A span is written when it ends, so a lost batch can hold the span that began first.
+        $0.isBatch && pass.request.mayBeTruncated || $0.position <= position && !($0.isBounded && trustsSubstitutes)
       })
   }
 

@@ -45,6 +45,12 @@ extension LogSource {
       all.append(LostLine(kind: .barePrefix, error: error, position: LogPosition(part: part, line: line)))
     }
 
+    // Rotating a file by copying and truncating it can lose its last lines.
+    for (part, file) in files.enumerated().dropLast() {
+      let error = LogError("", file: file.counts.name)
+      all.append(LostLine(kind: .end, error: error, position: LogPosition(part: part, line: .max)))
+    }
+
     let batchLine = files.last?.reader?.firstLine(affectedByLossAt: .max)
     let end = LogPosition(part: files.count - 1, line: batchLine ?? .max)
     return all + [LostLine(kind: .end, error: LogError("", file: name), position: end, isBatch: batchLine != nil)]

@@ -148,7 +148,7 @@ final class ProcessVerification {
         let stopped = stops.count { $0.map { $0 < lost.position } ?? false }
         if stopped == 0 || events.firstMisplaced != nil { return true }
         // A span is written when it ends, so a lost batch can hold the parents of earlier spans.
-        if lost.isBatch { return lacksParents || skew == nil && stopped < stops.count }
+        if lost.isBatch { return pass.request.mayBeTruncated || lacksParents || skew == nil && stopped < stops.count }
         return !isSorted && stopped < stops.count
       }
       pass.doubtFailure(after: reachable)

@@ -13,7 +13,7 @@ struct EventParser {
   private var records: OperationRecords?
   /// Whether no event has been read yet.
   private(set) var isFirst: Bool = true
-  private(set) var shape: EventShape = EventShape()
+  private(set) var shape: EventShape
   /// Whether the first item is a dbcop document that is not valid JSON. The rest of the file then belongs to it too.
   private(set) var hasBrokenDocument: Bool = false
   /// Whether the next item is a document that the splitter has put together from the remains of a damaged one.
@@ -23,7 +23,10 @@ struct EventParser {
 
   var isStopped: () -> Bool = { false }
 
-  init(builder: HistoryBuilder) { self.builder = builder }
+  init(builder: HistoryBuilder) {
+    self.builder = builder
+    shape = EventShape(fields: Array(builder.options.fields.values))
+  }
 
   mutating func take(_ event: ArraySlice<UInt8>, _ line: Int, isJSON: Bool) throws(LogError) {
     try event.withUnsafeBufferPointer { event throws(LogError) in
@@ -34,7 +37,7 @@ struct EventParser {
   /// - Parameter line: The line in which the event begins.
   mutating func take(_ event: UnsafeRawBufferPointer, _ line: Int, isJSON: Bool) throws(LogError) {
     do throws(JSONText.Failure) {
-      if isJSON { try json.parse(event) } else { try edn.parse(event) }
+      if isJSON { try parseJSON(event) } else { try edn.parse(event) }
     } catch {
       if isFirst, isJSON, !isRepaired, DbcopDocument.begins(event) { return hasBrokenDocument = true }
       let before = event[..<min(error.place, event.count)]
@@ -46,6 +49,15 @@ struct EventParser {
     if !isJSON && edn.tokens.isEmpty { return }
     try (isJSON ? json.tokens : edn.tokens).withUnsafeBufferPointer { tokens throws(LogError) in
       try add(EventText(bytes: event, tokens: tokens, line: line))
+    }
+  }
+
+  /// Also accepts `NaN` and `Infinity`, which Python writes.
+  private mutating func parseJSON(_ event: UnsafeRawBufferPointer) throws(JSONText.Failure) {
+    do { try json.parse(event) } catch {
+      let text = String(decoding: event, as: UTF8.self)
+      guard text.contains("NaN") || text.contains("Infinity") else { throw error }
+      try json.parseTolerantly(event)
     }
   }
 

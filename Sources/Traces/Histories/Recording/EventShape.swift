@@ -4,7 +4,7 @@ import DistCheckLogs
 struct EventShape {
   private static let usualNames: Set<String> = [
     "process", "type", "f", "value", "input", "output", "call", "return", "client", "op", "start", "end", "params",
-    "data",
+    "data", "clientid", "operation",
   ]
 
   private var names: Set<String> = usualNames
@@ -12,7 +12,11 @@ struct EventShape {
   private var opening: [UInt8] = []
 
   /// The shape to expect before the first event is known.
-  init() {}
+  ///
+  /// - Parameter fields: The field names that the user has given.
+  init(fields: [String]) {
+    names.formUnion(OperationRecords.calls + OperationRecords.returns + fields.map(OperationRecords.Members.plain))
+  }
 
   init(_ event: EventText) {
     names = Self.names(in: event)
@@ -33,8 +37,10 @@ struct EventShape {
     for word in text.prefix(4096).split(whereSeparator: { $0 <= 0x20 || "\"'\\:,{}[]".utf8.contains($0) }) {
       let isKeyword = word.startIndex > 0 && text[word.startIndex - 1] == UInt8(ascii: ":")
       let isQuoted = ["\":", "':", "\\\":"].contains { text[word.endIndex...].starts(with: $0.utf8) }
+      guard isKeyword || isQuoted else { continue }
+
       let name = String(decoding: word, as: UTF8.self).lowercased()
-      if isKeyword || isQuoted, names.contains(name) { found.insert(name) }
+      if names.contains(name) || names.contains(OperationRecords.Members.plain(name)) { found.insert(name) }
     }
     return found.count >= 2
   }

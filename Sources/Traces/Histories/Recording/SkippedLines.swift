@@ -65,7 +65,8 @@ extension HistoryBuilder {
   /// Records in a history which of its events may be missing.
   func reportDamage(in history: inout RecordedHistory) {
     history.damage.isInTimeOrder = collectedCount == nil && hasEvents && firstCompletion == nil
-    history.damage.mayRepeatValue = (skipped.hasDroppedUpdate || options.mayBeTruncated) && !history.hasTransactions
+    history.damage.mayRepeatValue =
+      skipped.hasDroppedUpdate && !history.hasTransactions || options.mayBeTruncated && history.type != .listAppend
     history.damage.isDeclared = options.mayBeTruncated
     if options.mayBeTruncated { history.damage.loss = history.damage.isInTimeOrder ? .end : .anywhere }
     guard let first = skipped.firstDamage, let last = skipped.lastDamage else { return }

@@ -152,7 +152,7 @@ struct OpenTelemetry {
     if item["body"].isPresent {
       let body = item["body"]
       if body["stringValue"].stringIfPresent?.utf8.contains(UInt8(ascii: "{")) == true,
-        let object = try? body["stringValue"].parsed, object.kind == .object
+        let object = try? body["stringValue"].parseString().get(), object.kind == .object
       {
         members += try object.fields.map { ($0.name, $0.value.source) }
       }
