@@ -59,7 +59,7 @@ import Testing
 
     let full = InductionCounterexample(hasTwo, at: ["nodes": 4]) { _ in 1 }
     let lines = try full?.lines(from: state, by: step, shape)
-    #expect(lines == ["holders: [2, 3] → []"])
+    #expect(lines == ["holders: [n2, n3] → []"])
 
     let wrong = InductionCounterexample(hasTwo, at: ["nodes": 4]) { _ in 0 }
     #expect(wrong == nil)

@@ -35,6 +35,9 @@ package final class GenericInduction {
   /// waits longer after that.
   package struct Hesitation: Error {}
 
+  /// Signals that the caller should search for a violation before it calls `run` again. See ``searchTime``.
+  package struct SearchRequest: Error {}
+
   fileprivate struct Argument {
     var premises: Set<Term>
     var axioms: [Axiom]
@@ -62,6 +65,11 @@ package final class GenericInduction {
   private var hasHesitated: Bool = false
   /// The claim and the action that `run` has examined last.
   package private(set) var pending: Gap?
+  /// If this is set, a proof with written lemmas throws one ``SearchRequest``: as soon as a step breaks a property or a
+  /// written lemma, or when a query that the quick attempts could not decide is still open after this time.
+  ///
+  /// Without the broken lemma, each lemma that depends on it fails in turn, which can take all the remaining time.
+  package var searchTime: ContinuousClock.Instant?
   package var questions: Int { solvers.questions + confirmation.questions }
 
   /// Fails if Z3 is not available.
@@ -90,7 +98,10 @@ package final class GenericInduction {
     var gaps: [Gap] = []
     var open: [String] = []
     // The properties are already proved by then, so a search could not refute them.
-    if allWritten { hasHesitated = true }
+    if allWritten {
+      hasHesitated = true
+      searchTime = nil
+    }
 
     attempts: while true {
       var needed: [Int] = claims.indices.filter {
@@ -401,6 +412,7 @@ package final class GenericInduction {
     guard !isStopped(), obligation.violation.path.count < 4,
       let sides = obligation.violation.sides?.map(obligation.restricted)
     else { return obligation.violation }
+    try requestSearchIfDue(for: obligation.gap)
 
     try tryParts(of: sides)
     // The attempts for cases do not use models, so they can fail on a side that is easy.
@@ -415,13 +427,23 @@ package final class GenericInduction {
 
   // MARK: Slow attempts
 
+  private func requestSearchIfDue(for gap: Gap) throws {
+    guard let time = searchTime, isDirected(gap.claim), !isStopped(), gap.sizes != nil || .now > time else { return }
+
+    searchTime = nil
+    pending = gap
+    throw SearchRequest()
+  }
+
   /// Returns an argument that no step breaks the claim. If there is none, returns nil and stores the findings in `gap`.
   private func exclude(_ obligation: Obligation, _ gap: inout Gap, isPatient: () -> Bool) throws -> Argument? {
     if let known = argument(for: obligation) { return known }
+    try requestSearchIfDue(for: gap)
 
     let whole = Term.all(obligation.premises + [obligation.step])
     gap.formula = whole
     gap.sizes = try smallest(whole, among: firstSizes(for: obligation, whole)[...])
+    try requestSearchIfDue(for: gap)
 
     if gap.sizes == nil, isDirected(gap.claim), isPatient() {
       guard let open = try undecidedBranch(of: obligation) else { return argument(for: obligation) }
@@ -434,6 +456,7 @@ package final class GenericInduction {
     where gap.sizes == nil && !isStopped() && (!attempt.needsPatience || isPatient()) {
       let isAllowed = try make(attempt, seed: seed, for: [obligation]) == [.possible]
       if let found = argument(for: obligation) { return found }
+      try requestSearchIfDue(for: gap)
       if attempt.searches {
         if !hasHesitated, gap.claim.kind != .inferred {
           hasHesitated = true

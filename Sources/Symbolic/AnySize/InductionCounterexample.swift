@@ -40,17 +40,31 @@ struct InductionCounterexample {
     remove(members.dropFirst(members.count / 2), from: set)
   }
 
-  /// One line for each field of the state, with the new value if the step changes the field.
+  /// One line for each field of the state, with the new value if the step changes the field. If the action has
+  /// arguments, a last line shows them.
   func lines(from state: Symbolic, by transition: Transition, _ shape: Shape) throws -> [String] {
     for parameter in transition.unknowns.variables where !formula.free.contains(parameter) {
       structure.variables[parameter] = structure[parameter.sort.first]
     }
 
-    return try shape.fields.map { name, field in
+    let fields: [String] = try shape.fields.map { name, field in
       let before = try text(of: state[name], field)
       let after = try text(of: transition.next[name], field)
       return "\(name.trimmingPrefix("_")): \(before)" + (after == before ? "" : " → \(after)")
     }
+
+    guard let action = transition.name, !transition.shownArguments.isEmpty else { return fields }
+    let arguments = try transition.shownArguments.map { try text(of: $0.value, $0.shape) }
+    return fields + ["the step is \(action)(\(arguments.joined(separator: ", ")))"]
+  }
+
+  /// The prefix that traces give to identities by default, such as "n" for `Nodes`.
+  private static func prefix(ofKind kind: String) -> String {
+    let word = String(kind.split(separator: ".").last ?? "")
+    if word == "Kind" || word.count == 1 { return "" }
+
+    let capitals = word.filter(\.isUppercase)
+    return capitals.isEmpty ? word : capitals.lowercased()
   }
 
   private func text(of value: Symbolic, _ shape: Shape) throws -> String {
@@ -59,6 +73,8 @@ struct InductionCounterexample {
     switch shape {
     case .scalar(.boolean):
       return "\(structure.holds(try value.term))"
+    case .scalar(.identity(let kind, _)):
+      return Self.prefix(ofKind: kind) + "\(structure[try value.term])"
     case .scalar, .transport:
       return "\(structure[try value.term])"
     case .record(let fields):

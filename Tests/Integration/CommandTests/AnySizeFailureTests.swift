@@ -20,12 +20,12 @@ import Testing
         var network = Network<2, Ping>(.unordered.losing)
       }
       var actions: Actions<State> {
-        if topic == 0 {
+        if topic == 0 || topic == 5 {
           Action("Lose", losing: \.network)
           Action("Send", for: Node.self) { s, n in s.network.send(Ping(to: n)) }
-          Action("Hear", receiving: \.network) { s, _ in if !stops || s.y < 19 { s.y += 1 } }
-        } else if topic == 1 {
-          Action("Jump") { s in s.x == 7 && s.y == 3 } then: { s in s.y = 20 }
+          Action("Hear", receiving: \.network) { s, _ in if !stops || topic == 5 || s.y < 19 { s.y += 1 } }
+        } else if topic == 1 || topic == 4 {
+          Action("Jump", for: Node.self) { s, _ in s.x == 7 && s.y == 3 } then: { s, _ in s.y = 20 }
         } else if topic == 2 {
           Action("Grow", for: Bool.self) { s, isFast in
             if isFast { s.y = Bounded(min(nodes, 20)) } else { s.y = 1 }
@@ -35,6 +35,7 @@ import Testing
           Action("Y") { s in s.y < 60 } then: { s in s.y += 1 }
           Action("Elect", for: Node.self) { s, _ in s.x == 2000 && s.y == 60 && s.leader == nil } then: { s, n in s.leader = n }
         }
+        if topic == 4 { Action("Read") { s in if Log<2, Bool>()[s.y.value] { s.y = 0 } } }
       }
       func constraint(_ s: State) -> Bool { !isBounded || s.network.count <= 1 }
       var assumptions: Assumptions { Assume("two or many") { nodes == 2 || nodes > 100 } }
@@ -42,6 +43,8 @@ import Testing
       var properties: Properties<State> {
         Always("safe") { s in topic == 3 ? s.leader?.index != 1 : s.y < 20 }
         if topic == 2 { Inductive("no leader") { s in s.leader == nil } }
+        if topic == 1 { Always("no leader") { s in s.leader == nil } }
+        if topic == 5 { Inductive("low") { s in s.y <= 19 } }
       }
       static var models: Models {
         Model("small", Pings<2>())
@@ -74,6 +77,24 @@ import Testing
   @Test func aCounterexampleToInductionIsPrinted() async throws {
     let outcome = try await prove("-D topic=1")
     #expect(outcome.code == 20 && outcome.output.contains(/may be unreachable\n +x: 7\n +y: 3 → 20\n/), "\(outcome)")
+    for text in ["the step is Jump(n0)", "exclude it with a lemma", "add --property 'no leader'"] {
+      #expect(outcome.output.contains(text), "\(outcome)")
+    }
+  }
+
+  @Test func aReachableEvaluationErrorComesFirst() async throws {
+    let outcome = try await prove("-D topic=4")
+    #expect(outcome.code == 20 && !outcome.output.contains("exclude it with a lemma"), "\(outcome)")
+
+    let command = try #require(outcome.output.firstMatch(of: /SMT quer.*\n.*fix it first.*\n +replay: distcheck (.*)/))
+    let replay = try await run(String(command.1))
+    #expect(replay.output.contains("has no entry at index 0"), "\(replay)")
+  }
+
+  /// `--smt` writes its file only when the induction has finished.
+  @Test func theSearchDoesNotWaitForAFailingInduction() async throws {
+    let outcome = try await prove("--model 'all sizes' -D topic=5 --smt queries; test $? = 12 && test ! -s queries")
+    #expect(outcome.code == 0, "\(outcome)")
   }
 
   @Test func anUndecidedQueryNamesItsClaimAndBranch() async throws {

@@ -38,6 +38,7 @@ import Testing
         case 15: log = Log(); for i in s.primary.indices where s.primary[i] { log.append(s.primary[i]) }
         case 16: var k = log.count; for _ in 0..<6 { for _ in 0..<3 { k = k * 2 / 2 } }; return (0...k).contains { $0 > 3 }
         case 17: log = Log(); for entry in s.primary { log.append(entry) }; return log.count > 3 && log[4] != log[3]
+        case 19: var logs = Index.Map(log); for i in log.indices { logs[.max].append(logs[Index(log.count)][i]) }
         default: break
         }
         return false
@@ -126,6 +127,11 @@ import Testing
   {
     let outcome = try await prove(variant: variant)
     #expect(outcome.code == 20 && outcome.errors.contains("a.swift:\(line): no proof"), "\(outcome)")
+  }
+
+  @Test func aLoopThatReadsWhatItChangesIsToldToCopyIt() async throws {
+    let outcome = try await prove(variant: 19)
+    #expect(outcome.code == 20 && outcome.errors.contains("copy the value before the loop"), "\(outcome)")
   }
 
   @Test func noSearchTakesAModelThatIsOnlyProved() async throws {

@@ -28,6 +28,10 @@ final class AnySizeProof {
   private var fixedReport: ProofReport?
   private var lemmas: [GenericSystem.Claim] = []
   private var rejected: [String] = []
+  /// Whether `summary.obstacles` shows a counterexample to the induction of a property or a written lemma.
+  private var needsLemma: Bool = false
+  /// The properties that may be provable although another property is not.
+  private var promising: [String] = []
 
   init(_ command: ProveCommand) async throws {
     self.command = command
@@ -72,6 +76,7 @@ final class AnySizeProof {
 
         try take(first, violated)
         report = try await decide(expectingViolation: isSuspect)
+        if !summary.isProved, violation == nil { addAdvice(to: &report, first) }
         for name in system.givenNumbers.sorted() {
           report.notes.append(
             "\(name) keeps this model's value at every size; only a constant's default value can depend on the sizes")
@@ -156,6 +161,9 @@ final class AnySizeProof {
     if expectingViolation { try await searchLonger(at: system.start) }
     for sizes in system.ladder.prefix(2) where violation == nil { try await sample(at: sizes) }
 
+    // No search checks such a model, so a failing proof may well be due to a real violation.
+    if chosen.model.isOnlyProved == true, !expectingViolation { induction.searchTime = start + (deadline - start) / 5 }
+
     var sizes = system.start
     var hasNewLemmas = false
     var tried: Set<Sizes> = []
@@ -164,8 +172,12 @@ final class AnySizeProof {
       // Reserve half of the time for the fixed-size prover, until that prover has run.
       do {
         result = try prove(induction, until: tried.isEmpty ? start + (deadline - start) / 2 : deadline)
+      } catch is GenericInduction.SearchRequest {
+        if !needsLemma { summary.obstacles = [text(induction.pending!)] }
+        try await searchLonger(at: system.start)
+        continue
       } catch is GenericInduction.Hesitation {
-        summary.obstacles = [text(induction.pending!)]
+        if !needsLemma { summary.obstacles = [text(induction.pending!)] }
         // Z3 is slowest on false claims, which a search at the next sizes often refutes at once.
         try await searchLonger(at: system.start)
         let larger = [1, 2].map { system.start.merging([system.openSizes[0]: $0], uniquingKeysWith: +) }
@@ -184,6 +196,9 @@ final class AnySizeProof {
       let gaps = result.gaps[...end]
       summary.obstacles = gaps.prefix(3).enumerated().map { ($0 == 0 ? "" : "without that: ") + text($1) }
       summary.obstacles.insert(contentsOf: try induction.counterexample(for: gaps[0]).map { "  " + $0 }, at: 1)
+      needsLemma = gaps[0].sizes != nil && gaps[0].action != nil && gaps[0].claim.kind != .inferred
+      let failed = (Array(gaps) + result.gaps.filter { $0.sizes != nil || !isStopped() }).map(\.claim.name)
+      promising = goals.map(\.name).filter { !failed.contains($0) }
 
       // Blame the first lemma that has a gap, because later gaps may be caused by losing that lemma.
       let gap = gaps.first { $0.claim.kind == .inferred } ?? gaps[0]
@@ -228,9 +243,6 @@ final class AnySizeProof {
     if let last = rejected.last {
       summary.obstacles.append(
         "\(counted(rejected.count, "inferred lemma")) could not be proved for all sizes; the last one was \(last)")
-    }
-    if isStopped() {
-      summary.obstacles.append(Interrupts.count > 0 ? "interrupted" : "timed out; use a longer --timeout")
     }
     return fixedReport ?? report(goals, .unanswered, induction)
   }
@@ -311,7 +323,10 @@ final class AnySizeProof {
     request.searchSeconds = searchSeconds
     let (lines, report) = try await ask(model, request)
     guard let json = lines.first else { throw CommandError.noReport }
-    return (Sample(json, sizeNames: sizeNames, holds: lines.last?.boolean), report)
+
+    var sample = Sample(json, sizeNames: sizeNames, holds: lines.last?.boolean)
+    sample.evaluationError = lines.last?["error"].string.map { ($0, lines.last?["token"].string) }
+    return (sample, report)
   }
 
   /// Samples the specification at one size. Failures are ignored, because a specification need not run at every size:
@@ -398,6 +413,36 @@ final class AnySizeProof {
   }
 
   // MARK: Reports
+
+  /// Says what to do next if there is neither a proof nor a violation.
+  private func addAdvice(to report: inout ProofReport, _ sample: Sample) {
+    if Interrupts.count > 0 {
+      summary.obstacles.append("interrupted")
+    } else if isStopped() {
+      let hasBetterAdvice = needsLemma || sample.evaluationError != nil
+      summary.obstacles.append(hasBetterAdvice ? "timed out" : "timed out; use a longer --timeout")
+    }
+
+    if let error = sample.evaluationError {
+      var lines = ["a run reaches an evaluation error; fix it first: \(error.message)"]
+      if let token = error.token {
+        let constants = chosen.values.map { "\($0.name)=\($0.value)" }
+        lines.append(
+          "  replay: " + chosen.runner.replayCommand(constants, command.choice.compilation.companions, token))
+      }
+      summary.obstacles.insert(contentsOf: lines, at: 0)
+      report.notes.removeAll { $0.hasSuffix(error.message) }
+      return
+    }
+
+    if needsLemma {
+      summary.obstacles.append(
+        "if no run reaches the state before that step, exclude it with a lemma: Inductive(\"…\") { s in … }")
+    }
+    if let name = promising.first {
+      summary.obstacles.append("\"\(name)\" may be provable alone: add --property \(name.shellWord)")
+    }
+  }
 
   private func smallestViolation() async throws -> ProofReport {
     // If the search needed another model's state constraint, short searches would only overflow at other sizes too.

@@ -152,31 +152,40 @@ struct SampleTask: ModelTask {
     }
   }
 
-  /// Searches within the state constraint of a similar model.
+  /// Searches within the state constraints of similar models.
   ///
   /// A model that is only proved has no bounds, so its search soon overflows a network. Any run within another model's
   /// constraint is still a run of this model. A model that expects a violation is preferred, since it has room for one.
   private func searchWithBorrowedConstraint(_ searched: TransitionSystem) -> (name: String, trace: Trace?)? {
     let closest = closestModels
-    let lender = closest.first(where: expectsViolation) ?? closest.first
-    guard let constraint = try? lender?.lowered().isWithinConstraint else { return nil }
+    let lenders = closest.first(where: expectsViolation).map { [$0] } ?? closest
 
-    var bounded = searched
-    bounded.isWithinConstraint = { constraint($0) && searched.isWithinConstraint($0) }
+    func violation(of system: TransitionSystem, within lender: Model, for time: Duration) -> (String, Trace?)? {
+      guard let constraint = try? lender.lowered().isWithinConstraint else { return nil }
+
+      var bounded = system
+      bounded.isWithinConstraint = { constraint($0) && system.isWithinConstraint($0) }
+      return Self.violation(in: search(bounded, for: time))
+    }
 
     // Unlimited faults multiply the states, and many violations need none. The actions keep their numbers, so that a
     // replay token fits the model.
-    if bounded.actions.contains(where: \.isAlwaysFault) {
-      var faultless = bounded
-      for index in bounded.actions.indices where bounded.actions[index].isAlwaysFault {
-        faultless.actions[index].expand = { _, _, _, _ in -1 }
-      }
-      if let found = Self.violation(in: search(faultless, for: .seconds(searchSeconds))) { return found }
+    var faultless = searched
+    for index in searched.actions.indices where searched.actions[index].isAlwaysFault {
+      faultless.actions[index].expand = { _, _, _, _ in -1 }
     }
-    return Self.violation(in: search(bounded, for: .seconds(searchSeconds)))
+
+    // The first constraint may be too tight for the violation, so the others get the time that it leaves.
+    let end = ContinuousClock.now + .seconds(searchSeconds)
+    for lender in lenders where .now < end {
+      if let found = violation(of: faultless, within: lender, for: end - .now) { return found }
+    }
+
+    guard let first = lenders.first, searched.actions.contains(where: \.isAlwaysFault) else { return nil }
+    return violation(of: searched, within: first, for: .seconds(searchSeconds))
   }
 
-  /// Runs a short search. Unless it has an evaluation error, it sends a line that says whether all properties hold. It
+  /// Runs a short search. It sends a line that says whether all properties hold, or describes an evaluation error. It
   /// sends a report only if a property is violated.
   private func search(since start: ContinuousClock.Instant) {
     var searched = system
@@ -184,6 +193,16 @@ struct SampleTask: ModelTask {
     searched.mayStop = { _ in true }
     let result = search(searched, for: .seconds(isLong && isOnlyProved ? searchSeconds / 2 : searchSeconds))
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
+
+    // A model that is only proved has no bounds, so it is expected to overflow.
+    if result.verdict == .specificationError, !isOnlyProved, let error = result.fault, !error.fault.isEndless {
+      let trace: Trace? = error.trace
+      let line: JSON = .object([
+        "error": .string("\(error.place): \(error.fault.message)"),
+        "token": trace.map { JSON.string(Report.Trace($0).token) } ?? .null,
+      ])
+      channel.send(.line(line.description))
+    }
 
     var found = Self.violation(in: result)
     if found == nil, result.verdict != .holds, isLong { found = searchWithBorrowedConstraint(searched) }

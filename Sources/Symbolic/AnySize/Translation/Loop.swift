@@ -215,7 +215,15 @@ final class Loop {
   /// overwritten.
   private func accumulated(_ old: Term, _ new: Term) throws -> Term {
     let initial = initialValue(old)
-    func independent(_ term: Term) throws -> Term { if isCarried(term) { throw Self.refusal } else { term } }
+    func independent(_ term: Term) throws -> Term {
+      guard isCarried(term) else { return term }
+
+      // A loop that appends to a log has a counter, and writes its entries at keys.
+      guard !counters.isEmpty, !old.parts.isEmpty else { throw Self.refusal }
+      throw Refusal(
+        "this loop reads from a variable that it also changes; copy the value before the loop, "
+          + "as in `let source = s.log[j]`, and read from the copy")
+    }
     func write(_ term: Term) -> (condition: Term, value: Term?) {
       guard term.operation == .choose, isCarried(term) else { return term == old ? (.no, nil) : (.yes, term) }
       let test = term.parts[0]

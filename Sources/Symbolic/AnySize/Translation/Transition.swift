@@ -11,6 +11,8 @@ struct Transition {
   var line: Int?
   /// The tests of the effect that depend only on the state and the parameters.
   var branches: [Branch] = []
+  /// The arguments that a counterexample shows. Empty for an action that is declared with `each:`.
+  var shownArguments: [(value: Symbolic, shape: Shape)] = []
 }
 
 extension Transition {
@@ -29,7 +31,9 @@ extension Transition {
     if labels.isEmpty || labels[0] == "for" && labels.dropFirst().allSatisfy({ $0 == "_" }) {
       for index in labels.indices {
         guard case .type(let type) = action[index + 1] else { throw action.refusal }
-        arguments.append(try unknowns.choose(machine.types.finite(type)))
+        let shape = try machine.types.finite(type)
+        arguments.append(try unknowns.choose(shape))
+        shownArguments.append((arguments[index], shape))
       }
     } else if labels == ["for", "each"], case .type(let type) = action[1] {
       let owner = try unknowns.choose(machine.types.finite(type))
@@ -142,6 +146,7 @@ extension Transition {
 
   private mutating func take(_ message: Symbolic, at path: [String], isLost: Bool) throws {
     var network = try SymbolicNetwork(next[path])
+    shownArguments = [(message, network.messages.key)]
     isTaken = try isTaken & network.messages.contains(message) & .truth(!isLost || network.loses)
     guard isLost || !network.isGrowing else { return }
     let stays = network.duplicates && !isLost ? try unknowns.choose(.scalar(.boolean)).term : .no

@@ -8,6 +8,8 @@ package struct Sample {
   /// Whether a search has ended without an evaluation error, even if it was incomplete.
   package let isSearched: Bool
   package let json: JSON
+  /// The evaluation error that the search has reached, with the replay token of its run.
+  package var evaluationError: (message: String, token: String?)?
   /// The notes about this model that every report of a proof includes.
   package var notes: [String] { json["notes"].array.compactMap(\.string) }
   /// Whether the listed model that is most like this one is expected to violate one of its properties.
