@@ -193,7 +193,7 @@ struct SampleTask: ModelTask {
     if result.verdict != .specificationError { channel.send(.line(JSON.boolean(result.verdict == .holds).description)) }
 
     // A model that is only proved has no bounds, so it is expected to overflow.
-    if result.verdict == .specificationError, !isOnlyProved, let error = result.fault, !error.fault.isEndless {
+    if result.verdict == .specificationError, !model.isOnlyProved, let error = result.fault, !error.fault.isEndless {
       let trace: Trace? = error.trace
       let line: JSON = .object([
         "error": .string("\(error.place): \(error.fault.message)"),
