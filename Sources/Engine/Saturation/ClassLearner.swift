@@ -58,7 +58,9 @@ final class ClassLearner {
   /// About how many messages `learn()` has to receive.
   var cost: Int { (graph.localCount + exampleCount) * messages.count / graph.receiverCount }
   /// The memory for the labels and the classes after the next `learn()`.
-  var byteCount: Int { max(8 * cost, labels.byteCount + classes.byteCount) + isVerified.byteCount + possibleCounts.byteCount }
+  var byteCount: Int {
+    max(8 * cost, labels.byteCount + classes.byteCount) + isVerified.byteCount + possibleCounts.byteCount
+  }
 
   /// Whether the expansion of a state may have relied on an equivalence that has been withdrawn since.
   func isOutdated(_ state: CoverStore.State) -> Bool {
