@@ -27,7 +27,7 @@ import Testing
 
     """
 
-  @Test(arguments: ["--checkpoint saved", "--spill spilled", "--strategy dfs"])
+  @Test(arguments: ["--checkpoint saved", "--spill spilled", "--strategy depth-first"])
   func anOptionDoesNotBringBackTheBound(option: String) async throws {
     let workspace = try Workspace()
     try workspace.write("overtaking.swift", Self.overtaking)

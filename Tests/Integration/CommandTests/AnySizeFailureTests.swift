@@ -86,7 +86,8 @@ import Testing
     let outcome = try await prove("-D topic=4")
     #expect(outcome.code == 20 && !outcome.output.contains("exclude it with a lemma"), "\(outcome)")
 
-    let command = try #require(outcome.output.firstMatch(of: /SMT quer.*\n.*fix it first.*\n +replay: distcheck (.*)/))
+    let command = try #require(
+      outcome.output.firstMatch(of: /"two or many"\n.*fix it first.*\n +replay: distcheck (.*)/))
     let replay = try await run(String(command.1))
     #expect(replay.output.contains("has no entry at index 0"), "\(replay)")
   }
