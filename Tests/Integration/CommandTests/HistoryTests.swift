@@ -112,6 +112,12 @@ import Testing
       if report["verdict"] as? String == "empty" { continue }
       let models = (report["models"] as! [[String: Any]]).map { ($0["name"] as! String, $0["verdict"] as! String) }
       let found = Dictionary(uniqueKeysWithValues: models)
+      // No operation of this history succeeds. Knossos calls that linearizable, but there is nothing to check.
+      if row[0].hasSuffix("mongodb-v0-ack-rollback-11.edn") {
+        #expect(found["linearizable"] == "inconclusive")
+        continue
+      }
+
       for (model, holds) in Self.expected(question: row[2], answer: row[3]) where found[model] != nil {
         #expect(found[model] == (holds ? "holds" : "violated"), "\(row[0]): \(model)")
       }
