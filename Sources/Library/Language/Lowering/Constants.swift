@@ -93,25 +93,20 @@ extension ConstantValue {
     return includingOrdinary ? finite + ordinary(of: type, at: specification) : finite
   }
 
-  /// The names of the constants whose contents differ between two values of a specification.
-  static func names(in type: Any.Type, thatDifferBetween first: UnsafeRawPointer, _ second: UnsafeRawPointer)
-    -> [String]
-  {
-    zip(all(of: type, at: first, includingOrdinary: true), all(of: type, at: second, includingOrdinary: true))
-      .filter { $0.value != $1.value }.map(\.0.name)
+  private static func ordinary(of type: Any.Type, at specification: UnsafeRawPointer) -> [ConstantValue] {
+    StoredProperty.all(of: type).compactMap { ordinary($0.type, at: specification + $0.offset, name: $0.name) }
   }
 
-  private static func ordinary(of type: Any.Type, at specification: UnsafeRawPointer) -> [ConstantValue] {
-    StoredProperty.all(of: type).compactMap { property in
-      guard let layout = try? Layout.of(property.type), layout.has(\.isOrdinary),
-        !layout.pooledTypes.contains(where: { [.existential, .ignored, .opaque].contains($0.type.form) }),
-        let codec = try? ImageCodec.validated(property.type)
-      else { return nil }
+  /// Reads an array, a string or a similar value. Returns nil for a finite type, or if part of the value cannot be read.
+  static func ordinary(_ type: Any.Type, at address: UnsafeRawPointer, name: String = "") -> ConstantValue? {
+    guard let layout = try? Layout.of(type), layout.has(\.isOrdinary),
+      !layout.pooledTypes.contains(where: { [.existential, .ignored, .opaque].contains($0.type.form) }),
+      let codec = try? ImageCodec.validated(type)
+    else { return nil }
 
-      var words = [UInt64](repeating: 0, count: layout.words)
-      codec.writeCanonicalImage(of: specification + property.offset, to: &words, .current)
-      return ConstantValue(name: property.name, layout: layout, words: words)
-    }
+    var words = [UInt64](repeating: 0, count: layout.words)
+    codec.writeCanonicalImage(of: address, to: &words, .current)
+    return ConstantValue(name: name, layout: layout, words: words)
   }
 
   /// A kind of identities that the constant treats differently, or nil if there is none. A list of all nodes is fine

@@ -65,11 +65,9 @@ extension Model {
       try catchingTraps {
         given { given in
           defaults { defaults in
-            // A type's own `==` may ignore some of its fields.
-            let changed = ConstantValue.names(in: type, thatDifferBetween: given, defaults)
             do throws(ConstantError) {
               for constant in constants {
-                if !changed.contains(constant.name), try constant.isDefault(in: given, defaults) { continue }
+                if try constant.isDefault(in: given, defaults) { continue }
                 try constant.carry(from: given, to: target, properties)
               }
             } catch { failure = error }

@@ -1,16 +1,26 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Compares two values of a type that is known only at run time.
+/// Compares two values of a type that is known only at run time. It compares their contents, because a type's own `==`
+/// may ignore some of its fields.
 enum ValueComparison {
   /// - Returns: Whether the values are equal, or nil if that cannot be determined, as for closures and class instances.
   static func areEqual(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ type: Any.Type) -> Bool? {
     if haveSameBytes(left, right, count: TypeSize(of: type).size) { return true }
-    if let equatable = type as? any Equatable.Type { return equatable.equalityAtAddresses(left, right) }
     if let layout = Layout.ofFinite(type) { return layout.value(at: left) == layout.value(at: right) }
-    if let list = type as? any ComparableList.Type { return list.areEqualLists(left, right) }
+    if let first = ConstantValue.ordinary(type, at: left), let second = ConstantValue.ordinary(type, at: right) {
+      return first.words == second.words
+    }
+
+    let declared = (type as? any Equatable.Type)?.equalityAtAddresses(left, right)
+    if declared == false { return false }
+    if let collection = type as? any ComparableCollection.Type { return collection.haveEqualElements(left, right) }
+
+    // Objects, and system types such as `URL`, keep their contents to themselves.
+    let module = String(reflecting: type).prefix { $0 != "." }
+    let isSystemType = ["Swift", "Foundation", "FoundationEssentials"].contains(module)
     switch MetadataKind(of: type) {
-    case .structure where !String(reflecting: type).hasPrefix("Swift."), .tuple:
+    case .structure where !isSystemType, .tuple:
       return all(StoredProperty.all(of: type)) { areEqual(left + $0.offset, right + $0.offset, $0.type) }
     case .enumeration, .optional:
       guard let metadata = try? EnumMetadata(type) else { return nil }
@@ -21,7 +31,13 @@ enum ValueComparison {
       return metadata.withPayload(of: left, type) { left in
         metadata.withPayload(of: right, type) { right in areEqual(left, right, payload) }
       }
-    default: return areEqualInside(left, right, type)
+    default: return declared ?? areEqualInside(left, right, type)
+    }
+  }
+
+  static func areEqual<T>(_ left: T, _ right: T) -> Bool? {
+    withMemory(of: left) { left in
+      withMemory(of: right) { right in areEqual(left, right, T.self) }
     }
   }
 
@@ -36,9 +52,7 @@ enum ValueComparison {
     guard content == Swift.type(of: other) else { return false }
     func inside<T>(_: T.Type) -> Bool? {
       guard let value = value as? T, let other = other as? T else { return nil }
-      return withMemory(of: value) { left in
-        withMemory(of: other) { right in areEqual(left, right, T.self) }
-      }
+      return areEqual(value, other)
     }
     return _openExistential(content, do: inside)
   }
@@ -58,20 +72,40 @@ enum ValueComparison {
   }
 }
 
-/// An array whose elements have no `==`.
-private protocol ComparableList {
-  static func areEqualLists(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Bool?
+/// A collection that is compared element by element.
+private protocol ComparableCollection: Collection {
+  /// Compares with a collection that has as many elements.
+  func hasElements(equalTo other: Self) -> Bool?
 }
 
-extension Array: ComparableList {
-  fileprivate static func areEqualLists(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Bool? {
+extension ComparableCollection {
+  fileprivate static func haveEqualElements(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer) -> Bool? {
     let left = left.assumingMemoryBound(to: Self.self).pointee
     let right = right.assumingMemoryBound(to: Self.self).pointee
-    guard left.count == right.count else { return false }
-    return ValueComparison.all(zip(left, right)) { left, right in
-      withMemory(of: left) { left in
-        withMemory(of: right) { right in ValueComparison.areEqual(left, right, Element.self) }
-      }
+    return left.count == right.count ? left.hasElements(equalTo: right) : false
+  }
+}
+
+extension Array: ComparableCollection {
+  fileprivate func hasElements(equalTo other: Self) -> Bool? {
+    ValueComparison.all(zip(self, other)) { ValueComparison.areEqual($0, $1) }
+  }
+}
+
+extension Set: ComparableCollection {
+  fileprivate func hasElements(equalTo other: Self) -> Bool? {
+    ValueComparison.all(self) { element in
+      guard let index = other.firstIndex(of: element) else { return false }
+      return ValueComparison.areEqual(element, other[index])
+    }
+  }
+}
+
+extension Dictionary: ComparableCollection {
+  fileprivate func hasElements(equalTo other: Self) -> Bool? {
+    ValueComparison.all(self) { entry in
+      guard let index = other.index(forKey: entry.key) else { return false }
+      return ValueComparison.areEqual(entry, other[index])
     }
   }
 }
