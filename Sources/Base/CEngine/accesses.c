@@ -2,8 +2,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-// To check exclusivity, Swift links a record on the stack into a list of the thread for each access to a global variable or a
-// property of a class. A jump out of a guard would leave records of dead frames in the list, and the next access would crash.
+// Swift checks exclusive access to globals and class properties with a per-thread list of records that live on the
+// stack. Jumping out of a `ce_guard` would leave dangling records in that list, and the next access would crash.
 
 typedef struct {
   void *pointer;
@@ -17,7 +17,7 @@ void swift_beginAccess(void *pointer, record *scratch, uintptr_t flags, void *pc
 void swift_endAccess(record *scratch);
 
 void *ce_innermost_access(void) {
-  // The runtime does not tell the head of the list, but a new record points to it.
+  // The runtime does not expose the head of its access list. Begin a dummy access, whose record points to the old head.
   record probe = {NULL, NULL, 0};
   swift_beginAccess(&probe, &probe, trackedRead, NULL);
   void *next = (void *)(probe.nextAndAction & ~(uintptr_t)1);

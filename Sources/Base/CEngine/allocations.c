@@ -1,8 +1,8 @@
 #include "cengine.h"
 #include "frames.h"
 
-// Specifications are linked with `--wrap=swift_allocObject`: what they call by that name is the first of these functions,
-// and the second is Swift's. In a program that is linked otherwise the second is not there, and nothing is noticed.
+// Specifications are linked with `--wrap=swift_allocObject`, so their allocations go through the `__wrap_` function
+// below, and `__real_` is Swift's allocator. In a program linked without that flag, no allocations are recorded.
 extern void *__real_swift_allocObject(const void *metadata, size_t size, size_t alignment) __attribute__((weak));
 void *__wrap_swift_allocObject(const void *metadata, size_t size, size_t alignment);
 
@@ -12,7 +12,7 @@ static _Thread_local ce_fault *noted = NULL;
 void *__wrap_swift_allocObject(const void *metadata, size_t size, size_t alignment) {
   ce_fault *frames = noted;
   if (frames != NULL) {
-    noted = NULL;  // the first is enough
+    noted = NULL;  // record only the first allocation
     ce_note_frames(frames, 0);
   }
   return __real_swift_allocObject(metadata, size, alignment);

@@ -1,13 +1,12 @@
-// PEXT and PDEP, also for processors that lack them or run them slowly.
+// Bit extraction and deposit (PEXT and PDEP), with fallbacks for processors that lack them or run them slowly.
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/// Takes the lowest run of adjacent bits out of a mask, and returns it. Adding the run's lowest bit carries through it.
-///
-/// - Parameter gap: The number of unused bits below the run before, which becomes the number of those below this run.
-/// - Parameter end: The position after the run before, which becomes the position after this run.
+/// Removes the lowest run of adjacent set bits from a mask, and returns that run.
+/// - Parameter gap: The number of clear mask bits below the previous run. It is updated for this run.
+/// - Parameter end: The bit position just after the previous run. It is updated for this run.
 static inline uint64_t take_run(uint64_t *mask, unsigned *gap, unsigned *end) {
   const uint64_t carried = *mask + (*mask & -*mask);
   const uint64_t run = *mask & ~carried;

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-// Up to eight bytes, as a little-endian integer.
+// Loads up to eight bytes as a little-endian integer.
 static inline uint64_t load(const uint8_t *place, int width) {
 #define LOAD(TYPE, OFFSET) ({ TYPE part; memcpy(&part, place + OFFSET, sizeof part); (uint64_t)part << (8 * OFFSET); })
   switch (width) {
@@ -33,7 +33,7 @@ static inline void store(uint8_t *place, int width, uint64_t word) {
 
 static inline void keep(uint8_t *place, int width, uint64_t mask) { store(place, width, load(place, width) & mask); }
 
-// Without a branch on the byte, which is hard to predict.
+// Runs a CE_KEEP_WHEN instruction. It avoids branching on the tested byte, because that branch is hard to predict.
 static inline void keepWhen(const ce_blank *blank, uint8_t *value) {
   for (int32_t k = blank->count; k > 0; k--) {
     const uint64_t ignored = -(uint64_t)((value[blank->test] & blank->byteMask) != blank->byte);
@@ -42,7 +42,7 @@ static inline void keepWhen(const ce_blank *blank, uint8_t *value) {
   }
 }
 
-// As in ce_select.
+// Runs a CE_SPREAD instruction: for each flag in `bits` that is set, clears the `width` bytes before the flag.
 static inline void spread(uint8_t *place, uint64_t bits, int width) {
   const uint64_t word = load(place, 8);
   store(place, 8, word & ~(((word & bits) >> (8 * width)) * ((1ull << (8 * width)) - 1)));
@@ -90,7 +90,7 @@ void ce_clear_blanks(const ce_blank_program *program, uint8_t *value) {
 
 void ce_clear_all_blanks(const ce_blank_program *program, uint8_t *values, size_t distance, size_t valueCount) {
   int32_t first = 0;
-  // What no other instruction bears on is done for all values at once, with the instruction in registers.
+  // Fast path: the leading instructions need no control flow, so apply each to all values while it is in registers.
   for (; first < program->count; first++) {
     const ce_blank blank = program->blanks[first];
     if (blank.code == CE_SPREAD) {

@@ -1,10 +1,10 @@
 #include "cengine.h"
 #include "processor.h"
 
-// Of CE_WIRE_WORDS words.
+// A vector of CE_WIRE_WORDS words, with one bit per state.
 typedef uint64_t wire __attribute__((vector_size(64), aligned(8)));
 
-// The same bodies are compiled once for each kind of processor.
+// Force inlining, so that each function is compiled once for every supported instruction set.
 #define INLINE __attribute__((always_inline)) static inline
 
 INLINE void run_gates(const ce_gate *gates, size_t count, wire *wires) {
@@ -17,7 +17,7 @@ INLINE void run_gates(const ce_gate *gates, size_t count, wire *wires) {
   }
 }
 
-// Swaps ever smaller blocks across the diagonal (Warren, "Hacker's Delight", 2002, section 7-3).
+// Transposes a bit matrix by swapping successively smaller blocks (Warren, "Hacker's Delight", 2002, section 7-3).
 INLINE void transpose(wire *rows) {
   uint64_t mask = 0xFFFFFFFF;
   for (unsigned half = 32; half != 0; half >>= 1, mask ^= mask << half) {

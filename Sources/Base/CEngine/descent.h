@@ -1,4 +1,4 @@
-// Helpers that the C files of the tables and of the key table share.
+// Helpers shared by the C code of the transition cache and of the key table.
 #pragma once
 
 #include "bits.h"
@@ -21,7 +21,7 @@ typedef uint64_t four_words __attribute__((ext_vector_type(4), aligned(8), may_a
 
 INLINE bool is_fast(void) { return ce_has_avx2() && ce_has_fast_bmi2(); }
 
-/// A number has fewer than 64 bits.
+/// Extracts the number stored under the mask `bits`, which must have fewer than 64 bits set.
 INLINE uint64_t number_in(ce_numbers numbers, ce_numbers bits, bool isFast) {
   const uint64_t low = extract_word(numbers.low, bits.low, isFast);
   return bits.high == 0 ? low : low | extract_word(numbers.high, bits.high, isFast) << __builtin_popcountll(bits.low);
@@ -57,7 +57,8 @@ INLINE void begin_group(state_group *group, const ce_numbers *states, size_t cou
   }
 }
 
-/// Writes the number that each state of a group has in some bits. `numbers` has room for `STATE_GROUP` of them.
+/// Extracts the number under the mask `bits` from each state of a group. `numbers` needs room for `STATE_GROUP`
+/// results.
 INLINE void numbers_in(const state_group *group, ce_numbers bits, uint32_t *restrict numbers) {
   if (!group->isTransposed) {
     for (size_t s = 0; s < group->count; s++) numbers[s] = (uint32_t)number_in(group->states[s], bits, false);
@@ -79,20 +80,21 @@ INLINE void numbers_in(const state_group *group, ce_numbers bits, uint32_t *rest
 
 // MARK: Memos
 
-/// The first of the two slots where a search for a tag begins.
+/// The index of the first of the two adjacent hash table slots in which a lookup of `tag` starts.
 INLINE size_t home(uint64_t tag, size_t bits) { return tag * 0x9E3779B97F4A7C15ull >> (64 - bits) & ~(size_t)1; }
 
-/// The slot of a memo that has a key, or the free one where it belongs. A tag is the complement of a key.
+/// Returns the slot that holds `key`, or the free slot where it would go. Slots store `~key`, so that 0 means free.
 INLINE ce_slot *recall(const ce_memo *memo, uint64_t key) {
   size_t k = home(~key, memo->bits);
   while (memo->slots[k].tag != ~key && memo->slots[k].tag != 0) k = (k + 1) & (((size_t)1 << memo->bits) - 1);
   return memo->slots + k;
 }
 
-/// The slot of a key, which is entered with the value 0 if it is new. A new key can move or remove all other entries.
+/// Returns the slot of `key`, inserting the key with the value 0 if it is new. This can move or evict all other
+/// entries.
 ce_slot *ce_remember(ce_memo *memo, uint64_t key);
 
-/// Gives the counters of some successors their ranks.
+/// Normalises the `Counter` values in each state, by replacing each value with its rank.
 bool ce_renumber(ce_descent *descent, ce_numbers *states, size_t count);
 
 // MARK: Single sources
@@ -109,12 +111,12 @@ INLINE size_t record_words(const ce_tables *tables) {
 
 _Static_assert((int)CE_DESCENT_BATCH <= (int)STATE_GROUP, "a batch of sources is one group");
 
-/// Writes the keys of the projections of a batch of states into records, and after them the numbers of their parts.
+/// Fills one record per state with the values that cache lookups branch on: the projection keys, then the part numbers.
 INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, size_t count, uint64_t *records, bool isFast) {
   const size_t stride = record_words(tables), projectionCount = tables->projectionCount;
   uint64_t *first = records + TALLY_WORDS * tables->tallyCount;
-  // The first value of a part adds nothing to any key, and its number stays 0 in the records. Parts gain bits at any time, but
-  // these states have none of them.
+  // Skip parts that have had only one value so far: their number is 0, and they add nothing to any key. Another thread
+  // may give a part more bits at any time, but those bits are 0 in these states.
   struct {
     ce_numbers bits;
     const uint64_t *projections;
@@ -131,7 +133,7 @@ INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, s
     begin_group(&group, states, count);
     for (typeof(end) part = varied; part < end; part++) numbers_in(&group, part->bits, extracted[part - varied]);
   }
-  // The keys of a part with thousands of values are seldom in the processor's cache.
+  // Prefetch the keys, because a part with thousands of values seldom has them in the CPU cache.
   for (typeof(end) part = varied; part < end; part++)
     for (size_t s = 0; s < count && __builtin_popcountll(part->bits.low) + __builtin_popcountll(part->bits.high) > 9; s++) {
       const uint64_t number = isFast ? number_in(states[s], part->bits, true) : extracted[part - varied][s];
@@ -156,15 +158,17 @@ INLINE void find_dimensions(const ce_tables *tables, const ce_numbers *states, s
   }
 }
 
-/// The row with a tag, which is filled if need be; 0 where that fails.
+/// Returns the cache row for `tag`, computing the row if it is missing. Returns 0 on failure.
 uint64_t ce_find_or_fill(ce_descent *descent, size_t source, uint64_t tag);
 
 INLINE uint64_t fill_direct_row(ce_descent *descent, size_t source) {
   return descent->directRows[source % CE_DESCENT_BATCH] = descent->fill(descent->context, source, tag_of(CE_DIRECT_EDGE, 0));
 }
 
-/// Asks all that the outcomes of a source have to ask of some predicates, and remembers the classes that need no more asking.
+/// Checks the given predicates (a bit set) on every step from a source state, and caches the classes of changes that
+/// passed.
 bool ce_ask_predicates(ce_descent *descent, size_t source, const uint64_t *record, uint64_t predicates);
 
-/// Whether a step of a source stays within the constraint, if it makes this change to the constraint's projection.
+/// Whether a step from a source state stays within the state constraint. `change` is the step's effect on the fields
+/// that the constraint reads.
 ce_answer ce_ask_step(ce_descent *descent, size_t source, const uint64_t *record, uint32_t change);

@@ -7,9 +7,9 @@
 #include <signal.h>
 #include <stdlib.h>
 
-// A guard or an effect can go on for ever, and no thread can be ended from outside. So every thread counts each time it enters
-// and leaves the specification's code; a thread whose count is odd, and stays the same, is within one evaluation. It is sent
-// a signal whose handler leaves that by a jump, as it leaves a fault.
+// Detects guards and effects that never return. Each thread increments a counter when it enters or leaves the
+// specification's code, so a counter that stays at one odd value means that the thread is stuck in one evaluation. A
+// thread cannot be killed safely, so it is sent a signal whose handler jumps out of the evaluation.
 
 _Thread_local volatile uint64_t ce_crossings = 0;
 _Thread_local volatile uint64_t ce_guards = 0;
@@ -20,10 +20,10 @@ typedef struct watched {
   volatile uint64_t *crossings;
   volatile uint64_t *guards;
   uint64_t *owner;
-  // A search's: the crossings when it was looked at last, and for how many looks they have been the same.
+  // For `ce_free_endless`: the value of `crossings` at the last poll, and for how many polls it has not changed.
   uint64_t seen;
   int looks;
-  // The process's: crossings and guards when it was looked at last, and since when they have been the same.
+  // For `ce_is_unending`: the sum of both counters at the last poll, and the time at which that sum last changed.
   uint64_t changes;
   int64_t since;
   struct watched *next;

@@ -23,9 +23,9 @@
 #include <sys/ucontext.h>
 #include <unistd.h>
 
-// Swift stops a program that overflows or indexes out of range with a trap. Guards, effects and properties are left with
-// siglongjmp: states have no references, so all that is lost is memory that an evaluation has allocated for itself. The
-// engine then works out by re-execution which action and arguments it was.
+// Swift traps on an overflow or an index out of range. To recover, the signal handler leaves the specification's code
+// with siglongjmp. States hold no references, so this leaks only the memory that the evaluation itself allocated. The
+// engine then runs the code again to find out which action and arguments failed.
 
 typedef struct guard {
   sigjmp_buf jump;
@@ -43,7 +43,8 @@ bool ce_is_in_trial(void) { return innermost != NULL && !innermost->wantsFrames;
 static _Thread_local bool hasAlternateStack = false;
 
 #if defined(__aarch64__)
-// Here a trap is SIGTRAP. SIGILL means that the processor lacks an instruction, which is not the specification's fault.
+// On this architecture a Swift trap raises SIGTRAP. SIGILL means that the processor lacks an instruction, which is not
+// an error in the specification.
 static const int caught[] = {SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT};
 #else
 static const int caught[] = {SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE, SIGABRT};
@@ -52,7 +53,8 @@ enum { caughtCount = sizeof caught / sizeof caught[0] };
 static struct sigaction previous[caughtCount];
 static pthread_once_t installation = PTHREAD_ONCE_INIT;
 
-// Lines are looked up in the program, so an address in a shared library would be given a wrong one.
+// Whether `image` is the main executable. Source lines are looked up only there, so an address in a shared library
+// would get a wrong line.
 __attribute__((unused)) static bool isProgram(void *image) {
 #if defined(__linux__)
   Dl_info info;
@@ -69,11 +71,12 @@ void ce_note_frames(ce_fault *fault, uintptr_t at) {
   int count = backtrace(addresses, CE_FRAMES + 8);
   int first = 0;
   for (int k = 0; k < count && at != 0; k++)
-    if ((uintptr_t)addresses[k] == at) first = k;  // what lies before is the signal's delivery
+    if ((uintptr_t)addresses[k] == at) first = k;  // earlier frames belong to the signal handler
   for (int k = first; k < count && fault->frameCount < CE_FRAMES; k++) {
     Dl_info info;
     if (dladdr(addresses[k], &info) == 0 || info.dli_fbase == NULL || !isProgram(info.dli_fbase)) continue;
-    uintptr_t address = (uintptr_t)addresses[k] - (k == first && at != 0 ? 0 : 1);  // a return address lies past its call
+    // Subtract 1, because a return address points just past its call.
+    uintptr_t address = (uintptr_t)addresses[k] - (k == first && at != 0 ? 0 : 1);
     fault->frames[fault->frameCount++] = address - (uintptr_t)info.dli_fbase;
   }
 #else
@@ -105,11 +108,11 @@ static _Noreturn void jumpOut(guard *here) {
 static void handle(int signal, siginfo_t *info, void *context) {
   (void)info;
   guard *here = innermost;
-  if (here == NULL) {  // not ours: as if we had never been there
+  if (here == NULL) {  // outside any ce_guard, so restore the previous handler
     for (int k = 0; k < caughtCount; k++)
       if (caught[k] == signal) sigaction(signal, &previous[k], NULL);
     if (signal == SIGABRT) raise(signal);
-    return;  // the instruction faults again
+    return;  // the instruction runs again, and raises the same signal
   }
   ce_fault *fault = here->fault;
   memset(fault, 0, sizeof *fault);
@@ -120,7 +123,7 @@ static void handle(int signal, siginfo_t *info, void *context) {
     case SIGFPE: fault->kind = CE_ARITHMETIC; break;
     case SIGABRT: fault->kind = CE_ABORT; break;
     default: {
-      char *stack = (char *)here;  // the guard lies on the stack that may have been exhausted
+      char *stack = (char *)here;  // the guard record is on the thread's stack, so it shows where that stack is
       char *address = (char *)info->si_addr;
       bool below = address < stack && stack - address < (64l << 20) && stack - address > (64l << 10);
       fault->kind = below ? CE_STACK : CE_MEMORY;
@@ -131,7 +134,7 @@ static void handle(int signal, siginfo_t *info, void *context) {
   jumpOut(here);
 }
 
-/// Takes the thread out of an evaluation that does not come to its end, if it still is in one.
+/// The signal handler that aborts a non-terminating evaluation. It does nothing if the evaluation has already ended.
 static void leave(int signal, siginfo_t *info, void *context) {
   (void)signal, (void)info;
   guard *here = innermost;
@@ -177,7 +180,8 @@ ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, boo
   memset(fault, 0, sizeof *fault);
   // The handler runs with SA_NODEFER, so there is no signal mask to save, and no system call to make.
 #if defined(__APPLE__)
-  enum { savesMask = 1 };  // only then does a jump leave the alternate stack there, and unblock what abort has blocked
+  // macOS needs the saved mask to leave the alternate stack, and to unblock the signals that abort() has blocked.
+  enum { savesMask = 1 };
 #else
   enum { savesMask = 0 };
 #endif
@@ -240,7 +244,8 @@ static bool catches = false;
 
 static void noteInterrupt(int number, siginfo_t *info, void *context) {
   (void)context;
-  if ((info->si_code <= 0 || info->si_code == SI_USER) && info->si_pid == getpid()) {  // the specification's own doing, and not a wish to stop
+  // The specification signalled its own process; this is not the user asking to stop.
+  if ((info->si_code <= 0 || info->si_code == SI_USER) && info->si_pid == getpid()) {
     signal(number, SIG_DFL);
     raise(number);
     return;
@@ -258,7 +263,7 @@ void ce_catch_interrupts(void) {
   sigaction(SIGINT, &action, NULL);
   sigaction(SIGTERM, &action, NULL);
   sigaction(SIGHUP, &action, NULL);
-  // A file that may not grow any further is an error of writing, like a full disk, not the end of the process.
+  // Make exceeding the file size limit an ordinary write error, like a full disk, instead of killing the process.
   signal(SIGXFSZ, SIG_IGN);
 }
 

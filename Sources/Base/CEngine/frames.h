@@ -1,7 +1,8 @@
-// Where a thread is in the code.
+// Captures stack traces.
 #pragma once
 
 #include "cengine.h"
 
-/// Notes where we are; `at` is the faulting instruction, or 0 to begin with this function's caller.
+/// Stores the current stack trace in `fault`. `at` is the faulting instruction, or 0 to begin with this function's
+/// caller.
 void ce_note_frames(ce_fault *fault, uintptr_t at);

@@ -4,17 +4,18 @@
 enum { LINE = 8, GROUP = 512 };
 static const uint64_t KEY_MASK = (1ull << 56) - 1;
 
-/// The first slot of the line where a search for a key begins. `Slots.home` has to agree.
+/// The first slot of the cache line in which a lookup of `key` starts. This must match `Slots.home`.
 INLINE size_t home_line(ce_key_table table, uint64_t key) {
   const uint64_t hash = ce_permute_key(key, (1ull << table.keyBits) - 1, (table.keyBits + 1) / 2) << (64 - table.keyBits);
   return (size_t)((__uint128_t)hash * table.count >> 64) & ~(size_t)(LINE - 1);
 }
 
-/// The first slot of a line that is free or has a key; `LINE` if there is none. The memory of a table ends with a whole line.
+/// The first slot of a cache line that is free or holds `key`, or `LINE` if there is none. Tables are padded to whole
+/// lines.
 INLINE size_t seek(const uint64_t *line, uint64_t key) {
   typedef uint64_t slots __attribute__((ext_vector_type(LINE)));
   typedef bool flags __attribute__((ext_vector_type(LINE)));
-  // Other threads may write meanwhile. Each slot is read in one piece, and is written only while it is 0.
+  // Other threads may write concurrently. That is safe, because each slot is read atomically and is written only once.
   const slots entries = *(const volatile slots *)line;
   const flags stops = __builtin_convertvector(((entries & KEY_MASK) == key) | (entries == 0), flags);
   return (size_t)__builtin_ctz(__builtin_bit_cast(uint8_t, stops) | 1u << LINE);
@@ -25,7 +26,7 @@ INLINE size_t next_line(ce_key_table table, size_t slot) {
   return line < table.count ? line : 0;
 }
 
-/// Inserts an entry from a slot on. Returns 0, or the entry that has its key already.
+/// Inserts an entry, probing linearly from `slot`. Returns 0 on success, or the existing entry with the same key.
 static uint64_t insert_from(ce_key_table table, size_t slot, uint64_t entry) {
   for (;; slot = slot + 1 < table.count ? slot + 1 : 0) {
     uint64_t found = ce_load(table.slots + slot);
@@ -34,9 +35,8 @@ static uint64_t insert_from(ce_key_table table, size_t slot, uint64_t entry) {
   }
 }
 
-/// Whether a key is new, and where in its line it lies, cannot be foretold. So the keys are sorted into lists without a branch.
-///
-/// - Parameter label: 0 where nothing is to be inserted.
+/// Looks up a batch of keys. Hits and misses are unpredictable, so the keys are divided into lists without branching.
+/// - Parameter label: The label with which to insert missing keys, or 0 to insert nothing.
 INLINE size_t look_up(ce_key_table table, const uint64_t *keys, size_t count, uint8_t *labels, uint64_t label, uint64_t *inserted) {
   enum { DISTANCE = 16 };
   size_t slots[GROUP + DISTANCE], insertedCount = 0;
@@ -76,7 +76,7 @@ INLINE size_t look_up(ce_key_table table, const uint64_t *keys, size_t count, ui
       uint64_t found = ce_compare_exchange(table.slots + slots[k], 0, entry);
       if (__builtin_expect(ce_choose(found == 0, key, found & KEY_MASK) != key, false)) found = insert_from(table, slots[k], entry);
       labels[k] = (uint8_t)(found >> 56);
-      // The caller has room for all keys.
+      // This write needs no bounds check, because `inserted` has room for all keys.
       inserted[insertedCount] = key;
       insertedCount += found == 0;
     }
@@ -98,7 +98,8 @@ void ce_label_keys(ce_key_table table, const uint64_t *keys, size_t count, uint8
 }
 
 void ce_enter_slots(ce_key_table table, const uint64_t *slots, size_t count) {
-  // Entries come nearly in the order of their lines. So a few counts tell the next free slot of a line without a look at it.
+  // Entries arrive almost sorted by cache line. Remembering the next free slot of recent lines avoids scanning those
+  // lines.
   enum { RECENT = 256 };
   size_t lines[RECENT] = {0}, nextSlots[RECENT] = {0};
   uint64_t entries[GROUP];
@@ -110,7 +111,7 @@ void ce_enter_slots(ce_key_table table, const uint64_t *slots, size_t count) {
     }
     for (size_t k = 0; k < size; k++) {
       const size_t line = home_line(table, entries[k] & KEY_MASK), recent = line / LINE % RECENT;
-      // All slots from the line up to this one are taken.
+      // Start probing here, because the earlier slots from `line` onwards are known to be occupied.
       const size_t slot = ce_choose(lines[recent] == line, nextSlots[recent], line);
       lines[recent] = line;
       nextSlots[recent] = slot + (slot + 1 < table.count);

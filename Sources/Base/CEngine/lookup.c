@@ -1,11 +1,11 @@
 #include "cengine.h"
 
-// Whether a key was met lately cannot be foretold. So that goes into masks first, for 64 keys at a time, and decides neither a
-// branch nor the address of a write.
+// Hits in `recent` are unpredictable. So the results for 64 keys are first collected in bit masks, which keeps branches
+// and store addresses from depending on them.
 void ce_sort_keys(const uint64_t *keys, size_t count, const uint64_t *recent, uint16_t *places, uint8_t *labels,
                   size_t *unknown, size_t *unknownCount, ce_repeat *repeats, size_t *repeatCount) {
   const uint64_t mask = (1ull << 56) - 1;
-  // Backwards, so that the first key with a slot is left in it.
+  // Iterate backwards, so that each slot ends up with the index of the first key that hashes to it.
   for (size_t k = count; k-- > 0;) places[ce_recent_slot(keys[k])] = (uint16_t)k;
   size_t unknowns = 0, repeated = 0;
   for (size_t begin = 0; begin < count; begin += 64) {

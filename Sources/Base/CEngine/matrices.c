@@ -6,7 +6,7 @@
 
 typedef double quad __attribute__((vector_size(32), aligned(8)));
 
-// A tile of the result stays in registers, and a panel of the right factor in the first cache (Goto, van de Geijn 2008).
+// A tile of the result stays in registers, and a panel of the right factor in the L1 cache (Goto, van de Geijn 2008).
 enum { WIDTH = CE_MATRIX_STEP, QUADS = WIDTH / 4, TILE_ROWS = 6, TILE_QUADS = 2, PANEL_ROWS = 256, BLOCK_ROWS = 72 };
 
 #define INLINE static inline __attribute__((always_inline))
@@ -89,7 +89,7 @@ INLINE void apply(long size, const double *matrix, const double *column, double 
 }
 VECTORISED(apply, (long size, const double *matrix, const double *column, double *product), (size, matrix, column, product))
 
-// Horner's rule.
+// Evaluates the truncated series of the matrix exponential with Horner's rule.
 INLINE void apply_series(long size, const ce_matrix_entry *sparse, long count, double factor, long terms,
                          double *columns, long stride, double *scratch) {
   quad *last = (quad *)scratch, *next = last + size * QUADS;

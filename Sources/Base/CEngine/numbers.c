@@ -1,4 +1,4 @@
-// Numbered states: their parts, their images under symmetry, and the ranks of their counters.
+// Operations on the transition cache's encoded states: extracting parts, symmetry reduction, and renumbering counters.
 #include "descent.h"
 
 uint64_t ce_extract_number(ce_numbers numbers, ce_numbers bits) { return number_in(numbers, bits, ce_has_fast_bmi2()); }
@@ -10,7 +10,7 @@ INLINE ce_numbers deposited(uint64_t number, ce_numbers bits, bool isFast) {
 
 ce_numbers ce_deposit_number(uint64_t number, ce_numbers bits) { return deposited(number, bits, ce_has_fast_bmi2()); }
 
-/// Writes the numbers in the bits of one half to every second word.
+/// Extracts the bits under the mask `bits` from each state, and writes them to every second word of `halves`.
 static void extract_half(const state_group *group, ce_numbers bits, uint64_t *halves) {
   if (__builtin_popcountll(bits.low) + __builtin_popcountll(bits.high) > 32) {
     for (size_t s = 0; s < group->count; s++) halves[2 * s] = number_in(group->states[s], bits, false);
@@ -41,7 +41,8 @@ void ce_extract_halves(const ce_numbers *states, size_t count, ce_numbers first,
 
 // MARK: Symmetry
 
-/// Takes the least of the images with the least rank. Mostly one image has that rank, and the others are never put together.
+/// Replaces each state with its permutation of lowest rank, breaking ties by value. Ranks are cheap to compute and
+/// seldom tie, so most permuted states never have to be built.
 INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t count, size_t imageCount, bool isFast) {
   enum { GROUP = STATE_GROUP };
   const size_t partCount = tables->partCount;
@@ -71,7 +72,7 @@ INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t cou
       choices[s] = 0;
       for (size_t k = 0; k < imageCount; k++) choices[s] |= (uint32_t)(ranks[k] == least) << k;
     }
-    // Most steps leave the order as it is.
+    // Skip the states for which the identity permutation wins, which is the usual case.
     uint8_t moved[GROUP];
     size_t movedCount = 0;
     for (size_t s = 0; s < size; s++) {
@@ -97,7 +98,7 @@ INLINE void least_images(const ce_tables *tables, ce_numbers *states, size_t cou
 }
 
 INLINE void any_least_images(const ce_tables *tables, ce_numbers *states, size_t count, bool isFast) {
-  // Three identities are by far the most frequent case.
+  // Specialise for three interchangeable nodes (3! = 6 permutations), which is by far the most common case.
   if (tables->imageCount == 6) return least_images(tables, states, count, 6, isFast);
   least_images(tables, states, count, tables->imageCount, isFast);
 }
@@ -114,12 +115,13 @@ void ce_least_images(const ce_tables *tables, ce_numbers *states, size_t count) 
 
 // MARK: Counters
 
-/// A rank depends only on the set of all counters. So that set and the value of a part say what becomes of the value.
+/// The cache key for renumbering one part. The result depends only on the part's value and on the set of all counter
+/// values.
 INLINE uint64_t renumbering(uint64_t part, uint64_t number, uint64_t counters) {
   return 63ull << CE_PREDICATE_SHIFT | part << 52 | number << CE_COUNTER_BITS | counters;
 }
 
-/// Takes what becomes of the values from the memo, or else from the specification's code.
+/// Renumbers the counters of one state, using cached results if possible and the `renumber` callback otherwise.
 INLINE bool renumber(ce_descent *descent, ce_numbers *state, uint32_t all, bool isFast) {
   const ce_part *parts = descent->tables->parts;
   const ce_numbers before = *state;

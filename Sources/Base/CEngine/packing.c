@@ -2,11 +2,11 @@
 #include "cengine.h"
 #include "processor.h"
 
-// Packing keeps the bits of a state that can differ between states and drops the rest: padding, and the upper bits of a
-// byte that holds one of four values. One PEXT a word does it (Intel SDM vol. 2; Zen 3 and later run it in one cycle,
-// earlier Zens in microcode, so they take the portable way).
+// Packing keeps the bits that can differ between states and drops the rest, such as padding and the upper bits of a
+// small enum. This takes one PEXT instruction per word (Intel SDM vol. 2). AMD processors before Zen 3 run PEXT slowly
+// in microcode, so they use the portable code.
 
-// Several states at a time, so that a field is read once for all of them. Packed words are put together in registers.
+// Packs several states at a time, so that each field is loaded only once. Packed words are assembled in registers.
 #define PACK_GROUPS(EXTRACT, GROUP)                                                                            \
   for (; done + GROUP <= count; done += GROUP) {                                                               \
     const uint64_t *state[GROUP];                                                                              \
@@ -29,8 +29,8 @@
     for (int n = 0; n < GROUP && filled < width; n++) target[n][filled] = word[n];                             \
   }
 
-// Packing moves bits and changes none, so the difference of two packed states is the packed difference. Which words differ is
-// found out for 64 at a time before any of them is looked at: branches for single words would be foretold wrongly.
+// Packing only moves bits, so pack(a ^ b) == pack(a) ^ pack(b), and only changed words need packing. The changed words
+// are collected in a bit mask, 64 at a time, because a branch for each word would often be mispredicted.
 #define PACK_SUCCESSORS_BODY(DIFFERENCES, EXTRACT)                                             \
   for (size_t n = 0; n < count; n++) {                                                         \
     if (omitted != NULL && omitted[n]) continue;                                               \
@@ -62,12 +62,13 @@
 
 static void pack_portable(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width,
                           size_t count, const uint32_t *which) {
-  // The runs of a mask are found once for a group of states, whose words are the lanes of a vector.
+  // The portable code packs several states at once in SIMD lanes, so that it splits each mask into runs of bits only
+  // once.
   enum { LANES = 8 };
   typedef uint64_t lanes __attribute__((ext_vector_type(LANES)));
   size_t done = 0;
   for (; done + LANES / 2 <= count; done += LANES) {
-    // A last group that is not full repeats its last state.
+    // Pad an incomplete last group by repeating its last state.
     size_t places[LANES];
     for (size_t n = 0; n < LANES; n++) {
       const size_t index = done + n < count ? done + n : count - 1;
@@ -117,7 +118,7 @@ static void unpack_portable(const ce_field *fields, const uint64_t *packed, size
 #if defined(__x86_64__)
 #include <immintrin.h>
 
-// For states of a few words that are packed into one. With a constant `stride`, the inner loop is unrolled.
+// The fast path for small states that pack into a single word. With a constant `stride`, the inner loop is unrolled.
 __attribute__((target("bmi2"), always_inline)) static inline void pack_small(const ce_field *fields, const uint64_t *states,
                                                                              size_t stride, uint64_t *restrict packed,
                                                                              size_t count) {
@@ -168,7 +169,7 @@ __attribute__((target("bmi2"))) static void unpack_bmi2(const ce_field *fields, 
 }
 #endif
 
-// Packs the states that `which` lists, or without a list the first ones.
+// Packs the states whose indices are in `which`, or consecutive states if `which` is NULL.
 static void pack(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width, size_t count,
                  const uint32_t *which) {
 #if defined(__x86_64__)

@@ -30,7 +30,7 @@ struct ce_pool {
 
 enum { CHUNK_BYTES = 1 << 16, FIRST_SLOTS = 4 };
 
-// A record's share of the current table and of the outgrown ones, on average.
+// The average hash table memory per record, including the old tables that are kept after growing.
 enum { TABLE_BYTES_PER_RECORD = 36 };
 
 static _Thread_local ptrdiff_t addedBytes;

@@ -10,7 +10,7 @@ void ce_work_portably(bool value) { portably = value; }
 bool ce_has_avx2(void) { return !portably && __builtin_cpu_supports("avx2"); }
 
 bool ce_has_fast_bmi2(void) {
-  static _Atomic int known = 0;  // 1 no, 2 yes; a race writes the same value twice
+  static _Atomic int known = 0;  // 0 is unknown, 1 is no and 2 is yes; racing threads write the same value
   if (known == 0) {
     unsigned a, b, c, d, family = 0;
     bool amd = __get_cpuid(0, &a, &b, &c, &d) && b == signature_AMD_ebx;

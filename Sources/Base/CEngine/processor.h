@@ -2,7 +2,7 @@
 #define PROCESSOR_H
 #include <stdbool.h>
 
-// What the processor can do; nothing where the portable code is wanted.
+// CPU feature tests. They all return false after `ce_work_portably(true)`.
 bool ce_has_avx2(void);
 bool ce_has_fast_bmi2(void);
 

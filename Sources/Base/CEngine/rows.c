@@ -1,11 +1,13 @@
-// The index of rows, and what the descent does for one source at a time: it lists outcomes, and asks what is not known yet.
+// The transition cache's row index, and its slow paths for a single state: listing steps and evaluating uncached
+// predicates.
 #include "descent.h"
 #include <stdlib.h>
 #include <string.h>
 
 // MARK: The index
 
-// A worker claims a slot by its row, and writes the tag afterwards. So two workers can enter the same tag, which does no harm.
+// A worker claims a slot by writing its `row`, and writes the `tag` afterwards. Two workers can therefore insert the
+// same tag, which is harmless.
 
 uint64_t ce_find_row(const ce_tables *tables, uint64_t tag) {
   for (size_t k = home(tag, tables->indexBits);; k = (k + 1) & (((size_t)1 << tables->indexBits) - 1)) {
@@ -33,7 +35,7 @@ uint64_t ce_find_or_fill(ce_descent *descent, size_t source, uint64_t tag) {
 
 // MARK: The memo
 
-/// A memo that gets full doubles, or is emptied where it may not grow.
+/// Doubles the size of a full memo table, or empties the table if it cannot grow.
 static void make_room(ce_memo *memo) {
   ce_slot *old = memo->slots;
   const size_t slots = (size_t)1 << memo->bits;
@@ -69,11 +71,12 @@ static void add_tally(ce_tally *sum, const ce_tally *tally) {
   for (size_t k = 0; k < CE_TALLIED_ACTIONS; k++) sum->counts[k] += tally->counts[k];
 }
 
-/// Lists the outcomes of a source in `scratch`: the offset of each, below that of its step if it has one. Returns how many there
-/// are, or -1. Adds the tallies of its rows to `sums`, unless that is NULL.
+/// Lists the enabled action instances of a state in `scratch`, and returns their count, or -1 on failure. Each entry
+/// has the offset of a `ce_outcome` in its low half, and the offset of its `ce_step`, if any, in its high half. The
+/// tallies of the visited rows are added to `sums`, unless it is NULL.
 static ptrdiff_t gather(ce_descent *descent, size_t source, const uint64_t *record, ce_tally *sums) {
   const uint64_t *rows = descent->tables->rows;
-  // Each row on a path has fewer edges than the one before.
+  // The stack of rows to visit. Its size is bounded, because each row has fewer edges than its parent.
   uint64_t tags[CE_MOST_DIMENSIONS * CE_MOST_DIMENSIONS];
   size_t tagCount = 1, count = 0;
   tags[0] = tag_of(CE_FIRST_EDGE, 0);
@@ -101,8 +104,9 @@ INLINE const ce_step *step_of(const ce_descent *descent, uint64_t gathered) { re
 
 // MARK: Answers
 
-// The memo has the key of a property's projection once the property is known to hold for it. The entry holds the classes of changes after
-// which the property holds, too. For the constraint, these are the classes that lead outside.
+// The memo table has an entry for each combination of field values for which a property is known to hold. The entry
+// lists the classes of changes that preserve the property. For the state constraint, it lists the classes that violate
+// it.
 
 static ce_answer known_constraint(const ce_descent *descent, uint64_t key) {
   if (key < CE_SHORT_CONSTRAINT_KEYS) return descent->constraintAnswers[key];
@@ -140,7 +144,7 @@ static ce_answer evaluate_once(ce_descent *descent, size_t source, uint32_t outc
   return answer;
 }
 
-/// `CE_YES` if there is nothing to report.
+/// Checks one predicate, using a cached result if there is one. Returns `CE_YES` if there is nothing to report.
 static ce_answer ask(ce_descent *descent, size_t source, uint32_t outcome, uint64_t question) {
   const size_t predicate = question >> CE_PREDICATE_SHIFT;
   if (predicate == 0) {
@@ -156,8 +160,8 @@ static ce_answer ask(ce_descent *descent, size_t source, uint32_t outcome, uint6
 
 bool ce_ask_predicates(ce_descent *descent, size_t source, const uint64_t *record, uint64_t predicates) {
   const uint64_t *projections = projections_in(descent, record);
-  // A step that changes nothing of a projection has no question about it. So the source itself is asked, which also shows that the
-  // property reads nothing outside its projection there.
+  // Check the source state first. This covers the steps that change none of a property's fields, and confirms that the
+  // property reads no other fields in this state.
   for (uint64_t rest = predicates & ~1ull; rest != 0; rest &= rest - 1) {
     const uint64_t predicate = (uint64_t)__builtin_ctzll(rest);
     if (ask(descent, source, 0, predicate << CE_PREDICATE_SHIFT | projections[predicate]) != CE_YES) return false;
@@ -185,7 +189,8 @@ bool ce_ask_predicates(ce_descent *descent, size_t source, const uint64_t *recor
 
 // MARK: Lists
 
-/// Writes the dimensions of a source into the record behind those of a batch, and fills its direct row.
+/// Prepares a lookup for a single state. It uses the spare record, so that the records of the current batch stay
+/// intact.
 static const uint64_t *spare_record(ce_descent *descent, size_t source) {
   uint64_t *record = descent->records + CE_DESCENT_BATCH * record_words(descent->tables);
   find_dimensions(descent->tables, descent->sources + source, 1, record, ce_has_fast_bmi2());

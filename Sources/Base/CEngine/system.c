@@ -1,4 +1,4 @@
-// What macOS does differently, and Swift cannot reach there because it is made of macros.
+// System calls that differ on macOS. They are in C because they need macros that Swift cannot import.
 #include "cengine.h"
 #include <poll.h>
 #if defined(__APPLE__)
@@ -8,7 +8,7 @@
 
 int ce_wait_for_input(int descriptor, int milliseconds) {
 #if defined(__APPLE__)
-  // poll does not tell there that the last writer of a named pipe has gone.
+  // Use select, because poll on macOS does not report that the last writer has closed a named pipe.
   if (descriptor >= 0 && descriptor < FD_SETSIZE) {
     fd_set descriptors;
     FD_ZERO(&descriptors);

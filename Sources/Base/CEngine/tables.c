@@ -1,26 +1,26 @@
-// The descent through the rows for a block of sources.
+// Looks up the successors of a batch of states in the transition cache.
 //
-// Every loop goes through a flat list for a batch of sources. So its memory accesses overlap, and no branch depends on how many
-// outcomes a row has. No loop looks at an outcome that leads to no other state: the tallies say all that matters of these.
+// Each loop runs over one flat list for the whole batch, so memory accesses overlap and branches do not depend on the
+// size of a row. Steps that produce no successor are never visited, because each row's tally already summarises them.
 #include "descent.h"
 #include <string.h>
 
 typedef uint16_t action_counts __attribute__((ext_vector_type(CE_TALLIED_ACTIONS), aligned(2), may_alias));
 typedef uint32_t action_sums __attribute__((ext_vector_type(CE_TALLIED_ACTIONS), aligned(4), may_alias));
 
-// An *item* is a word: 8 bits for a source of the batch, 24 for an index into the records, and 32 for an edge or a step. So
-// a `ce_edge`, read as a word, becomes an item by one addition.
+// A work item is one word: 8 bits for the state's index in the batch, 24 for an index into the records, and 32 for the
+// offset of an edge or a step. With this layout, a single addition turns a `ce_edge` into an item.
 
 INLINE size_t source_of(uint64_t item) { return item >> 56; }
 INLINE size_t index_of(uint64_t item) { return item << 8 >> 40; }
 
 typedef struct {
   uint64_t *edges, *steps;
-  uint64_t totals;  // the last word of a pattern
+  uint64_t totals;  // the sums of `outcomeCount` (low half) and `outsideCount` (high half)
 } lists;
 
-/// Adds a row to the tallies of a source, or begins them with it, and appends its edges and its steps. Writes four of each in
-/// any case, which spares most rows a loop.
+/// Adds a row's tallies to a state's record, and appends the row's edges and steps to the work lists. It always writes
+/// four of each, so that most rows need no loop.
 INLINE void visit(const uint64_t *rows, uint64_t row, uint64_t *record, uint64_t base, size_t tallyCount, bool isFirst, lists *ends) {
   const uint64_t *words = pattern_of(rows, row);
   const ce_pattern pattern = *(const ce_pattern *)words;
@@ -47,9 +47,9 @@ INLINE void visit(const uint64_t *rows, uint64_t row, uint64_t *record, uint64_t
   ends->steps += pattern.stepCount;
 }
 
-/// Follows the edges of a batch, depth by depth. Returns how many steps it has listed, or -1.
+/// Walks the decision tree breadth-first for a batch of states. Returns the number of steps found, or -1 on failure.
 INLINE ptrdiff_t find_rows(ce_descent *descent, size_t first, size_t sourceCount, size_t tallyCount) {
-  // The slots of one group of edges stay in the processor's first cache.
+  // Process edges in groups that are small enough for their slots to stay in the L1 cache.
   enum { GROUP = 128 };
   const uint64_t *rows = descent->tables->rows;
   const ce_slot *index = descent->tables->index;
@@ -98,11 +98,11 @@ INLINE ptrdiff_t find_rows(ce_descent *descent, size_t first, size_t sourceCount
   descent->lookups += (uint64_t)(ends.edges - descent->edges);
   descent->outcomeCount += (uint32_t)ends.totals;
   descent->outsideCount += ends.totals >> 32;
-  // The counts of a batch have 16 bits.
+  // Fail if the batch has so many steps that its 16-bit counters could overflow.
   return (uint32_t)ends.totals <= UINT16_MAX ? ends.steps - descent->stepItems : -1;
 }
 
-/// Fetches the slots of the memo where the keys of some predicates are looked for first.
+/// Computes and prefetches the first memo slot to probe, for each predicate and each state.
 INLINE void find_homes(const ce_descent *descent, size_t sourceCount, uint64_t predicates, const ce_slot **homes) {
   const size_t stride = record_words(descent->tables), bits = descent->memo.bits;
   const ce_slot *slots = descent->memo.slots;
@@ -117,7 +117,8 @@ INLINE void find_homes(const ce_descent *descent, size_t sourceCount, uint64_t p
   }
 }
 
-/// Most sources have only classes of changes that were asked about before, for the same keys.
+/// Checks the predicates on all steps of a batch. Cached results cover most states, and only the rest take the slow
+/// path.
 INLINE bool ask_predicates(ce_descent *descent, size_t first, size_t sourceCount, uint64_t predicates, const ce_slot **homes) {
   const size_t stride = record_words(descent->tables), projections = TALLY_WORDS * descent->tables->tallyCount;
   uint16_t doubts[CE_DESCENT_BATCH * CE_MOST_DIMENSIONS];
@@ -149,7 +150,7 @@ INLINE bool ask_predicates(ce_descent *descent, size_t first, size_t sourceCount
   return true;
 }
 
-/// Appends the successors that lie within the constraint.
+/// Appends the successors that satisfy the state constraint.
 INLINE bool take_steps(ce_descent *descent, size_t first, size_t itemCount) {
   const uint64_t *rows = descent->tables->rows, *items = descent->stepItems;
   const uint64_t *keys = descent->records + TALLY_WORDS * descent->tables->tallyCount;
@@ -183,7 +184,8 @@ INLINE bool take_steps(ce_descent *descent, size_t first, size_t itemCount) {
   return true;
 }
 
-/// Returns false for a deadlock. Begins the batch's `unchanged`, from which `take_steps` removes the sources that have steps.
+/// Counts how often each action is enabled and taken, and returns false if a state is deadlocked. It also initialises
+/// the batch's `unchanged` bits, which `take_steps` clears for states that have a real successor.
 INLINE bool count_by_action(ce_descent *descent, size_t first, size_t sourceCount, bool checks) {
   const size_t stride = record_words(descent->tables);
   uint64_t moving = 0;
@@ -199,7 +201,7 @@ INLINE bool count_by_action(ce_descent *descent, size_t first, size_t sourceCoun
     ((action_sums *)descent->enabled)[t] += __builtin_convertvector(enabled, action_sums);
     ((action_sums *)descent->taken)[t] += __builtin_convertvector(taken, action_sums);
   }
-  // The first word of a record has the classes of the outcomes that leave the state constraint.
+  // The first word of a state's record is non-zero if one of its steps leaves the state constraint.
   uint64_t leaving = 0;
   for (size_t s = 0; s < sourceCount; s++) leaving |= (uint64_t)(descent->records[s * stride] != 0) << s;
   descent->unchanged[first / CE_DESCENT_BATCH] = moving & ~leaving;
@@ -209,7 +211,7 @@ INLINE bool count_by_action(ce_descent *descent, size_t first, size_t sourceCoun
   return true;
 }
 
-/// A step that only changes the numbers of counters leads back to its source, and is dropped.
+/// Renumbers the counters of all successors, and drops any successor that then equals its source state.
 static bool renumber_successors(ce_descent *descent) {
   if (!ce_renumber(descent, descent->successors, descent->stepCount)) return false;
   size_t count = 0;

@@ -6,9 +6,10 @@
 _Thread_local ce_trace ce_tracing;
 const bool ce_is_traced = false;
 
-// MARK: Twins
+// MARK: Instrumented functions
 
-// The compiler of a specification replaces these two lists. The list of twins ends with NULL.
+// These are weak placeholders, which a compiled specification overrides. The list of instrumented functions ends with
+// NULL.
 __attribute__((weak)) const void *ce_plain_functions[1];
 __attribute__((weak)) const void *ce_traced_functions[1];
 
@@ -67,7 +68,7 @@ bool ce_with_trace(const ce_trace *setting, void (*body)(void *, ce_trace *), vo
   ce_tracing.origin = ce_tracing.source + 2 * setting->size - CE_TRACED_BYTES;
   ce_fault fault;
   const bool isDone = ce_guard(call_body, &(call){body, context}, &fault, false) == CE_OK;
-  // The taints can be freed from now on, so no address may have one.
+  // The caller may now free the shadow memory, so move the traced region to where no address falls inside it.
   ce_tracing.origin = -(uintptr_t)CE_TRACED_BYTES;
   return isDone;
 }
@@ -83,7 +84,7 @@ void ce_end_trace(bool isFailure) {
 
 // MARK: Taints
 
-/// The taints of some bytes; NULL outside the traced part of the stack.
+/// Returns the shadow memory for a range of bytes, or NULL if the range is outside the traced part of the stack.
 static uint8_t *taints_of(const void *bytes, size_t count) {
   const uintptr_t offset = (uintptr_t)bytes - ce_tracing.origin;
   return offset < CE_TRACED_BYTES && count <= CE_TRACED_BYTES - offset ? ce_tracing.taints + offset : NULL;
@@ -99,9 +100,10 @@ void ce_clear_taints(const void *bytes, size_t count) {
   if (taints != NULL) memset(taints, 0, count);
 }
 
-/// Whether bytes of the source go to the same place in the successor. Every step begins with such a copy.
+/// Whether a copy goes from the source state to the same offset in the successor. Every step begins with such a copy.
 static bool changes_nothing(const void *target, const void *source, size_t count) {
-  // An insertion has not touched its list, so a copy that undoes the insertion has to.
+  // Inserting into a split list does not count as accessing the whole list, so a copy that undoes the insertion must
+  // count.
   for (size_t k = 0; ce_tracing.hasInserted && k < ce_tracing.splitCount; k++) {
     const uintptr_t list = ce_tracing.source + ce_tracing.splits[k].offset;
     if ((uintptr_t)source < list + ce_tracing.splits[k].size && list < (uintptr_t)source + count) return false;
@@ -145,14 +147,14 @@ static size_t length_of(const ce_split *split, const uint8_t *list) {
   return length;
 }
 
-/// This function may read a few bytes behind the list, which lies on the stack.
+/// Reads one element. It may read a few bytes past the end of the list, which is safe because the list is on the stack.
 static uint64_t element_at(const ce_split *split, const uint8_t *list, size_t index) {
   uint64_t word;
   memcpy(&word, list + index * split->stride, sizeof word);
   return word & UINT64_MAX >> (64 - 8 * split->elementSize);
 }
 
-/// The index of an element among those that have a count; `elementCount` for any other.
+/// The index of `element` in `split->elements`, or `elementCount` if it is not there.
 static size_t index_of(const ce_split *split, uint64_t element) {
   size_t index = 0;
   for (size_t size = split->elementCount; size > 1; size -= size / 2)
@@ -200,7 +202,7 @@ bool ce_add_element(__attribute__((noescape)) void *list, uint64_t element, bool
 }
 
 void ce_begin_scan(void) {
-  // A scan visits only the elements that have a count.
+  // A scan visits only tracked elements, so give up if an untracked element has been inserted.
   if (ce_tracing.unlisted != NULL) ce_end_trace(false);
   if (ce_tracing.scanDepth++ > 0) return;
   ce_tracing.hasWritten = false;

@@ -12,8 +12,8 @@
 #include <unwind.h>
 
 // Unoptimised Swift calls swift_reportError before it traps, which prints a message and a stack trace on `stderr`. The
-// runtime has no hook for that, and its own calls cannot be interposed. So `stderr` is replaced by a stream that checks
-// who writes.
+// runtime has no hook for that, and its own calls cannot be interposed. So `stderr` is replaced by a stream that drops
+// the output of that function.
 
 static uintptr_t reporter = 0;
 
@@ -34,8 +34,8 @@ static FILE *filter = NULL;
 static ssize_t writeFiltered(void *cookie, const char *bytes, size_t count) {
   (void)cookie;
   if (ce_is_in_trial() && isReportingError()) {
-    // Trap at once: a stack trace takes milliseconds even if it is dropped, and trials have a time limit.
-    // The jump out of the guard skips the code that would unlock the stream.
+    // Trap at once: a stack trace takes milliseconds even if it is dropped, and the caller has a time limit. The jump
+    // out of the guard skips the code that would unlock the stream.
     funlockfile(filter);
     __builtin_trap();
   }

@@ -1,7 +1,7 @@
-// What guards tell the filter of standard error.
+// The interface between `ce_guard` and the filter that hides trap messages on standard error.
 #pragma once
 
 #include <stdbool.h>
 
-/// Whether this thread's innermost guard is a trial: it wants no frames, since nobody asks why it fails.
+/// Whether this thread's innermost `ce_guard` only tests for failure, and so needs no stack trace or message.
 bool ce_is_in_trial(void);

@@ -18,7 +18,7 @@ void ce_add_type(const void *type, const void *blanks, uint32_t flags) {
   while (__atomic_exchange_n(&lock, 1, __ATOMIC_ACQUIRE)) {
   }
   __atomic_fetch_or(&ce_type_flags, flags, __ATOMIC_RELEASE);
-  // One place stays free, where every search ends.
+  // Always leave one slot free, so that every lookup terminates.
   for (int k = 0; k < CE_TYPES - 1; k++) {
     ce_type_entry *entry = &ce_types[(ce_type_place(type) + k) & (CE_TYPES - 1)];
     if (entry->type == type) break;

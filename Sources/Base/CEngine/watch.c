@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-// Milliseconds: how often the watcher looks, and how long a guard may be the same after the process was asked to stop.
+// The watchdog's polling interval, and how long a thread may stay stuck after a request to stop, both in milliseconds.
 enum { INTERVAL = 200, PATIENCE = 2000 };
 
 static int watched = -1;
@@ -45,7 +45,7 @@ void ce_watch(int descriptor, void (*unending)(void *), void *context) {
   watched = descriptor;
   tell = unending;
   tellContext = context;
-  // Signals are for the threads that search.
+  // Block all signals in the watchdog thread, so that they are delivered to the search threads.
   sigset_t all, before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);

@@ -1,11 +1,12 @@
-// What guards tell the watcher of a process.
+// The interface between `ce_guard` and the watchdog thread.
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/// Odd while this thread is in a guard.
+/// A counter that is odd while this thread is inside a `ce_guard`.
 extern _Thread_local volatile uint64_t ce_guards;
 
-/// Whether some thread has been in one guard for so long. Called again and again, by one thread; times in milliseconds.
+/// Whether a thread has been stuck inside a `ce_guard` for `patience` milliseconds. One thread must call this
+/// periodically.
 bool ce_is_unending(int64_t now, int64_t patience);

@@ -26,7 +26,7 @@ package final class Communicator {
   private let abandon: Abandon
   private let lock = ConditionVariable()
 
-  /// The received parts of collectives, indexed by source rank.
+  /// The data received so far for collective operations, indexed by source rank.
   private var contributions: [[[UInt64]]]
   private var firstParts: [[UInt64]]
   private var searchMessages: [RankMessage] = []
@@ -110,7 +110,7 @@ package final class Communicator {
 
   // MARK: Collectives
 
-  /// Sends each rank its part, and returns the part that each has sent.
+  /// Sends `parts[r]` to each rank `r`, and returns the part received from each rank.
   package func allToAll(_ parts: [[UInt64]]) -> [[UInt64]] {
     lock.withLock { for other in others { send(parts[other], to: other, .collective) } }
     return (0..<size).map { $0 == rank ? parts[rank] : contribution(of: $0) }
@@ -148,8 +148,8 @@ package final class Communicator {
     }
   }
 
-  /// Exchanges introductions, which must be the first collective operation. If the ranks are incompatible, it closes
-  /// the communicator and throws.
+  /// Checks that all ranks have matching settings. This must be the first collective operation. If the ranks are
+  /// incompatible, it closes the communicator and throws.
   package func introduce(_ own: Introduction) throws(ClusterError) {
     let all = allGather(own.words).map { Introduction($0) }
     host = own.host

@@ -8,7 +8,8 @@ package struct Launch: Equatable, Sendable {
   /// The number of ranks, or nil if there is no launcher or the launcher does not report it.
   package var size: Int?
 
-  /// Slurm comes last, because an `mpirun` within a job passes its variables on.
+  /// The environment variables of each launcher. Slurm comes last, because an `mpirun` inside a Slurm job inherits
+  /// Slurm's variables.
   private static let variables = [
     ("OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE"), ("PMI_RANK", "PMI_SIZE"),
     ("SLURM_PROCID", "SLURM_STEP_NUM_TASKS"),

@@ -41,7 +41,7 @@ package struct MPILibrary {
     }
 
     let prefix = dlsym(library, "shim_MPI_Init_thread") != nil ? "shim_MPI_" : "MPI_"
-    // The library of an older MPI has the same names, but other constants.
+    // An MPI library without the standard ABI has the same function names but different constants, so reject it.
     guard prefix != "MPI_" || dlsym(library, "MPI_Abi_get_version") != nil && Self.isStandard(library) else {
       throw ClusterError("\(path): does not use the standard MPI ABI; set DISTCHECK_MPI to its mpicc instead")
     }

@@ -42,7 +42,7 @@ package struct CompressedRows<Offset: FixedWidthInteger, Element> {
     self.elements = elements
   }
 
-  /// The offsets alone, for a caller that fills the rows itself.
+  /// Computes only the row offsets, for a caller that fills in the elements itself.
   @inlinable
   package static func offsets(rowCount: Int, count: Int, row: (Int) -> Int) -> [Offset] {
     var offsets = [Offset](repeating: 0, count: rowCount + 1)

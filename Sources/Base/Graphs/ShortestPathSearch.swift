@@ -6,8 +6,7 @@ package struct ShortestPathSearch<Graph: DirectedGraph> {
   @usableFromInline let graph: Graph
   /// True for the nodes in the queue, and for no others.
   @usableFromInline var isReached: [Bool]
-  /// Each node with the edge that reached it, and the index in the queue of that edge's source. Both are -1 for a
-  /// source.
+  /// The reached nodes, each with its incoming edge and the queue index of its parent. Both are -1 for a start node.
   @usableFromInline var queue: [(node: Int32, edge: Int32, parent: Int32)] = []
 
   @inlinable

@@ -70,7 +70,7 @@ struct FlatObjectScanner {
     return token(.string, from: start, index: index)
   }
 
-  /// A number without an exponent, `true`, `false` or `null`.
+  /// Scans `true`, `false`, `null`, or a number without an exponent.
   @inline(__always) private mutating func literal(_ index: Int) -> Token? {
     let start = offset
     if bytes[offset] > UInt8(ascii: "9") {

@@ -230,7 +230,7 @@ struct JSONParser<Grammar: JSONGrammar> {
     let start = offset
     var kind = JSONText.Kind.string
     while true {
-      // Most bytes are plain. A local offset stays in a register.
+      // Skip ordinary characters in a tight loop. A local copy of the offset can stay in a register.
       var end = offset
       while end < bytes.count, Int8(bitPattern: bytes[end]) > 0x22, bytes[end] != UInt8(ascii: "\\") { end &+= 1 }
       offset = end

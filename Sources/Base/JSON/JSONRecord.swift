@@ -7,7 +7,7 @@ package protocol JSONRepresentable {
 
 /// A value that is a JSON object. One table of keys serves both writing and reading.
 package protocol JSONRecord: JSONRepresentable {
-  /// The starting value, which reading then fills in.
+  /// An empty value, whose properties are filled in during decoding.
   static var blank: Self { get }
   static var keys: [JSONKey<Self>] { get }
 }
@@ -15,7 +15,7 @@ package protocol JSONRecord: JSONRepresentable {
 extension JSONRecord {
   package var json: JSON { Self.keys.json(of: self) }
 
-  /// Reads as many keys as possible, and leaves the other properties blank. Released initialisers that cannot fail use
+  /// Decodes as many keys as possible, and leaves the other properties empty. Public initialisers that cannot fail use
   /// this.
   package init(partial json: JSON) {
     self = .blank
@@ -78,7 +78,7 @@ package struct JSONKey<Root>: @unchecked Sendable {
     return Self(name: name, write: write, read: key.read)
   }
 
-  /// A key whose value marks the format.
+  /// A key with a fixed value, such as a schema version.
   package static func constant(_ name: String, _ value: JSON) -> Self {
     Self(name: name, write: { _ in value }) { $1 == value }
   }
@@ -100,7 +100,7 @@ extension [JSON.Member] {
   }
 }
 
-/// A value that one case of `JSON` holds.
+/// A type that maps directly to a JSON scalar, such as a number or a string.
 package protocol JSONScalar: JSONRepresentable {
   static func value(of json: JSON) -> Self?
 }

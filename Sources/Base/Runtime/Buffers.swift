@@ -60,7 +60,7 @@ package struct ScratchMemory {
     return buffer
   }
 
-  /// The result has a base address even if it is empty.
+  /// Copies elements into a new buffer, which has a non-nil base address even if it is empty.
   package func copy<Element>(of elements: [Element]) -> UnsafeMutableBufferPointer<Element> {
     let buffer: UnsafeMutablePointer<Element> = allocate(elements.count)
     buffer.initialize(from: elements, count: elements.count)

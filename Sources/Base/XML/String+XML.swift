@@ -1,5 +1,5 @@
 extension String {
-  /// The string as text, or as a quoted attribute, of XML, SVG or HTML.
+  /// Escapes the string for use as text or as a quoted attribute in XML, SVG or HTML.
   ///
   /// U+FFFD replaces the characters that XML forbids, line breaks, tabs, and the controls of the writing direction.
   ///

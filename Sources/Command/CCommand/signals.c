@@ -14,7 +14,7 @@ static volatile pid_t foreground = 0;
 enum { MOST_GROUPS = 64 };
 static _Atomic pid_t groups[MOST_GROUPS];
 
-// The process treats all three signals alike, except that Z3 intercepts SIGINT during a query.
+// Always forward a request to stop as SIGTERM, because Z3 intercepts SIGINT during a query.
 enum { REQUEST = SIGTERM };
 
 static void passOn(void) {

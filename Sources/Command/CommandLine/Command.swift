@@ -98,7 +98,7 @@ package enum Main {
     } catch let code as ExitCode {
       return code
     } catch  where !(error is CommandError) && Command.exitCode(for: error) == .success {
-      // --help and --version
+      // The parser reports --help and --version by throwing, so print their text here.
       guard let help = OptionGroups.sorted(Command.fullMessage(for: error)) else { return error }
       Terminal.put(text: help)
       return nil

@@ -81,7 +81,7 @@ extension ModelRun {
     addMismatches(report.expectation.mismatches)
   }
 
-  /// Adds the most probable paths of the model's quantities as exhibits.
+  /// Adds the most probable paths of the model's quantities to the traces that reports show.
   ///
   /// - Parameter command: The start of a replay command. Appending a replay token completes it.
   mutating func addPaths(replayedBy command: String) {
@@ -202,7 +202,7 @@ extension ModelRun {
     headline.hasPrefix("\(model): ") ? String(headline.dropFirst(model.count + 2)) : headline
   }
 
-  /// A violation, worded as a model's expectation would be.
+  /// Describes a violation in the same words as an expected outcome, so that the two strings can be compared.
   private static func violation(_ kind: CheckResult.Property.Kind, _ name: String) -> String {
     kind == .deadlock ? "deadlocks" : "violates \"\(name)\""
   }
@@ -221,7 +221,7 @@ extension ModelRun {
         file: line == nil ? action?.file : file))
   }
 
-  /// Adds the exhibit and the finding for an evaluation error, if there was one.
+  /// Adds the trace and the finding for an evaluation error, if there was one.
   private mutating func add(_ fault: Report.Fault?, _ replayCommand: String?) {
     guard let fault else { return }
     let message = "\(fault.place): \(fault.message)"

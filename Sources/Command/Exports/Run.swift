@@ -4,8 +4,8 @@ import DistCheckReporting
 public struct Run {
   /// The models, in the order in which they were checked.
   public var models: [ModelRun] = []
-  /// The work that was skipped or never evaluated without failing the run. A gap that fails the run is listed in
-  /// `models`.
+  /// The work that was skipped or never evaluated without failing the run. Missing work that does fail the run is
+  /// listed in `models`.
   package var gaps: [Ledger.Gap] = []
 
   public init() {}
@@ -37,7 +37,7 @@ public struct ModelRun {
     public var kind: String
     public var verdict: String
     public var line: Int?
-    /// The companion file that contains `line`, or nil for the specification's own file.
+    /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
@@ -53,7 +53,7 @@ public struct ModelRun {
     public var newStates: Int?
     /// Whether the action was never enabled, although it should have been.
     public var isIdle: Bool
-    /// The companion file that contains `line`, or nil for the specification's own file.
+    /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
@@ -92,7 +92,7 @@ public struct ModelRun {
   /// The file and the label, such as `Specs/raft.swift: two terms`.
   public var title: String { label.map { "\(specification): \($0)" } ?? specification }
 
-  /// The path of a companion or of the specification, without a leading `./`.
+  /// The path of the given source file, or of the specification if that is nil, without a leading `./`.
   func path(of companion: String?) -> String { String((companion ?? specification).trimmingPrefix("./")) }
 
   var constantLines: [String] { constants.map { "\($0.key) = \($0.value.string ?? $0.value.description)" } }
@@ -108,7 +108,7 @@ public struct Finding {
   public var trace: Report.Trace?
   /// Lines that follow the trace.
   var details: [String] = []
-  /// The companion file that contains `line`, or nil for the specification's own file.
+  /// The file that contains `line`, or nil if that is the specification's main file.
   package var file: String?
 
   /// Whether the check found no violation, but was incomplete or may have missed a deadlock.

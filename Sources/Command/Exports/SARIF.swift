@@ -4,7 +4,7 @@ import DistCheckRuntime
 /// The limits of GitHub's code scanning, which rejects the whole file if any limit is exceeded.
 package struct SARIFLimits {
   package var results = 25_000
-  /// The number of steps in a trace. GitHub accepts 10,000, but shows only 1,000 of its own choice.
+  /// The maximum number of steps in a trace. GitHub accepts 10,000, but displays only 1,000 of them.
   package var steps = 1_000
   /// The file size. GitHub's limit applies to the compressed file, which is never larger than the uncompressed one.
   package var bytes = 9_900_000
@@ -115,7 +115,7 @@ private struct SARIFWriter {
     ])
   }
 
-  /// Skipped work is not a finding, so it becomes a notification of the tool.
+  /// Reports skipped work as a SARIF tool notification, because it is not a problem in the specification.
   func notice(_ gap: Ledger.Gap) -> JSON {
     .object(["level": gap.isSkipped ? "note" : "warning", "message": message("\(gap.file): \(gap.sentence)")])
   }

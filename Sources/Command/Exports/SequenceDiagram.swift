@@ -52,7 +52,7 @@ public struct SequenceDiagram: Equatable {
     var sent: [(message: Interaction.Message, sender: Int?, step: Int, wasRead: Bool)] = []
     for (step, interaction) in interactions.enumerated() {
       for (position, message) in (interaction.received + interaction.dropped).enumerated() {
-        // The shards of earlier releases do not say when a message was sent.
+        // Shard output from earlier releases does not record when a message was sent.
         let origin: Int? = trace.presentation.origins.dropFirst(step).first?.dropFirst(position).first ?? nil
         // A message that stays on its network can have a different receiver each time it is read.
         let alike = sent.indices.filter {

@@ -40,7 +40,8 @@ public func check(_ model: Model, bounds: Bounds = Bounds()) throws(Specificatio
 }
 
 extension CheckResult {
-  /// Only the command computes quantities, so a claim about a quantity makes the result inconclusive here.
+  /// The result, marked as inconclusive if the model expects something of a probability or a mean. Only the `distcheck`
+  /// command can compute those.
   var withOpenClaims: CheckResult {
     var result = self
     if holds && questions.contains(where: { !$0.claims.isEmpty }) { result.verdict = .inconclusive }

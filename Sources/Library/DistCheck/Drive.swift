@@ -143,7 +143,7 @@ private final class LocalDriver: DriverConnection {
     case .collection, .set: return .array(children.map(json))
     case .dictionary:
       let pairs = children.map { Mirror(reflecting: $0).children.map { json($0.value) } }
-      // The keys of an object cannot be structs or collections.
+      // JSON object keys must be strings, so a dictionary with struct or collection keys becomes a list of pairs.
       if pairs.contains(where: { !$0[0].members.isEmpty || $0[0] == .array($0[0].array) }) {
         return .array(pairs.map(JSON.array).sorted { $0.description < $1.description })
       }

@@ -7,7 +7,7 @@ public struct DriveOptions: ReflectedCodable, Sendable {
   public var walks: Int?
   /// The maximum number of steps in a walk.
   public var depth: Int = 100
-  /// The largest number of states for which a tour of the model's transitions is made.
+  /// The tour that covers every transition is skipped if the model has more states than this.
   public var maxStates: Int = 2_000_000
   public var timeoutMilliseconds: Int?
   /// The actions that the code takes on its own. `hiddenSteps` is the number of such steps that can come before a step,

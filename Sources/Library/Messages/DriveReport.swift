@@ -75,7 +75,8 @@ public struct DriveReport: ReflectedCodable, Sendable {
   /// The number of leaves in the state. A leaf is a part that is neither a struct nor a map.
   package var leaves: Int = 0
   package var leavesCompared: Int = 0
-  /// The largest parts in which no leaf was compared, such as `node[*].vote`.
+  /// The parts of the state that were never compared with the code, such as `node[*].vote`. Their nested fields are not
+  /// listed.
   package var partsNotCompared: [String] = []
   package var resultsCompared: Int = 0
   package var finding: Finding?

@@ -11,7 +11,7 @@ public enum Event: ReflectedCodable, Sendable {
   case simulationReport(SimulationReport)
   case replayed(Replay)
   case compared(Comparison)
-  /// Integer generic parameters of a mapping.
+  /// The size parameters that a log mapping has derived from the log.
   case sizes([Int])
   case verified(Verification)
   case driven(DriveReport)
@@ -62,7 +62,7 @@ public enum Event: ReflectedCodable, Sendable {
     /// Whether the model is a scenario, which needs no search.
     package var isScenario: Bool?
     package var isOnlyProved: Bool?
-    /// Whether the program has only generic code for the model's sizes.
+    /// Whether the model was declared with `small:`, so that no specialised code is compiled for its sizes.
     package var isSmall: Bool?
     /// Whether `-D` can change the model's sizes. False for a model that is listed by another specification.
     package var isResizable: Bool?

@@ -11,7 +11,7 @@ public struct Request: ReflectedCodable, Sendable {
   public static let currentVersion = 1
 
   public var version = Self.currentVersion
-  /// The key that seals the events; see `Frame`.
+  /// The random key that authenticates the events sent in reply; see `Frame`.
   public var key: UInt64
   /// The path of the specification, as it appears in reports.
   public var path: String
@@ -162,7 +162,7 @@ public struct Request: ReflectedCodable, Sendable {
     /// The fields to project onto: states that agree on them are drawn as one node. If the list is empty, no states are
     /// merged.
     public var fields: [String] = []
-    /// Whether actions are drawn, and not states.
+    /// Whether to draw the dependencies between actions instead of the state graph.
     public var showsActions: Bool
     public var maxStates = 100_000
     public var maxNodes = 2_000
@@ -405,7 +405,7 @@ public struct Request: ReflectedCodable, Sendable {
   public struct Checkpoint: ReflectedCodable, Sendable {
     public var folder: String
     public var everyMilliseconds: Int?
-    /// Notes that the checkpoint keeps for `distcheck resume`.
+    /// The command line that the checkpoint stores for `distcheck resume`.
     public var notes: [String]
 
     public init(folder: String, everyMilliseconds: Int?, notes: [String]) {
@@ -415,7 +415,7 @@ public struct Request: ReflectedCodable, Sendable {
     }
   }
 
-  /// Random walks.
+  /// The settings of a random simulation.
   public struct Simulation: ReflectedCodable, Sendable {
     public enum Strategy: ReflectedCodable, Sendable {
       case swarm, uniform

@@ -15,7 +15,7 @@ package struct AnySizeReport: Sendable {
   package var axioms: [String] = []
   /// The sizes at which formulas and compiled code were compared.
   package var compared: [String] = []
-  /// The sizes at which the queries were evaluated.
+  /// The concrete sizes at which the SMT queries were evaluated, as a check on the proof.
   package var evaluated: [String] = []
   /// The sizes at which a search has explored all states, and found no violation.
   package var searched: [String] = []

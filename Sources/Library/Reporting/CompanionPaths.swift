@@ -8,12 +8,13 @@ package struct CompanionPaths {
 
   package init(_ paths: [String]) { self.paths = paths }
 
-  /// The path of the companion with this name. Nil for any other file, such as a file of the library.
+  /// The path of the included file with this name, or nil for any other file, such as one of the library's.
   package func path(of name: String?) -> String? {
     paths.first { $0.split(separator: "/").last.map(String.init) == name }
   }
 
-  /// An evaluation error in the code of a package already has a path, which the command found in the debug information.
+  /// The path of the file in which an evaluation error happened. A file from a package already has a full path, taken
+  /// from the debug information.
   private func path(ofFailing file: String?) -> String? { file?.contains("/") == true ? file : path(of: file) }
 
   package func resolved(_ original: Report) -> Report {

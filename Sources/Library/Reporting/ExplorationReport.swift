@@ -45,7 +45,7 @@ public struct ExplorationReport: Sendable {
   public var disabled: [String]
   /// For some disabled actions, the condition that would enable them: `phase[rm0] were working`.
   public var conditions: [String: String]
-  /// The properties of single states and steps, which the user can search for.
+  /// The names of the state and step properties that the user can search for.
   public var properties: [String]
   /// The outcome of the requested search. If the search succeeded, `trace` is the execution that it found.
   public var search: Search?

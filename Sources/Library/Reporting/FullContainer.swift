@@ -6,7 +6,7 @@ private struct Container {
   var field: String
   var offset: Int
   var list: Layout.List
-  /// For a list inside a service or a method, the name of the member that it stores.
+  /// If the list is internal to a `Service` or a method, the name of the member that the list implements.
   var content: String?
 
   /// The prefixes of the error messages that can refer to this container.

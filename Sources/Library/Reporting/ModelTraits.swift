@@ -6,7 +6,7 @@ package struct ModelTraits: ReflectedCodable, Sendable {
   package var defaults: JSON
   /// The number of properties that the model selects for checking, or 0 if it checks them all.
   package var checkedCount: Int
-  /// The names of the selected properties. Nil in the shards of earlier releases.
+  /// The names of the selected properties. Nil in shard output from earlier releases.
   package var checkedNames: [String]?
   package var hasOtherFairness: Bool
   /// Whether the model skips the deadlock check.

@@ -32,7 +32,7 @@ public struct ProofReport: Sendable {
     /// A run that violates the property. `replayCommand` shows that run again.
     public var counterexample: Report.Trace?
     public var replayCommand: String?
-    /// For a property with the verdict `open`, the number of steps that were shown to preserve it.
+    /// For an undecided property, the number of action instances that were proved to preserve it before time ran out.
     public var shownSteps: Int?
 
     public init(name: String, isStrengthening: Bool, verdict: Verdict) {

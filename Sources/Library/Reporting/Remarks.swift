@@ -80,7 +80,8 @@ struct Remarks {
     if report.isComplete && (report.verdict != .violated || !report.expectation.isMet) {
       for action in report.actions where action.coverage.enabled == 0 && !action.isOptional && action.fault == nil {
         let subject = report.subject(of: action)
-        // The action may only react to a fault that the model excludes.
+        // Under a fault budget this is not a warning, because the action may exist only to handle a fault that the
+        // budget excludes.
         remarks.append(
           report.faults.map { style.dim("never enabled \($0.budget.phrase): \(subject)") }
             ?? style.yellow("never enabled: \(subject)"))

@@ -68,7 +68,8 @@ public struct Report: Equatable, Sendable {
   package var markov: MarkovSummary?
   /// The progress of the scenario. Nil if this is the report of a search.
   package var scenario: Scenario?
-  /// The names of the properties and quantities that the search was given. The ledger expects a verdict on each.
+  /// The names of the properties and quantities that the search was given. A run cannot pass if one of them has no
+  /// outcome.
   package var declaredProperties: [String] = []
 
   package struct Remark: Equatable, Sendable {
@@ -76,7 +77,7 @@ public struct Report: Equatable, Sendable {
     package var text: String = ""
     /// How to add the missing behaviour, if `text` names a behaviour that the model lacks.
     package var remedy: String?
-    /// The companion file that contains `line`, or nil for the specification's own file.
+    /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
@@ -97,7 +98,7 @@ public struct Report: Equatable, Sendable {
     public var trace: Trace?
     /// For a violated refinement, the step that the abstract specification does not allow.
     public var image: Image?
-    /// The companion file that contains `line`, or nil for the specification's own file.
+    /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
@@ -115,7 +116,7 @@ public struct Report: Equatable, Sendable {
     public var coverage: ActionCoverage = ActionCoverage()
     /// Whether the library added the action. Users do not see it, but the self-check needs its position.
     package var isImplicit = false
-    /// The companion file that contains `line`, or nil for the specification's own file.
+    /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
@@ -127,7 +128,7 @@ public struct Report: Equatable, Sendable {
     /// Code addresses in the compiled specification, from which the line can be found.
     public var frames: [UInt64] = []
     public var trace: Trace?
-    /// The companion file that contains `line`, or nil for the specification's own file.
+    /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 

@@ -97,7 +97,7 @@ extension SimulationReport {
     let buckets = lengths.histogram
     guard let most = buckets.max(), most > 0 else { return [] }
     let rows = buckets.indices.compactMap { k -> (range: [String], bar: String)? in
-      // The lengths with (length - 1) * buckets / depth == k.
+      // Bucket k holds the lengths for which (length - 1) * buckets / depth == k.
       let first = (k * depth + buckets.count - 1) / buckets.count + 1
       let last = ((k + 1) * depth + buckets.count - 1) / buckets.count
       if first > last || buckets[k] == 0 { return nil }

@@ -48,7 +48,7 @@ public struct SimulationReport: Equatable, Sendable {
     /// For a `Sometimes` property, the number of walks that reached a state that satisfies it.
     public var walks: Int = 0
     public var trace: Report.Trace?
-    /// The companion file that contains `line`, or nil for the specification's own file.
+    /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 
@@ -58,7 +58,7 @@ public struct SimulationReport: Equatable, Sendable {
     public var isOptional: Bool = false
     public var enabled: Int = 0
     public var taken: Int = 0
-    /// The companion file that contains `line`, or nil for the specification's own file.
+    /// The file that contains `line`, or nil if that is the specification's main file.
     package var file: String?
   }
 }

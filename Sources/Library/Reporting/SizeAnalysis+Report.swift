@@ -17,6 +17,7 @@ extension SizeAnalysis {
 }
 
 extension Suggestion {
-  /// The effect and the command. They must not be wrapped, or the command could not be pasted.
+  /// Two lines: what the suggestion does, and its command. They must not be wrapped, or the command could not be
+  /// pasted.
   package var lines: [String] { ["\(effect.visible()):", "  \(command.visible())"] }
 }

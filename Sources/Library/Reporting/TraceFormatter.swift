@@ -58,7 +58,7 @@ private struct TraceFormatter {
   }
 }
 
-/// Turns each run of two or more ticks into one step.
+/// Merges consecutive clock ticks in a trace into one step.
 private struct TickFolder {
   let trace: Report.Trace
 
@@ -72,7 +72,8 @@ private struct TickFolder {
     return result
   }
 
-  /// A tick that is a fault, or that the loop of a lasso needs, stays a step of its own.
+  /// Whether a step is a clock tick that can be merged. Faults, and ticks that are needed to show a liveness loop, stay
+  /// separate.
   private func canFold(_ index: Int) -> Bool {
     guard trace.omittedSteps == 0, index < trace.steps.count, index != trace.loop else { return false }
     let step = trace.steps[index]
@@ -130,8 +131,8 @@ extension Report.Trace {
 }
 
 extension TracePresentation {
-  /// The step, with each thread that is at an assertion shown as `assertion "a secret stays"`. The bare name would read
-  /// as a fact.
+  /// Returns the step with program counters at assertions labelled as such: `assertion "is locked"`. Without the label,
+  /// a reader could take "is locked" for a true statement about the state.
   package func namingAssertions(in step: Report.Step) -> Report.Step {
     func named(_ text: String, at path: String) -> String {
       assertions.contains([Value.field(of: path), text]) ? "assertion \"\(text)\"" : text

@@ -31,7 +31,7 @@ extension VerificationReport {
     /// The information that orders the lines. Empty if nothing orders the lines of different processes.
     public var means = [Means.lines]
     public var skew: Double?
-    /// Whether the search that rejected the log skipped some orders because their events commuted in trials.
+    /// Whether the log was rejected without trying every event order, because some events appeared to commute.
     public var isReduced = false
   }
 

@@ -114,7 +114,7 @@ extension VerificationReport.Place {
 }
 
 extension VerificationReport.Rejection {
-  /// The text without colours, for a program that monitors itself.
+  /// The reason for the rejection as plain text, for programs that validate their own events at run time.
   public var explanation: String { text(.plain, in: "", withFile: false).dropFirst().joined(separator: "\n") }
 
   package func text(_ style: Style, in specification: String, withFile: Bool) -> [String] {

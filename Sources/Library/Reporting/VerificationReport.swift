@@ -187,7 +187,8 @@ public struct VerificationReport: Codable, Equatable, Sendable {
     package var instance: Instance?
     /// The name of the file that declares the action.
     package var fileName: String?
-    /// The path of that file if it is a companion. The command sets it.
+    /// The path of the file that declares the action, unless it is the specification's main file. The command fills
+    /// this in.
     package var companion: String?
 
     public init(

@@ -1,5 +1,5 @@
-// What the engine needs of C: prefetching, atomic operations on plain memory, bit packing with BMI2 where the processor has
-// it, and turning a trap inside a specification into a value that can be reported.
+// The engine's low-level C helpers: prefetching, atomic operations on plain memory, bit packing, and turning a trap
+// inside a specification into an error that can be reported.
 #pragma once
 
 #include <stdbool.h>
@@ -10,14 +10,14 @@
 
 static inline void ce_prefetch(const void *address) { __builtin_prefetch(address, 0, 3); }
 
-/// `condition ? yes : no` without a branch, for conditions that cannot be foretold.
+/// `condition ? yes : no` without a branch, for conditions that are hard to predict.
 static inline uint64_t ce_choose(bool condition, uint64_t yes, uint64_t no) {
   uint64_t mask = -(uint64_t)condition;
-  __asm__("" : "+r"(mask));  // or the optimiser makes a branch of it again
+  __asm__("" : "+r"(mask));  // keeps the optimiser from turning this back into a branch
   return (yes & mask) | (no & ~mask);
 }
 
-/// 1 or 0, without a branch.
+/// Converts a Boolean to 1 or 0 without a branch.
 static inline ptrdiff_t ce_one_if(bool condition) {
   ptrdiff_t value = condition;
   __asm__("" : "+r"(value));
@@ -26,20 +26,21 @@ static inline ptrdiff_t ce_one_if(bool condition) {
 
 // MARK: Atomic operations
 
-// On memory that several threads share: tables of billions of words, for which Swift's own atomics have no form.
+// These functions work on shared hash tables with billions of plain words, which Swift's `Atomic` type cannot
+// represent.
 
-/// What is read was written before; so was all that the writer had written before it.
+/// An atomic load with acquire ordering: the caller also sees everything that the writer wrote before this word.
 static inline uint64_t ce_load(const uint64_t *word) { return __atomic_load_n(word, __ATOMIC_ACQUIRE); }
 static inline uint32_t ce_load32(const uint32_t *word) { return __atomic_load_n(word, __ATOMIC_ACQUIRE); }
 
 static inline void ce_store(uint64_t *word, uint64_t value) { __atomic_store_n(word, value, __ATOMIC_RELEASE); }
 static inline void ce_store32(uint32_t *word, uint32_t value) { __atomic_store_n(word, value, __ATOMIC_RELEASE); }
 
-/// How many exchanges of this thread have failed since it asked last.
+/// Returns the number of this thread's compare-and-swap operations that have failed since the last call.
 uint64_t ce_take_lost_exchanges(void);
 __attribute__((cold)) void ce_lose_exchange(void);
 
-/// Writes `desired` where there is `expected`. Returns what was there before: `expected` exactly when it has written.
+/// Compare-and-swap. Returns the previous value, which equals `expected` if and only if `desired` was stored.
 static inline uint64_t ce_compare_exchange(uint64_t *word, uint64_t expected, uint64_t desired) {
   if (!__atomic_compare_exchange_n(word, &expected, desired, false, __ATOMIC_ACQ_REL, __ATOMIC_ACQUIRE)) ce_lose_exchange();
   return expected;
@@ -49,27 +50,27 @@ static inline uint32_t ce_compare_exchange32(uint32_t *word, uint32_t expected, 
   return expected;
 }
 
-/// Adds, and returns what was there before.
+/// Atomically adds `value`, and returns the previous value.
 static inline uint64_t ce_add(uint64_t *word, uint64_t value) { return __atomic_fetch_add(word, value, __ATOMIC_ACQ_REL); }
 
-/// Sets bits, and returns what was there before.
+/// Atomically sets `bits`, and returns the previous value.
 static inline uint64_t ce_or(uint64_t *word, uint64_t bits) { return __atomic_fetch_or(word, bits, __ATOMIC_ACQ_REL); }
 
-// MARK: Blanks
+// MARK: Clearing unused bytes
 
 typedef enum {
-  CE_SWITCH,     // goes on where the targets from `end` on say for the byte at `test`
-  CE_EXIT,       // goes on at `end`
-  CE_KEEP,       // keeps some bits of `width` bytes at `offset`
-  CE_KEEP_WHEN,  // the same where the byte at `test` has a certain value, in each of `count` values, `stride` bytes apart
-  CE_SELECT,     // keeps of `width` bytes at `offset` what the case from `end` on for the byte at `test` says, in each of `count`
-  CE_SPREAD,     // clears, for each bit of `mask` that is set in eight bytes, the `width` bytes before it
-  CE_EACH,       // the instructions up to `end` are for each of `count` values, `stride` bytes apart
-  CE_CALL        // calls for what cannot be said so; `end` tells which
+  CE_SWITCH,     // jumps to `targets[end + tag]`, where the enum's tag is in the byte at `test`
+  CE_EXIT,       // jumps to instruction `end`
+  CE_KEEP,       // applies `mask` to the `width` bytes at `offset`
+  CE_KEEP_WHEN,  // like CE_KEEP if the byte at `test` matches `byte`; repeated `count` times, `stride` bytes apart
+  CE_SELECT,     // applies the masks of `cases[end + tag]` to the enum at `offset`; repeated like CE_KEEP_WHEN
+  CE_SPREAD,     // for each flag in `mask` that is set in the word at `offset`, clears the `width` bytes before it
+  CE_EACH,       // runs the instructions up to `end` on each of `count` elements, `stride` bytes apart
+  CE_CALL        // calls the callback with the number `end`, for layouts that the other instructions cannot handle
 } ce_blank_code;
 
-/// One instruction of what clears the bytes of a value that mean nothing. Offsets are relative to the value, within CE_EACH
-/// to its element.
+/// One instruction of a small program that zeroes a value's unused bytes ("blanks"), such as the payload of a nil
+/// optional. Offsets are relative to the value or, inside CE_EACH, to the current element.
 typedef struct {
   ce_blank_code code;
   uint8_t byteMask, byte, width;
@@ -77,8 +78,9 @@ typedef struct {
   uint64_t mask;
 } ce_blank;
 
-/// What a case of an enum of up to sixteen bytes keeps: of the first eight bytes the bits of `mask`, less the `width` bytes
-/// before each bit of `absent` that is set; of the last eight the bits of `last`.
+/// The significant bits of one case of an enum of up to 16 bytes. `mask` covers the first eight bytes, and `last` the
+/// last eight. `absent` marks the nil flags of optionals: if such a flag is set, the `width` bytes before it are
+/// cleared too.
 typedef struct {
   uint64_t mask, absent, last;
   int32_t width;
@@ -87,24 +89,24 @@ typedef struct {
 typedef struct {
   const ce_blank *blanks;
   int32_t count;
-  const int32_t *targets;      // of CE_SWITCH
-  const ce_blank_case *cases;  // of CE_SELECT
+  const int32_t *targets;      // the jump tables of CE_SWITCH
+  const ce_blank_case *cases;  // the case tables of CE_SELECT
   void (*call)(void *context, int32_t number, uint8_t *place);
   void *context;
 } ce_blank_program;
 
-/// Clears what an enum of up to eight bytes, given as an integer, leaves unused.
+/// Clears the unused bits of an enum value of up to eight bytes, which is passed as an integer.
 static inline uint64_t ce_select(const ce_blank *blank, const ce_blank_case *cases, uint64_t word, int test) {
   const ce_blank_case *active = &cases[blank->end + ((word >> (8 * test)) & blank->byteMask)];
   word &= active->mask;
-  // The bytes to clear begin `width` bytes below the bit that says so; a product without carries fills them.
+  // Shift each nil flag down to the start of its payload, and multiply to widen it into a mask of `width` bytes.
   return word & ~(((word & active->absent) >> (8 * active->width)) * ((1ull << (8 * active->width)) - 1));
 }
 
-/// Clears the blanks of a value.
+/// Zeroes the unused bytes of a value.
 void ce_clear_blanks(const ce_blank_program *program, uint8_t *value);
 
-/// A value of up to eight bytes, as an integer, without its blanks.
+/// Zeroes the unused bytes of a value that fits in one word, and returns the result.
 static inline uint64_t ce_cleared_word(const ce_blank_program *program, uint64_t word) {
   const ce_blank *first = program->blanks;
   if (program->count == 1 && first->code == CE_SELECT && first->count == 1 && first->offset == 0 && first->width <= 8)
@@ -113,36 +115,36 @@ static inline uint64_t ce_cleared_word(const ce_blank_program *program, uint64_t
   return word;
 }
 
-/// Clears the blanks of values that lie `distance` bytes apart.
+/// Zeroes the unused bytes of `valueCount` values that are `distance` bytes apart.
 void ce_clear_all_blanks(const ce_blank_program *program, uint8_t *values, size_t distance, size_t valueCount);
 
-// MARK: Types with blanks
+// MARK: Types with unused bytes
 
-// What is known of types, by the address of their metadata; entries come and are never changed. The layout of what an entry
-// points to is the engine's affair.
+// A hash table that maps a type's metadata address to a description of its unused bytes. Entries are only added, never
+// changed. The descriptions are opaque to C; only the Swift engine reads them.
 
 enum { CE_TYPES = 4096 };
 typedef struct {
   const void *type;
-  const void *blanks;  // NULL for a type whose values have none
+  const void *blanks;  // NULL if the type has no unused bytes
 } ce_type_entry;
 extern ce_type_entry ce_types[CE_TYPES];
 extern uint32_t ce_type_flags;
 
 enum {
-  CE_SOME_BLANK = 1,  // some type has blanks that have to be cleared
+  CE_SOME_BLANK = 1,  // some type has unused bytes that must be zeroed
   CE_SOME_PADDED = 2  // some type has padding, which comparisons have to leave out
 };
 
-/// Which kinds of types there are so far. One load; where it is 0 no type needs to be looked up.
+/// The CE_SOME_* flags of all types registered so far. If the result is 0, callers can skip the table lookup.
 static inline uint32_t ce_known_blanks(void) { return __atomic_load_n(&ce_type_flags, __ATOMIC_RELAXED); }
 
-/// Where the entry of a type is, unless others are in the way.
+/// The first slot to probe for a type.
 static inline uint64_t ce_type_place(const void *type) {
   return ((uint64_t)(uintptr_t)type >> 3) * 0x9E3779B97F4A7C15ull >> 52;
 }
 
-/// The entry of a type that is not in its place; NULL when there is none.
+/// The slow path of `ce_find_type`, for a type that is not in its first slot. Returns NULL if the type has no entry.
 const ce_type_entry *ce_find_displaced_type(const void *type);
 
 /// The entry of a type; NULL when there is none.
@@ -151,8 +153,8 @@ static inline const ce_type_entry *ce_find_type(const void *type) {
   return __atomic_load_n(&entry->type, __ATOMIC_ACQUIRE) == type ? entry : ce_find_displaced_type(type);
 }
 
-/// Adds an entry, unless the type has one already or the table is full. The flags are added first: whoever finds the entry
-/// sees them.
+/// Registers a type, unless it already has an entry or the table is full. The flags are set first, so any thread that
+/// finds the entry also sees the flags.
 void ce_add_type(const void *type, const void *blanks, uint32_t flags);
 
 // MARK: Processors
@@ -160,10 +162,10 @@ void ce_add_type(const void *type, const void *blanks, uint32_t flags);
 /// How many processors this process may use.
 int ce_processors(void);
 
-/// As `poll` for one descriptor: positive if a read will not block, 0 if the time has run out.
+/// Like `poll` for one descriptor: positive if a read will not block, 0 if the time has run out.
 int ce_wait_for_input(int descriptor, int milliseconds);
 
-/// The bytes that this process uses on macOS, compressed ones too; 0 elsewhere.
+/// The memory footprint of this process on macOS in bytes, including compressed pages. Returns 0 on other systems.
 int64_t ce_memory_footprint(void);
 
 /// Forces the portable code (true) or lets the processor decide (false). For tests.
@@ -187,7 +189,8 @@ void ce_pack(const ce_field *fields, const uint64_t *states, size_t stride, uint
 /// Whether `ce_pack_successors` is faster than `ce_pack` on this processor, for states of `stride` words.
 bool ce_prefers_differences(size_t stride);
 
-/// The same for `count` successors of one state, of which the packed words are known: looks only at words that have changed.
+/// Like `ce_pack`, but for successors of a state that is already packed. Only words that differ from `source` are
+/// repacked.
 void ce_pack_successors(const ce_field *fields, const uint64_t *states, size_t stride, uint64_t *packed, size_t width,
                         size_t count, const uint64_t *source, const uint64_t *packedSource, const bool *omitted);
 
@@ -196,19 +199,21 @@ void ce_unpack(const ce_field *fields, const uint64_t *packed, size_t width, uin
 
 // MARK: Tables
 
-/// A key of a block that is there twice.
+/// A duplicate key in a batch of keys.
 typedef struct {
   uint32_t place;
-  uint32_t first;  // where it is for the first time
+  uint32_t first;  // the index of the key's first occurrence
 } ce_repeat;
 
 enum { CE_RECENT_KEYS = 1 << 12 };
 
-/// Sorts the keys of a block: a label for each that is among the recent ones, and 0 for the others; of these the places of
-/// repeats, and of `unknown`, which are neither. Keys have 56 bits, or are none.
+/// Classifies a batch of keys as recently seen, duplicate or unknown.
 ///
-/// `recent` has keys and, in the upper eight bits, labels, each in its `ce_recent_slot`; `places` is memory of as many slots
-/// for this function alone. `unknown` and `repeats` need room for one more than there can be.
+/// A key that is in the cache `recent` gets its label in `labels`, and any other key gets 0. Among those other keys,
+/// detected duplicates are listed in `repeats`, and the rest in `unknown`. A value above 56 bits is not a valid key.
+///
+/// `recent` holds each key at its `ce_recent_slot`, with the label in the top eight bits. `places` is scratch memory
+/// with the same number of slots. `unknown` and `repeats` each need one spare element.
 void ce_sort_keys(const uint64_t *keys, size_t count, const uint64_t *recent, uint16_t *places, uint8_t *labels,
                   size_t *unknown, size_t *unknownCount, ce_repeat *repeats, size_t *repeatCount);
 
@@ -218,7 +223,7 @@ static inline size_t ce_recent_slot(uint64_t key) { return (size_t)((key * 0x9E3
 static inline ptrdiff_t ce_seek_in_line(const uint32_t *line, uint32_t tag, uint32_t mask) {
   typedef uint32_t slots __attribute__((ext_vector_type(16)));
   typedef bool flags __attribute__((ext_vector_type(16)));
-  // Other threads may write meanwhile. Each slot is read in one piece, and is written only while it is 0.
+  // Other threads may write concurrently. That is safe, because each slot is read atomically and is written only once.
   const slots entries = *(const volatile slots *)line;
   const flags stops = __builtin_convertvector(((entries & mask) == tag) | (entries == 0), flags);
   uint16_t bits;
@@ -228,15 +233,16 @@ static inline ptrdiff_t ce_seek_in_line(const uint32_t *line, uint32_t tag, uint
 
 // MARK: Circuits
 
-/// A wire carries one bit for each of 64 times this many states.
+/// The number of 64-bit words in a wire of the circuit. A wire carries one bit per state.
 static const ptrdiff_t CE_WIRE_WORDS = 8;
 
-/// `target = test ? yes : no`, bit by bit. `yes` and `no` are twice the number of a wire, plus 1 where it is negated.
+/// A multiplexer gate: `target = test ? yes : no`, bit by bit. `yes` and `no` hold a wire index shifted left by one,
+/// with the low bit set if the input is negated.
 typedef struct {
   uint16_t target, test, yes, no;
 } ce_gate;
 
-/// Evaluates gates in their order.
+/// Evaluates the gates in order.
 void ce_run_gates(const ce_gate *gates, size_t count, uint64_t *wires);
 
 /// Transposes 64 wires in place: in each of their words, bit j of wire i becomes bit i of wire j.
@@ -252,69 +258,70 @@ typedef enum {
   CE_ARITHMETIC = 4,
   CE_ABORT = 5,
   CE_STACK = 6,     // the stack is exhausted
-  CE_ENDLESS = 7    // it was taken out of an evaluation that did not come to its end
+  CE_ENDLESS = 7    // the evaluation did not terminate, and was aborted
 } ce_fault_kind;
 
 enum { CE_FRAMES = 16 };
 
 typedef struct {
   ce_fault_kind kind;
-  const char *message;  // of ce_raise: text that outlives the process; of ce_fail: valid until the thread's next
-  int64_t values[2];    // of ce_raise
+  const char *message;  // static text from ce_raise, or text from ce_fail that is valid until the thread fails again
+  int64_t values[2];    // the values passed to ce_raise
   int32_t valueCount;
   uint64_t frames[CE_FRAMES];  // code addresses, innermost first, relative to the start of the image they are in
-  int32_t frameCount;          // 0 where the platform does not tell
-  bool isInEvaluation;         // of a signal: whether it came between ce_enter and ce_leave
+  int32_t frameCount;          // 0 if the platform provides no stack traces
+  bool isInEvaluation;         // whether the signal arrived between ce_enter and ce_leave
 } ce_fault;
 
-/// Calls `body(context)` and returns CE_OK, or, when the body faults, abandons it and describes the fault.
-/// What the body had allocated is not released. Calls nest. The fault has its frames only on request: to find them takes
-/// much longer than all the rest.
+/// Calls `body(context)`, and catches traps and crashes. Returns CE_OK, or else abandons the body and fills in `fault`.
+/// Memory that the body allocated is then leaked. Calls can be nested. A stack trace is slow to capture, so it is
+/// recorded only if `wantsFrames` is true.
 ce_fault_kind ce_guard(void (*body)(void *), void *context, ce_fault *fault, bool wantsFrames);
 
-/// From now on Swift's runtime prints nothing about a trap in a trial, which is a ce_guard that wants no frames. All other
-/// output stays. Call it once, before other threads print. It has an effect only with glibc.
+/// Suppresses the Swift runtime's trap messages inside any ce_guard that does not ask for a stack trace. Other output
+/// is unaffected. Call this once, before other threads print. It works only with glibc.
 void ce_silence_trials(void);
 
-/// Ends the innermost ce_guard of this thread with a message; where there is none, prints it and aborts.
+/// Fails this thread's innermost ce_guard with a message. Outside a ce_guard, it prints the message and aborts.
 _Noreturn void ce_raise(const char *message, const int64_t *values, int32_t valueCount);
 
-/// Notes the frames of a failed assertion, before it computes its message for ce_fail. Formulas and tables stop at this call.
+/// Captures the stack trace of a failed assertion, before the message for ce_fail is computed. The translation into
+/// formulas and the transition cache both ignore the code after this call.
 void ce_begin_failure(void);
 
-/// The same call, which the optimiser must not merge with that of another line.
+/// Calls ce_begin_failure, and keeps the optimiser from merging calls that come from different source lines.
 static inline __attribute__((always_inline)) void ce_begin_failure_here(void) {
   __attribute__((nomerge)) ce_begin_failure();
 }
 
-/// Ends the innermost ce_guard as a trap with a message; where there is none, prints it and traps.
+/// Like ce_raise, but reports the failure as a trap. Outside a ce_guard, it prints the message and traps.
 _Noreturn void ce_fail(const char *kind, const char *message);
 
-/// Notes in `frames` where this thread has Swift's runtime make an object for the first time from now on; NULL for no more.
-/// `frameCount` stays 0 where it makes none, and in programs that are not linked for that.
+/// Records the stack trace of this thread's next Swift heap allocation in `frames`. Pass NULL to stop watching.
+/// `frameCount` stays 0 if nothing is allocated, or if the program was linked without `--wrap=swift_allocObject`.
 void ce_watch_allocations(ce_fault *frames);
 
-// MARK: Evaluations that do not come to their end
+// MARK: Evaluations that do not terminate
 
-/// Odd while this thread is within the specification's own code.
+/// A counter that is odd while this thread is running the specification's code.
 extern _Thread_local volatile uint64_t ce_crossings;
 
-/// This thread enters the specification's code, has left one part of it for another, leaves it.
+/// These three functions record that the thread enters the specification's code, starts its next evaluation, and
+/// leaves.
 static inline void ce_enter(void) { ce_crossings |= 1; }
 static inline void ce_go_on(void) { ce_crossings += 2; }
 static inline void ce_leave(void) { ce_crossings = (ce_crossings | 1) + 1; }
 
-/// The signal that takes a thread out of an evaluation. Nothing happens where it comes at another time.
+/// The signal that aborts a thread's current evaluation. It is ignored outside an evaluation.
 #define CE_LEAVE SIGURG
 
-/// From now on this thread can be taken out of an evaluation. Done by ce_guard.
+/// Registers this thread, so that its non-terminating evaluations can be aborted. ce_guard calls this.
 void ce_watch_thread(void);
 
-/// This thread works for a search, until it is said to work for another; returns the one before, 0 for none.
+/// Assigns this thread to the search with the given ID. Returns the previous ID, or 0 if there was none.
 uint64_t ce_work_for(uint64_t search);
 
-/// Looks at the threads that work for a search, and takes those out of their evaluation that have been in one and the same for
-/// so many looks.
+/// Polls the threads of a search, and aborts any evaluation that has been running for `looks` consecutive polls.
 void ce_free_endless(uint64_t search, int looks);
 
 // MARK: Calls
@@ -323,25 +330,25 @@ typedef struct {
   uint64_t first, second;
 } ce_two_words;
 
-/// Calls a function of Swift or C by its address, with up to four words. `context` is where Swift has `self`. What the
-/// function does not return is undefined.
+/// Calls a Swift or C function by its address, with up to four word-sized arguments. `context` is passed as Swift's
+/// `self`. If the function returns fewer than two words, the rest of the result is undefined.
 ce_two_words ce_call(const void *function, const uint64_t arguments[4], const void *context);
 
 // MARK: Interruption
 
-/// From now on SIGINT, SIGTERM and SIGHUP only set a flag; unless the process sends them to itself, which ends it as ever.
+/// Makes SIGINT, SIGTERM and SIGHUP only set a flag. A signal that the process sends to itself still terminates it.
 void ce_catch_interrupts(void);
 bool ce_catches_interrupts(void);
 bool ce_interrupted(void);
 
-// MARK: Watching
+// MARK: Watchdog
 
-/// Watches this process from a thread of its own.
+/// Starts a watchdog thread.
 ///
-/// The process ends as soon as nothing more can be read from the descriptor: who holds the other end has died. Where it was
-/// asked to stop, by a signal or by the time limit, and a thread is in the specification's code without a break, in one
-/// ce_guard, `unending` is called from that thread of its own. It must not return.
+/// The watchdog exits the process when `descriptor` reaches end of file, which means that the parent has died. It calls
+/// `unending` if a signal or the time limit has asked the process to stop, but a thread is stuck inside a ce_guard.
+/// `unending` runs on the watchdog thread, and must not return.
 void ce_watch(int descriptor, void (*unending)(void *), void *context);
 
-/// When the process should have stopped by itself, in milliseconds from now.
+/// Tells the watchdog that the process should stop within this many milliseconds.
 void ce_set_time_limit(int64_t milliseconds);

@@ -1,4 +1,5 @@
-// Lets a search with any number of messages answer what a specification asks about a sealed network.
+// Support for `--any-messages`. That search keeps messages outside the state (the network is "sealed"), so a
+// specification's queries about the network go to a callback.
 #pragma once
 
 #include <stddef.h>
@@ -9,7 +10,8 @@ typedef ptrdiff_t (*ce_network_answer)(const void *context, uint8_t transport, c
 /// Sets the function that answers this thread's queries.
 void ce_answer_network_queries(const void *context, ce_network_answer answer);
 
-/// The number of messages that a sealed network does not show or, if `message` is not NULL, whether it is among them.
+/// Returns the number of messages that the search keeps outside the state or, if `message` is not NULL, whether it is
+/// one of them.
 ///
 /// During one evaluation the answers do not change, so the function counts as pure. That lets the optimiser treat the
 /// code around it as if there were no call.

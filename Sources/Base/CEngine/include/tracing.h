@@ -1,8 +1,9 @@
-// Runtime support for the traced twins of a specification's functions.
+// Taint tracking for the instrumented copies ("twins") of a specification's functions, which shows what each function
+// reads.
 //
-// Each byte of a thread's stack has a taint of one byte, in memory of its own. The states of a trace lie on the stack, and the
-// caller taints the bytes that it wants to hear of. A twin moves taints along with the bytes that it copies, and notes the
-// first taint that it touches in any other way. Memory outside the stack has the taint 0.
+// Each byte of a thread's stack has a one-byte taint in shadow memory. The traced states are on the stack, and the
+// caller taints the bytes that it wants to track. Instrumented code propagates taints when it copies bytes, and records
+// the first taint that it uses in any other way. Memory outside the stack has the taint 0.
 #pragma once
 
 #include <stdbool.h>
@@ -10,68 +11,71 @@
 #include <stdint.h>
 
 enum {
-  CE_TRACED_BYTES = 1 << 28,  // of the stack, up to the end of the two states
-  CE_TRACED_MARGIN = 4096,    // taints behind these that stay 0
-  CE_SCAN_ROUNDS = 1 << 22    // calls and rounds of loops after which a scan is taken to be endless
+  CE_TRACED_BYTES = 1 << 28,  // the size of the traced stack region, which ends with the source and successor states
+  CE_TRACED_MARGIN = 4096,    // extra shadow bytes after that region, which stay 0
+  CE_SCAN_ROUNDS = 1 << 22    // a scan counts as non-terminating after this many calls and loop iterations
 };
 
-// A *split list* is a set or a bag of the state whose elements are variables of their own: behind the state there is a byte for
-// each element that can occur, with a taint. The library's functions for single elements touch only that byte. The list itself
-// has a taint that is never taken away, so every other use of it is noticed.
+// A *split list* is a set or a bag whose elements are tracked as separate variables. Each possible element has a
+// tainted count byte, stored after the state. Library functions that handle a single element touch only that byte. The
+// list itself always stays tainted, so any other use of the list is detected.
 
 #define CE_LEAST_SPLIT_CAPACITY 9
 
 typedef struct {
-  size_t offset, size;  // in a state; its last two bytes are its length
+  size_t offset, size;  // the list's position in the state; its last two bytes hold its length
   size_t capacity, elementSize, stride;
-  const uint64_t *elements;  // all that can occur, in ascending order
+  const uint64_t *elements;  // all possible elements, in ascending order
   size_t elementCount;
-  size_t counts;  // the offset of their bytes
+  size_t counts;  // the offset of the elements' count bytes
   size_t firstAtom;
 } ce_split;
 
-/// The twins know the places of the first four members.
+/// The tracing state of a thread. Instrumented code hard-codes the offsets of the first four members, so do not reorder
+/// them.
 typedef struct {
-  uint64_t touched;  // the taints of the first access that had any
-  uintptr_t origin;  // the address whose taint is the first
+  uint64_t touched;  // the taints of the first access to tainted memory
+  uintptr_t origin;  // the address that `taints[0]` describes
   uint8_t *taints;
   bool hasWritten;    // whether a function has written to anything but its own variables
-  bool isIncomplete;  // whether the trace was ended at code without a twin
-  uintptr_t source;   // the successor follows it
+  bool isIncomplete;  // whether tracing stopped at code that is not instrumented
+  uintptr_t source;   // the address of the source state, which the successor directly follows
   size_t size;
   const ce_split *splits;
   size_t splitCount, scanDepth, scanRounds;
-  uint64_t askedAtoms[4];    // a bit for each element that was asked for, with or without a taint
+  uint64_t askedAtoms[4];    // a bit for each element that was looked up, tainted or not
   bool hasInserted;          // whether the running action has changed a split list
-  const ce_split *unlisted;  // a list that has got an element which is not among its `elements`
+  const ce_split *unlisted;  // a list that received an element missing from its `elements`
   uint64_t unlistedElement;
 } ce_trace;
 
-/// Calls the body, under a `ce_guard`, with room for a source and a successor. The taints of these states are the last of `CE_TRACED_BYTES`.
-/// `setting` has the taints, the size of a state and the split lists. Returns whether the body has come to its end.
+/// Calls the body inside a `ce_guard`, with stack space for a source state and a successor at the end of the traced
+/// region. `setting` provides the shadow memory, the state size and the split lists. Returns whether the body ran to
+/// completion.
 bool ce_with_trace(const ce_trace *setting, void (*body)(void *context, ce_trace *trace), void *context);
 
-/// Whether the last `ce_with_trace` of this thread was ended at code without a twin.
+/// Whether this thread's last `ce_with_trace` stopped at code that is not instrumented.
 bool ce_trace_is_incomplete(void);
 
-/// Whether that has happened in the scan of a split list.
+/// Whether tracing stopped between `ce_begin_scan` and `ce_end_scan`.
 bool ce_trace_is_in_scan(void);
 
-/// The list and the element, if the last action of this thread has inserted an element that has no count; otherwise NULL.
+/// If the last traced action inserted an element that is not tracked yet, returns the list and sets `element`.
+/// Otherwise returns NULL.
 const ce_split *ce_unlisted_element(uint64_t *element);
 
 bool ce_has_twins(void);
 
-/// The twin of a function; NULL if it has none. The first call must not overlap with another.
+/// Returns the instrumented copy of a function, or NULL if it has none. The first call is not thread-safe.
 const void *ce_twin(const void *function);
 
-/// Notes that something depends on these bytes.
+/// Records that the traced function depends on these bytes.
 void ce_touch(const void *bytes, size_t count);
 
-/// Takes away the taints that earlier twins have left where these bytes lie now.
+/// Clears any stale taints that earlier calls have left at these stack addresses.
 void ce_clear_taints(const void *bytes, size_t count);
 
-// Only twins use the rest of this file.
+// Only instrumented code uses the rest of this file.
 
 void ce_trace_copy(const void *target, const void *source, size_t count);
 void ce_trace_store(const void *target, const void *source, size_t count, uint64_t taints);
@@ -79,22 +83,23 @@ void ce_trace_stack_copy(const void *target, const void *source, size_t count);
 const void *ce_enter_twin(const void *function);
 _Noreturn void ce_end_trace(bool isFailure);
 
-/// True in the twins alone.
+/// True in instrumented code, and false everywhere else.
 extern const bool ce_is_traced;
 
-/// The split list that some bytes are, or are a copy of; NULL if there is none.
+/// Returns the split list that `list` points to or was copied from, or NULL if there is none.
 const ce_split *ce_find_split(__attribute__((noescape)) const void *list, size_t size) __attribute__((pure));
 
-/// How often the list has an element.
+/// The number of times that `element` occurs in the list.
 size_t ce_count_element(const ce_split *split, __attribute__((noescape)) const void *list, uint64_t element);
 
-/// Returns false, and does nothing, unless the list is a split list of the successor and has room.
+/// Inserts an element into a split list of the successor state. Returns false, and does nothing, if the list is full or
+/// is any other list.
 bool ce_add_element(__attribute__((noescape)) void *list, uint64_t element, bool isSet);
 
-/// Between these calls, a predicate is applied to elements that the list need not have. If it fails, has an effect or does not
-/// end, the trace is incomplete.
+/// These calls enclose a scan, which applies a predicate to all possible elements of a list, including absent ones. If
+/// the predicate traps, has a side effect or does not terminate, the trace is marked as incomplete.
 void ce_begin_scan(void);
 void ce_end_scan(void);
 
-/// A twin calls this at its beginning, and before each jump back.
+/// Detects endless scans. Instrumented code calls this on entry to a function, and before each backward jump.
 void ce_count_round(void);

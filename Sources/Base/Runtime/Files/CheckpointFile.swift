@@ -137,8 +137,8 @@ package struct CheckpointReader {
   private var next = 0
   private var buffer: [UInt64] = []
   private var bufferStart = 0
-  /// A format 1 checkpoint can lack findings, so only its notes and the name of its spill folder are usable. Its seal
-  /// has one word.
+  /// Whether the checkpoint has the old format 1, which has a one-word checksum. That format may omit violations, so
+  /// only its notes and the name of its spill folder are usable.
   package private(set) var isOfFirstFormat = false
   package private(set) var isDistributed = false
   private var sealWords: Int { isOfFirstFormat ? 1 : CheckpointSeal.words }
@@ -240,7 +240,7 @@ package struct CheckpointReader {
     return text
   }
 
-  /// Reads the notes, with which a checkpoint begins.
+  /// Reads the strings at the start of a checkpoint, which record the command line of its search.
   package mutating func readNotes() throws(FileError) -> [String] {
     var notes: [String] = []
     for _ in 0..<(try readCount("the number of notes")) { notes.append(try readText()) }
@@ -256,7 +256,7 @@ package struct CheckpointReader {
 /// The path of the checkpoint file in a folder.
 public func checkpointPath(in folder: String) -> String { CheckpointFile.path(in: folder) }
 
-/// Reads the notes that were saved in a checkpoint.
+/// Reads the strings in which a checkpoint records the command line of its search.
 ///
 /// - Throws: `FileError` if there is no checkpoint, or if it is torn or from another version.
 public func checkpointNotes(in folder: String) throws(FileError) -> [String] {

@@ -9,7 +9,8 @@ struct ProofSweep {
 
   /// The verdict for each size, with a label such as `nodes=3`.
   private var results: [(label: String, verdict: Verdict)] = []
-  /// Each set of inferred invariants, and the sizes that it proved, starting with the size at which it was inferred.
+  /// Each set of inferred invariants, with the sizes at which it completed the proof. It was inferred at the first of
+  /// those sizes.
   private var inferences: [(lemmas: [String], labels: [String])] = []
 
   /// The invariants inferred so far, which the next proof starts from.

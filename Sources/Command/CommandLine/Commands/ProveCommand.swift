@@ -99,7 +99,7 @@ struct ProveCommand: AsyncParsableCommand, TimeLimited {
     try ledger.status.exitUnlessSuccess()
   }
 
-  /// Proves the model for each combination of constants, and closes an entry in `file` for each.
+  /// Proves the model for each combination of constants, and records each outcome under `file`.
   private func prove(_ combinations: [ConstantValues], in file: Ledger.Entry, _ recorder: [any Recorder]) async throws {
     let settings = combinations.map { $0.map { "\($0.name)=\($0.value)" } }
     let entries = settings.map { file.open(.model, $0.joined(separator: ", ")) }
@@ -172,7 +172,8 @@ extension ProofReport {
         ? .safety : .inconclusive
   }
 
-  /// A replay ignores `Inductive` properties, as a search does, so it would not show that one is violated.
+  /// Adds a replay command to each counterexample. `Inductive` properties get none, because a replay does not check
+  /// them.
   mutating func addReplayCommands(of model: CompiledModel, _ companions: [String]) {
     for (index, property) in properties.enumerated() where !property.isStrengthening {
       properties[index].replayCommand = property.counterexample.map {

@@ -82,7 +82,8 @@ struct OptimizerCheck: Sendable {
     let right = try await states(other, ofBlock: block)
     for (index, (hashes, others)) in zip(left, right).enumerated() where hashes != others {
       let differing = zip(hashes, others).enumerated().filter { $1.0 != $1.1 }.map(\.offset)
-      // The second-to-last part is the state constraint. Blame it first, because a state outside it has no actions.
+      // The second-to-last hash is for the state constraint. Report it first, because no action runs in a state that
+      // violates it, so the other hashes would differ too.
       let part = differing.contains(hashes.count - 2) ? hashes.count - 2 : differing[0]
       return try await describe(state: block * ComparisonBlock.size + index, part: part, other)
     }

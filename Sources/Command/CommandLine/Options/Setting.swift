@@ -3,7 +3,7 @@ import ArgumentParser
 /// A command-line option with its value, and the traits that say how the value is used.
 struct Setting {
   enum Trait {
-    /// The option has no meaning without a search.
+    /// The option only makes sense if a search is run.
     case search
     /// All shards of a job must agree on the option.
     case shared

@@ -2,7 +2,7 @@ import DistCheckDriver
 import DistCheckExports
 import DistCheckReporting
 
-/// Enters the results of one file in the ledger, and passes them on to the recorders.
+/// Records the results of one file for the exit code, and sends them to each output format.
 ///
 /// An error in one model does not keep the other models from being checked.
 final class FileReporter {
@@ -22,7 +22,7 @@ final class FileReporter {
 
   // MARK: Listing the work
 
-  /// Opens the entry for one run of a model.
+  /// Registers one run of a model as pending work.
   ///
   /// - Parameter number: Identifies the run among those of the file, so that shards can be merged.
   func plan(_ model: ModelRunner.Model, _ values: ConstantValues, number: Int) -> PlannedRun {

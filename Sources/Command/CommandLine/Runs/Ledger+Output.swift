@@ -3,7 +3,7 @@ import DistCheckExports
 import DistCheckReporting
 
 extension Ledger {
-  /// Ends the output of a run, and reports on standard error the work that is missing.
+  /// Finishes the output of a run, and reports on standard error any work that was not done.
   func endOutput(_ recorders: [any Recorder]) {
     recorders.record(ending)
 

@@ -16,7 +16,8 @@ struct ModelRunner: Sendable {
   /// The scenario or replay token whose last state the models start from.
   private let start: String?
 
-  /// Whether an unchanged small model may run generic code, which is slow and cannot be analysed.
+  /// Whether a model declared with `small:` may run without specialised code, as long as its settings are not
+  /// overridden. Unspecialised code is slow, and cannot be analysed.
   private let acceptsGenericCode: Bool
 
   typealias Model = Event.ModelDescription

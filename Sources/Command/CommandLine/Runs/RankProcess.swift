@@ -124,8 +124,8 @@ final class RankProcess: @unchecked Sendable {
     let status = await wait()
     if isDone || Interrupts.count > 0 { return CommandError(.inconclusive, "\(runner.file.path): interrupted") }
     if !isJoined && status == .signaled(SIGKILL) {
-      // The launcher may not notice that the process was killed, and the other ranks would wait forever. So the command
-      // joins them in its place.
+      // The launcher may not notice that the process was killed, and the other ranks would wait forever. So this
+      // command connects to them instead, to report the failure.
       Membership.stage.withLock { $0 = .awaited }
     } else if !isJoined {
       return await lost(

@@ -12,7 +12,7 @@ struct ReductionAnalysis: Sendable {
   /// The model in the optimised build.
   private let compiled: CompiledModel
 
-  /// A small model waits this long for its analysis, so that the report shows what is left out.
+  /// How long to wait for the analysis after a quick search, so that even a small model's report shows the reduction.
   private static let grace = Duration.seconds(1)
 
   init(of compiled: CompiledModel) { self.compiled = compiled }

@@ -11,7 +11,7 @@ struct Answer: Sendable {
   var refusal: String?
   /// Whether unexplored states have widened the interval.
   var isWidened = false
-  /// Whether the interval is wide because schedulers can change the probability of the condition.
+  /// Whether only bounds are known, because the probability of the `given:` condition depends on the scheduler.
   var isBoundedByCondition = false
   /// The solver's solution, which includes the scheduler. Nil if the scheduler is not known.
   var solution: Solver.Solution?

@@ -23,7 +23,7 @@ struct LoadedModel: Sendable {
   let fairness: FairChoices?
   private(set) var labels: [Labels] = []
   private let marks: [MarkovFile.Marks]
-  /// The union of the marks of all states.
+  /// All flags that are set on at least one state.
   let allMarks: MarkovFile.Marks
   let hasChoices: Bool
   /// Whether a weight is so small or so large that bounds on rounding errors would not hold.
@@ -81,10 +81,10 @@ struct LoadedModel: Sendable {
     }
   }
 
-  /// For each state, whether it has any of the marks.
+  /// For each state, whether it has any of the given flags.
   func has(_ wanted: MarkovFile.Marks) -> [Bool] { marks.map { !$0.isDisjoint(with: wanted) } }
 
-  /// The marks of states whose successors were not explored.
+  /// The flags that identify states whose successors were not explored.
   static let unknown: MarkovFile.Marks = [.outside, .unexplored]
 
   /// Returns a copy of the rewards in which every choice of a marked state has the reward `other`.
@@ -100,7 +100,7 @@ struct LoadedModel: Sendable {
   /// The time that each choice takes.
   var time: Rewards {
     var time = reward(Rewards(NumberTable.one, in: model), butIn: .instantaneous, NumberTable.zero)
-    // The last choice of an idle state is to stay there.
+    // In a state where only faults are enabled, the last choice is a self-loop that stands for "no fault happens".
     for state in marks.indices where marks[state].contains(.idle) {
       time.indices[model.choices(of: state).upperBound - 1] = NumberTable.one
     }

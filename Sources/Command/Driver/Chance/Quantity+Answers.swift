@@ -3,7 +3,7 @@ import DistCheckProbability
 import DistCheckReporting
 
 extension Quantity {
-  /// Combines the answers for the quantity's schedulers, and judges its claims.
+  /// Combines the minimum and maximum of a quantity, and checks them against its expected value or bounds.
   ///
   /// - Parameter limit: A description of the limit that stopped the search or the solver.
   init(_ question: Question, _ answers: [Answer], _ effort: Effort, limit: String?) {

@@ -158,7 +158,8 @@ package struct QuantitySolver: Sendable {
     return questions.indices.map { index in zip(tasks, answers).compactMap { $0.index == index ? $1 : nil } }
   }
 
-  /// Asks the program to describe the steps of the requested schedulers, and of those that violate a claim.
+  /// Adds the decisions and most probable paths of schedulers, for each quantity that the user asked about or that
+  /// violates its bounds.
   private func addSchedules(
     to quantities: inout [Quantity], _ answers: [[Answer]], _ report: Report, _ given: Request.Check,
     _ ask: (Request.Check) async throws -> Report?
@@ -221,6 +222,6 @@ package struct QuantitySolver: Sendable {
 }
 
 extension [Event] {
-  /// The report with which a search ends.
+  /// The report in the last event, or nil if the last event is not a report.
   package var report: Report? { if case .report(let report)? = last { report } else { nil } }
 }

@@ -102,7 +102,7 @@ public struct HTMLPage {
     "inconclusive": "not fully checked", "left-out": "skipped", "never-evaluated": "never evaluated",
   ]
 
-  /// A line number, with its file if that is a companion.
+  /// Formats a line number, adding the file name if the line is not in the specification's main file.
   private func location(_ companion: String?, _ line: Int) -> String {
     companion.map { "\(escaped($0)):\(line)" } ?? "\(line)"
   }

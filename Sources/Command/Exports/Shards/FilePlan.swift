@@ -32,7 +32,8 @@ struct FilePlan: ReflectedCodable {
     if models.contains(where: { $0.skipped == Ledger.Reason.anotherShard.rawValue }) { return nil }
   }
 
-  /// Opens the entries of the models. A model with an unknown reason stays open, so the job cannot pass.
+  /// Registers the planned models in the ledger. A model that was skipped for an unknown reason gets no outcome, so the
+  /// job cannot pass.
   func open(in entry: Ledger.Entry) {
     for model in models {
       let opened = entry.part(.specification, model.specification).open(.model, model.name, number: model.search)

@@ -64,7 +64,7 @@ package struct MergedShards {
       files[number] = file
       plan?.open(in: file)
 
-      // Shards of earlier releases do not mention a file whose models they all skip.
+      // Shard output from earlier releases omits a file if all its models were skipped.
       if path == nil { file.close(as: .neverEvaluated(.nothingToCheck)) }
       for model in file.models where model.number != nil {
         awaited[ShardPlace(file: number, search: model.number)] = model
@@ -75,7 +75,7 @@ package struct MergedShards {
     ledger.unnamedNightlyCount = job.command == .check ? unnamed.reduce(0, +) : unnamed.max() ?? 0
   }
 
-  /// Closes the entry that a result belongs to, and returns the result with that entry.
+  /// Records a shard's result in the ledger, and returns the event with its ledger entry attached.
   private mutating func enter(_ event: RunEvent, at place: ShardPlace) -> RunEvent {
     guard let file = files[place.file] else { return event }
 
@@ -94,8 +94,8 @@ package struct MergedShards {
     return event
   }
 
-  /// The entry of a planned search, or else a new entry. Earlier releases wrote no plans, and a lossy search can have
-  /// both a report and an error.
+  /// Returns the ledger entry of a planned search, or creates one. An entry can be missing because earlier releases did
+  /// not list their searches, or because a lossy search produced both a report and an error.
   private mutating func takeEntry(
     at place: ShardPlace, in file: Ledger.Entry, named name: String, of specification: String? = nil
   ) -> Ledger.Entry {
@@ -145,7 +145,7 @@ package struct MergedShards {
       merged.insert(.checked(report, searches[best].context), at: 0)
     }
 
-    // If no shard has a finding, prefer one whose estimate contradicts a claim.
+    // If no shard found a violation, prefer a shard whose estimate contradicts an expected value.
     let walkKeys = simulations.map(\.report).map {
       (precedence($0.verdict, $0.expectation), $0.counterexample?.length ?? .max, -$0.expectation.mismatches.count)
     }

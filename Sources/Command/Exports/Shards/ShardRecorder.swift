@@ -29,7 +29,7 @@ package final class ShardRecorder: Recorder {
     case .mutated(let report): write(report.json, RunEvent.Context(values: [], isChosen: false))
     case .notChecked(let model): write(model.json, RunEvent.Context(values: model.values, isChosen: false))
     case .ended(_, _, let leftOut):
-      // Tasks have no result line, but count for the exit code.
+      // Work that belongs to no model, such as writing an export, has no result line but still affects the exit code.
       let taskStatus = Status.mostSerious(ledger.entries.filter { $0.kind == .task }.map(\.status))
       let plans = ledger.files.compactMap(FilePlan.init)
       write(

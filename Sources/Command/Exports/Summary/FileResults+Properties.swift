@@ -8,7 +8,7 @@ extension FileResults {
     /// The specification that declares the property. It is nil for deadlock freedom, which all specifications share.
     var specification: String?
     var rank: Rank
-    /// The mark for each model. Nil if the model does not check the property.
+    /// The property's result in each model, or nil if that model does not check it.
     package var marks: [Mark?]
     /// Whether the property holds only within a limit in some model. `needsFairness` says whether it holds only under
     /// fairness.
@@ -89,7 +89,7 @@ extension FileResults {
     return PropertyResult.Rank.allCases.flatMap { rank in all.filter { $0.rank == rank } }
   }
 
-  /// The properties that are in the ledger but in no report, such as those that no model selects.
+  /// The declared properties that appear in no report, for example because no model selects them.
   private static func unreported(in models: [Model], beside reported: [PropertyResult]) -> [PropertyResult] {
     models.indices.groups { models[$0].specification }.flatMap { specification, indices -> [PropertyResult] in
       let known = Set(reported.filter { $0.specification == specification }.map(\.name))

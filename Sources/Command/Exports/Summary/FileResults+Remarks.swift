@@ -68,8 +68,8 @@ extension FileResults {
     return properties.contains { $0.mark == .holds && !$0.isGoal && (isAssumed || $0.isLimited || $0.needsFairness) }
   }
 
-  /// Sentences that name the models that override fairness or assume symmetry. The rows of those models would show the
-  /// same information.
+  /// Sentences that name the models that override fairness or assume symmetry, for a summary that does not list each
+  /// model.
   var assumptions: [String] {
     let fair = Set(properties.filter(\.needsFairness).flatMap { $0.models(.holds) }).sorted()
     return sentence("Different fairness is assumed", fair.filter { models[$0].hasOtherFairness })

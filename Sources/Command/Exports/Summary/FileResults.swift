@@ -133,7 +133,8 @@ package struct FileResults {
       !other.hasOtherFairness && model.allSettings.filter { !other.allSettings.contains($0) } == own
     }
     guard own.count == 1 && hasCounterpart && !model.hasOtherFairness else { return model.name.quoted }
-    // A number or a fault may merely expose a bug that a non-numeric constant has switched on.
+    // Prefer to blame a non-numeric constant, such as a flag that enables a bug. A size or a fault may merely expose
+    // that bug.
     let switches = model.constants.filter { $0.value.integer == nil }
     let isAlone =
       switches.contains { $0.setting == own[0] } || others.allSatisfy { switches.allSatisfy($0.constants.contains) }

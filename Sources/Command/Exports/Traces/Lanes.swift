@@ -27,8 +27,8 @@ extension Report.Trace {
 }
 
 private struct Lanes {
-  /// If at least this many columns are free on the right of a lane, text wraps there. On the left, it could appear to
-  /// belong to another process.
+  /// Text goes to the right of a process's line if at least this many columns are free there. On the left, it could
+  /// appear to belong to another process.
   private static let leastRoom: Int = 28
 
   private let trace: Report.Trace

@@ -88,7 +88,7 @@ public final class ObjectHost<Object: RecordedObject> {
 @usableFromInline
 struct NumberedValues<Value: Hashable> {
   @usableFromInline var values: [Value] = []
-  /// Open addressing, at most half full. A free slot has the number -1.
+  /// A hash table with open addressing, kept at most half full. A free slot has the number -1.
   @usableFromInline var slots = [(hash: Int, number: Int)](repeating: (0, -1), count: 16)
 
   @inlinable init() {}

@@ -66,9 +66,9 @@ public struct RecordedCall {
   public let name: String
   /// The field `key`; `null` if there is none.
   public let key: LogValue
-  /// The value of the invocation.
+  /// The argument that was recorded when the operation was invoked.
   public let value: LogValue
-  /// The value of the completion; missing if the outcome is unknown.
+  /// The result that was recorded when the operation completed. It is missing if the outcome is unknown.
   public let result: LogValue
 
   /// The error to throw if the object does not support this call.

@@ -36,7 +36,8 @@ public enum SpecificationProgram {
     /// Whether a model is an instance of this specification. A specification can also list instances of others.
     func owns(_ model: Model) -> Bool { Self.path(of: model.type) == (type.map(Self.path) ?? name[...]) }
 
-    /// `Outer<2>.Inner` for `Module.Outer<2>.Inner<3>`.
+    /// The type's name without its module and its own generic arguments: `Module.Outer<2>.Inner<3>` becomes
+    /// `Outer<2>.Inner`.
     private static func path(of type: Any.Type) -> Substring {
       let name = String(reflecting: type).drop { $0 != "." }.dropFirst()
       return name[..<((name.hasSuffix(">") ? name.lastIndex(of: "<") : nil) ?? name.endIndex)]
@@ -92,13 +93,14 @@ public enum SpecificationProgram {
   @inlinable
   public static func isMutant(_ number: Int) -> Bool { mutant == number }
 
-  /// Declares which calls occur in the specification's source, so that its states need no room for the others.
+  /// Declares which optional features the specification's source uses, so that states reserve no space for unused ones.
   public static func declare(leavesLines: Bool, disconnects: Bool) {
     SourceTraits.leavesLines = leavesLines
     SourceTraits.disconnects = disconnects
   }
 
-  /// Declares which code occurs in the specification's source, so that searches can leave out the checks for the rest.
+  /// Declares whether the specification's source defines setters or reads program counters, so that searches can skip
+  /// the related checks.
   public static func declare(hasSetters: Bool, asksForLines: Bool) {
     SourceTraits.hasSetters = hasSetters
     SourceTraits.asksForLines = asksForLines

@@ -8,9 +8,9 @@ extension CheckTask {
     checker.suggestions + [tighterBound(in: checker.system)].compactMap(\.self)
   }
 
-  /// Lowers the largest bound that `-D` can set. Only its name shows that a constant is a bound.
+  /// Suggests lowering the largest bound that `-D` can set. Constants that are bounds are recognised by their names.
   private func tighterBound(in system: TransitionSystem) -> Suggestion? {
-    // The steps that lead to the start may not exist in a smaller model.
+    // With `--from`, the steps that lead to the starting state may not exist in a smaller model.
     guard system.start == nil else { return nil }
 
     var largest: (name: String, value: Int)?

@@ -24,8 +24,8 @@ struct CheckTask: ModelTask {
       ignoredOptions = request.switchToAnyMessages(isDistributed: world != nil)
     }
 
-    // A search for the fewest faults sets its own budgets. Lower the model first, because lowering rejects unknown
-    // kinds of faults.
+    // `--fewest-faults` replaces the model's fault budget. Build the original system first, so that unknown fault kinds
+    // in that budget are still rejected.
     if request.fewestFaults != nil && !request.allowsUnknownFaults { _ = try given.system() }
     var target = request.fewestFaults == nil ? given : given.unlimited
     target.witnesses = request.witnesses
@@ -56,7 +56,7 @@ struct CheckTask: ModelTask {
 
     var checker = checker(of: system)
     let plan = checker.plan
-    // Without a report, the command goes on to the reductions that need an analysis.
+    // Sending no report tells the command to fall back on the reductions that need static analysis.
     if reducesCalls && !plan.isOn(.mergedCalls) { return }
 
     let markovFile = plan.isOn(.quantities) ? request.markovFile : nil
@@ -116,7 +116,7 @@ struct CheckTask: ModelTask {
 
   private func checker(of system: TransitionSystem) -> Checker {
     var options = request.options
-    // A lasso that is found early ends the search, and would hide an expected violation of another kind.
+    // Checking liveness during the search can end it early, which would hide an expected violation of another kind.
     options.looksAtLivenessOnTheWay =
       switch model.expectation.outcome {
       case .holds: true
@@ -221,7 +221,8 @@ struct CheckTask: ModelTask {
       !isChanged && request.fewestFaults == nil && (!request.usesSymmetry || model.isSymmetric)
       && request.reductionCode == nil && model.hasAnyMessages == (result.facts.coreCount != nil) && !reducesCalls
     var expectation = keepsCounts ? model.expectation : model.expectation.withoutCounts
-    // Changing the constants drops the model's claims about a quantity, so a violation can no longer be expected.
+    // Overriding a constant removes the expected values of quantities, so the model can no longer be expected to
+    // violate one.
     if isChanged, let refuted = system.quantities.first(where: { expectation.outcome == .violates($0.question.name) }),
       refuted.question.claims.isEmpty
     {
@@ -234,7 +235,8 @@ struct CheckTask: ModelTask {
       expectation.depth = nil
     }
 
-    // Allocations and conditions take further evaluations. After a signal or a time limit, there is no time for them.
+    // Finding allocations and measuring condition coverage take extra evaluations, so skip both after a signal or a
+    // timeout.
     let isOver = result.isComplete || result.stopReason == .maxStates || result.stopReason == .maxDepth
     var report = Report(
       result, specification: specification, model: model.name,

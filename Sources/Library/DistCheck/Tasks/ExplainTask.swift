@@ -17,7 +17,7 @@ struct ExplainTask: ModelTask {
     self.target = target
     self.request = request
     var system = try target.unlimited.system().translatable(for: "--why-not and --explain-guards")
-    // Explanations need complete states, so turn off erasure and views.
+    // Explanations need complete states, so turn off the features that clear or ignore fields.
     system.erasure = nil
     system.abstractView = nil
     self.system = system

@@ -64,8 +64,8 @@ struct MarkovTask: ModelTask {
       seconds: (ContinuousClock.now - start) / .seconds(1))
   }
 
-  /// Explores the same states again, and sends a report with one quantity. Its schedules translate the requested state
-  /// and choice numbers into states and steps.
+  /// Explores the Markov model again, to translate the state and choice numbers of a scheduler into readable states and
+  /// steps. The result is sent as a report with one quantity.
   func show(_ shown: Request.Check.Schedules) {
     channel.beginSearch()
     let search = MarkovSearch(

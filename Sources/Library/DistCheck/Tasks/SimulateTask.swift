@@ -38,7 +38,7 @@ struct SimulateTask: ModelTask {
     options.seed = request.seed
     options.depth = request.depth
     options.walks = request.walks
-    // Estimates get most of the time.
+    // Reserve most of the time limit for estimating quantities.
     let timeout = request.timeoutMilliseconds.map { Duration.milliseconds($0) }
     options.timeout = system.quantities.isEmpty ? timeout : timeout.map { $0 / 4 }
     options.threads = request.threads

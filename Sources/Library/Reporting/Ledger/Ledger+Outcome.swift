@@ -38,7 +38,7 @@ extension Ledger {
     }
   }
 
-  /// Why an entry was not fully checked. Shards store the raw values.
+  /// Why a piece of work was not fully checked. The raw values appear in shard output, so they must not change.
   package enum Reason: String, CaseIterable, Sendable {
     case nightly
     case onlyProved

@@ -2,7 +2,7 @@ import DistCheckKernel
 
 // Closes the ledger entries of a model and its properties, using the report of a search or a simulation.
 extension Ledger.Entry {
-  /// Closes a model with the report of its search.
+  /// Records the outcomes of a model and its properties from a search report.
   ///
   /// A property stays open if the model declares it but the report does not mention it.
   ///
@@ -42,7 +42,7 @@ extension Ledger.Entry {
     }
   }
 
-  /// Closes a model with the report of its simulation.
+  /// Records the outcome of a model from a simulation report.
   ///
   /// Random walks prove nothing. Here "checked" means that all the walks that were asked for were made.
   package func close(with report: SimulationReport) {

@@ -12,7 +12,7 @@
 /// ledger.status  // success
 /// ```
 package final class Ledger {
-  /// The files and the tasks. Everything else is nested in a file.
+  /// The top-level entries: files, and tasks such as writing exports. Models and properties are nested in their files.
   package private(set) var entries: [Entry] = []
   /// The number of skipped nightly models that have no entry. Shards of earlier releases count these models, but do not
   /// name them.

@@ -106,7 +106,7 @@ package struct Quantity: Equatable, Sendable {
   }
 
   package var question: Question
-  /// The verdict on the quantity's claims. A quantity without claims holds as soon as it has been computed.
+  /// Whether the quantity meets its expected value or bounds. If it has none, it holds as soon as it has been computed.
   package var verdict = CheckResult.Property.Verdict.leftOut
   package var value: Range?
   package var points: [Point] = []

@@ -31,7 +31,7 @@ public enum RunEvent {
   /// out. A model without a verdict is in none of these counts.
   case ended(passed: Int, failed: Int, leftOut: Int = 0)
 
-  /// A model, as its file describes it.
+  /// The description of one model that `--list` prints.
   public struct Listing {
     public var model: String
     public var constants: [JSON.Member]
@@ -60,7 +60,7 @@ public enum RunEvent {
     public var resumeCommand: String?
     /// The start of a replay command. Appending a replay token completes it.
     package var replayPrefix = ""
-    /// The settings of the model. Nil in the shards of earlier releases.
+    /// The settings of the model. Nil in shard output from earlier releases.
     package var traits: ModelTraits?
     /// The entry of this run in the ledger, if the command keeps one.
     package var entry: Ledger.Entry?

@@ -90,7 +90,7 @@ struct FileShare: Sendable {
   func contains(_ search: Int) -> Bool { turns.map { $0.shard.contains($0.first + search) } ?? true }
 }
 
-// `--shard`: one of several independent runs.
+// Support for `--shard`, which divides the work among several independent runs.
 extension CheckCommand {
   /// Returns the files that this shard works on. If there are at least as many files as shards, each shard gets whole
   /// files and compiles no others. Otherwise the searches of each file are dealt to the shards in turn, starting with a

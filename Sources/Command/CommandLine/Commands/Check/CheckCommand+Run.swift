@@ -97,7 +97,8 @@ extension CheckCommand {
     return options
   }
 
-  /// Enters the comparisons with unoptimised builds in the ledger. Waits for them only if the exit code would be 0.
+  /// Records the outcomes of the comparisons with unoptimised builds. It waits for them only if the exit code would
+  /// otherwise be 0.
   private func finish(_ comparisons: Comparisons, _ ledger: Ledger, _ recorders: [any Recorder]) async {
     let isPassing = ledger.status == .success
     if isPassing { await comparisons.finish() } else { await comparisons.stop() }

@@ -368,7 +368,7 @@ struct CheckCommand: AsyncParsableCommand, TimeLimited, StateLimited, Shardable 
     }
   }
 
-  /// The options that the engine gets, apart from the notes of a checkpoint.
+  /// The search options for the engine. The command line that a checkpoint stores is added separately.
   var searchOptions: SearchOptions {
     var options = SearchOptions(
       strategy: strategy ?? .breadthFirst, threads: threads.count, storage: storage ?? .automatic, lossy: lossy?.kind,

@@ -77,7 +77,7 @@ extension FileCheck {
     }
   }
 
-  /// Closes the entry of a search, and records its report with the commands that replay or resume it.
+  /// Records the outcome of a search, and shows its report with the commands that replay or resume it.
   ///
   /// - Parameter comparison: The comparison with an unoptimised build, if it can still withdraw the verdict.
   func show(_ found: Report, of search: PlannedRun, isChosen: Bool, awaiting comparison: Comparisons.Entry? = nil) {

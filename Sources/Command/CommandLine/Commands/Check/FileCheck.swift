@@ -47,7 +47,7 @@ struct FileCheck {
     for searches in sweeps { try await sweep(searches, of: sweeps.count * searches.count, &findings) }
   }
 
-  /// Enters all models of the file in the ledger, before any is searched.
+  /// Registers all models of the file as pending work, before any is searched.
   ///
   /// - Returns: For each chosen model, a search for each combination of constants. Without `-D` there is one.
   private func plan(_ chosen: [ModelRunner.Model], among all: [ModelRunner.Model]) -> [[PlannedRun]] {
@@ -93,7 +93,7 @@ struct FileCheck {
     do {
       _ = try await runner.builds.program(Build(.unoptimized))
     } catch let error as CommandError where error.status == .internalError {
-      return nil  // the compiler may fail on this build alone
+      return nil  // only the unoptimised build may be broken, so let the optimised one try
     }
     guard case .models(let models)? = await findings?.next() else { return nil }
     return models

@@ -43,10 +43,11 @@ struct SavedSearch {
     case other(String)
   }
 
-  /// The options that notes can contain, apart from `-D`. The fingerprint covers the files of `--with`.
+  /// The options that a checkpoint can record, apart from `-D`. Files given with `--with` are covered by the source
+  /// fingerprint instead.
   private static let options: [Setting] = (try? CheckCommand.parse(["any"]))?.settings.with(.saved) ?? []
 
-  /// The names of the notes that the search adds for its own use. They are not options.
+  /// The names of the checkpoint entries that the engine adds for its own use. They are not command-line options.
   private static let notesOfSearch: [String] = ["erasure", "stopping"]
 
   /// Checks whether the checkpoint in a folder belongs to the search with these notes. The specification's files may
@@ -109,7 +110,8 @@ struct SavedSearch {
       + options.constants.settings.map { "-D\($0)" }
   }
 
-  /// Converts notes back to arguments. Returns nil if a note is not one that this command writes.
+  /// Converts a checkpoint's notes back to command-line arguments. Returns nil if a note is not one that this command
+  /// writes.
   ///
   /// - Parameter areSeparate: Whether an option and its value are two notes, as in format 1.
   private static func arguments(_ notes: ArraySlice<String>, areSeparate: Bool) -> [String]? {

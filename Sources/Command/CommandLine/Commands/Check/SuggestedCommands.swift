@@ -13,7 +13,7 @@ struct SuggestedCommands: Sendable {
 
   private let model: ModelRunner.Model
   private let values: ConstantValues
-  /// The file, and the options that say what is checked. `simulate` takes them too.
+  /// The command-line arguments that select the file and the model. They are valid for both `check` and `simulate`.
   private let subject: [String]
   /// The options that say how to search.
   private let method: [String]

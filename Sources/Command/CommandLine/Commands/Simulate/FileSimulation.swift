@@ -32,7 +32,7 @@ struct FileSimulation {
     }
   }
 
-  /// Enters all models of the file in the ledger, and returns the runs to simulate.
+  /// Registers all models of the file as pending work, and returns the runs to simulate.
   private func plan(_ chosen: [ModelRunner.Model], among all: [ModelRunner.Model], _ values: ConstantValues)
     -> [PlannedRun]
   {

@@ -77,7 +77,7 @@ struct FileVerification {
 
   // MARK: Sizes
 
-  /// The builds for the sizes of the log.
+  /// The programs that are compiled with the sizes that the log needs.
   private struct Programs {
     var make: (Build.Kind, Builds.Manner) async throws -> URL
     /// Whether the optimised build for a mapping has yet to be compiled.

@@ -132,7 +132,7 @@ function showConstants(given = []) {
   }));
 }
 
-// Forgets what was found out about another model, other constants or another version.
+// Clears the results that became stale when the model, its constants or its source changed.
 function forget() {
   visited.clear();
   find("result").textContent = "";

@@ -32,7 +32,7 @@ function show() {
   const failed = sections.indexOf(
     document.querySelector("section.failed") ?? document.querySelector("section:not(.passed)"));
   const isChosen = selection.model >= 1 && selection.model <= sections.length;
-  // The page opens with what has gone wrong, or else with the properties, whose index is -1.
+  // Open the page at the first failed model, or else at the property overview, whose index is -1.
   const first = overview ? (location.hash === "#properties" ? -1 : failed) : Math.max(0, failed);
   const index = isChosen ? selection.model - 1 : first, link = links[overview ? index + 1 : index];
   if (!link) return;

@@ -16,8 +16,8 @@ function keysOf(path) {
   return { name, keys };
 }
 
-// Maps with the same keys share a table, and a map of maps has one of its own. Every other part gets a row, and so
-// does each entry of a map that is too wide for columns. A part without a value is not in this state.
+// Groups the fields of a state into tables. Maps with the same keys share a table, and a map of maps gets its own. Any
+// other field gets a row, as does each entry of a map that is too wide for columns. Fields without a value are omitted.
 function tablesOf({ paths, order }, values, longest) {
   const names = new Map(), tables = new Map();
   for (const value of order.filter(value => typeof values[value] === "string")) {
@@ -32,7 +32,7 @@ function tablesOf({ paths, order }, values, longest) {
   for (const [name, parts] of names) {
     const depth = parts[0].keys.length, columns = [...new Set(parts.map(part => part.keys.at(-1)))];
     const width = columns.length * Math.max(3, ...parts.map(part => longest[part.value]));
-    // Optional entries can leave holes.
+    // Entries that are nil have no fields, so check that the rest still form a complete grid.
     const isGrid = parts.length % columns.length === 0 && parts.every(({ keys }, k) => keys.length === depth
       && keys.at(-1) === columns[k % columns.length] && (depth < 2 || keys[0] === parts[k - k % columns.length].keys[0]));
     if (depth < 1 || depth > 2 || columns.length < 2 || !isGrid || width > 42) {

@@ -58,7 +58,7 @@ class Labels {
 
   // Draws the first of the texts that fits, preferably at a spot on its arrow that no other arrow passes.
   place(arrow, kind, texts) {
-    // A label would hide an arrow that ends early, since that is nearly level.
+    // The arrow of an undelivered message is nearly horizontal, so put its label above or below it to keep it visible.
     const onArrow = arrow.received === null ? [-0.7, 0.7] : [0];
     const nearArrow = [0, 1, -1, 2, -2, 3, -3];
     const rivals = this.arrows.filter(other =>
@@ -92,7 +92,7 @@ class Labels {
       y: Math.max(height / 2, Math.min(bottom - height / 2, from[1] + (to[1] - from[1]) * part + shift * height)) })));
   }
 
-  // The first box that covers nothing, and that none of the rivals passes through.
+  // Returns the first label position that covers nothing, and that none of the arrows in `rivals` crosses.
   freeBox(boxes, rivals) {
     // A long trace has thousands of labels, so only those at about the same height are compared with each box.
     const top = Math.min(...boxes.map(box => box.y - box.height));
@@ -112,7 +112,7 @@ class Labels {
     const group = draw(this.group, "g", {});
     this.group.prepend(group);
 
-    // An arrow that showed between two words would look like a minus sign.
+    // Give the label an opaque background, because an arrow showing between two words would look like a minus sign.
     draw(group, "rect", { x: x - width / 2, y: y - height / 2 + 2, width, height: height - 4, rx: 3 });
     const label = draw(group, "text", { class: `label ${kind}`, "text-anchor": "middle" });
     lines.forEach((line, k) => draw(label, "tspan", { x, y: y - height / 2 + 14 * k + 12 }, line));
@@ -122,7 +122,7 @@ class Labels {
 class Viewer {
   constructor(article, trace, prefix) {
     Object.assign(this, { article, trace, prefix, step: -1, arrows: [], longest: trace.paths.map(() => 0) });
-    // The layout goes by the longest value of each part, so that it stays the same from step to step.
+    // Size the layout for the longest value of each field, so that it does not change from step to step.
     for (const [path, text] of trace.steps.flatMap(step => step.changes)) {
       this.longest[path] = Math.max(this.longest[path], text?.length ?? 0);
     }
@@ -145,7 +145,8 @@ class Viewer {
 
   diagram() {
     const { processes, steps, messages, loop } = this.trace;
-    // Many processes take room from the state, then push it below the diagram. Only then does the diagram scroll.
+    // As the number of processes grows, first narrow the state panel, then move it below the diagram, and finally
+    // scroll the diagram.
     const side = loop === null ? 0 : 44, needed = (240 + 88 * processes.length + side) / this.article.clientWidth;
     const share = innerWidth < 900 || needed > 0.72 ? 1 : Math.max(0.6, needed);
     this.panes.style.gridTemplateColumns = share === 1 ? "100%" : `${share * 100}% minmax(0, 1fr)`;
@@ -159,7 +160,7 @@ class Viewer {
     lanes.style.minWidth = width + "px";
     lanes.style.paddingLeft = titles + "px";
     lanes.style.gridAutoColumns = gap + "px";
-    // A long name breaks before its capitals.
+    // Let long camel-case names wrap before a capital letter.
     lanes.append(...processes.map(name =>
       make("span", {}, ...name.split(/(?=[A-Z])/).flatMap(word => [word, make("wbr")]))));
     this.rows = steps.map((step, index) => {
