@@ -23,7 +23,7 @@ extension Run {
     let skipped = gaps.map { fitting("\n\("\($0.file): \($0.sentence)".markdown)\n") }
     let properties = PropertyMatrix.all(of: self).map { fitting($0.markdown) }
     return properties.joined() + head + (rows + skipped + details).joined()
-      + (leftOut > 0 ? "\n\(leftOut) more left out, to fit the size limit.\n" : "")
+      + (leftOut > 0 ? "\n\(leftOut) more \(leftOut == 1 ? "item" : "items") left out, to fit the size limit.\n" : "")
   }
 
   private static func row(_ model: ModelRun) -> String {

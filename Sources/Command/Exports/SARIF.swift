@@ -139,7 +139,7 @@ private struct SARIFWriter {
       let place = location(model.path(of: action?.file), action?.line)
       let isLoop = index == trace.loop && index < trace.steps.count - 1
       let parts =
-        (omitted > 0 && index == gap.upperBound ? ["after \(grouped(omitted)) steps that are left out"] : [])
+        (omitted > 0 && index == gap.upperBound ? ["(\(grouped(omitted)) earlier steps omitted)"] : [])
         + [step.title] + step.changes.map { $0.text(.plain) } + (isLoop ? ["then, again and again:"] : [])
       let json = JSON.object([
         "executionOrder": .integer(index + 1),

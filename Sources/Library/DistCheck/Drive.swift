@@ -25,7 +25,7 @@ public func DriverSteps<State>(file: String = #fileID, line: Int = #line) -> Act
 
 @usableFromInline var driverStepsName: String { TransitionSystem.driverSteps }
 @usableFromInline func refuseSearch() {
-  specificationFailure("a thin specification has no steps of its own; use distcheck drive")
+  specificationFailure("a specification with DriverSteps() gets its steps from a driver; use distcheck drive")
 }
 
 /// Connects a specification to real code in the same process, for model-based testing. Any error that it throws is

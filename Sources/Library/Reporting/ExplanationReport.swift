@@ -79,11 +79,11 @@ public struct ExplanationReport: Sendable {
 
   private var headline: String {
     if let refusal { return "\(name) cannot be explained: \(refusal)" }
-    if isProperty { return reasons.isEmpty ? "\"\(name)\" is true there" : "\"\(name)\" is false there" }
+    if isProperty { return reasons.isEmpty ? "\"\(name)\" is true in the last state" : "\"\(name)\" is false in the last state" }
     if states == 0 {
       return enabled > 0
-        ? "\(name) is enabled there, for \(grouped(enabled)) of \(grouped(instances)) instances"
-        : "\(name) is not enabled there"
+        ? "\(name) is enabled in the last state, for \(grouped(enabled)) of \(grouped(instances)) instances"
+        : "\(name) is not enabled in the last state"
     }
     let location = states == 1 ? "in the first state" : "in the first \(grouped(states)) states"
     if enabled > 0 { return "\(name) is enabled in \(grouped(enabled)) of \(grouped(instances)) cases, \(location)" }

@@ -164,9 +164,9 @@ extension ProofReport {
   /// Lines that list the inferred invariants, under names that no property uses.
   private var lemmas: [String] {
     if found.isEmpty { return [] }
-    if let foundAt { return ["and with the invariants that distcheck found for \(foundAt)"] }
+    if let foundAt { return ["using the invariants inferred for \(foundAt)"] }
     let names = (1...).lazy.map { "lemma \($0)" }.filter { name in !properties.contains { $0.name == name } }
-    return ["and with invariants that distcheck found; to keep them, write:"]
+    return ["using inferred invariants; to keep them, add these properties:"]
       + zip(found, names).map { "  Inductive(\"\($1)\") { s in \($0) }" }
   }
 
@@ -196,7 +196,7 @@ extension ProofReport {
     let advice = "add an invariant that excludes the first state: Inductive(\"…\") { s in … }"
     return ["\(name) can become false in one step:"] + step.text(style, isFull: isFull).map { "  \($0)" }
       + (property.image?.refusal(style) ?? [])
-      + [property.isViolated == false ? "no run does that; \(advice)" : "if no run does that, \(advice)"]
+      + [property.isViolated == false ? "no run takes this step; \(advice)" : "if no run takes this step, \(advice)"]
   }
 }
 

@@ -149,14 +149,14 @@ extension TracePresentation {
 }
 
 extension Simplicity {
-  /// A description such as `simplest of this length: 2 processes, 3 switches, 9 changes`.
+  /// A description such as `simplest trace of this length: 2 processes, 3 switches, 9 changes`.
   var text: String {
     let counts = [
       (processes, "process", "processes"), (switches, "switch", "switches"), (faults, "fault", "faults"),
       (changes, "change", "changes"),
     ]
     let texts = counts.filter { $0.0 > 0 }.map { counted($0, $1, $2) }
-    return "simplest of this length\(isExact ? "" : " that was found"): \(texts.joined(separator: ", "))"
+    return "simplest trace of this length\(isExact ? "" : " that was found"): \(texts.joined(separator: ", "))"
   }
 }
 

@@ -18,7 +18,7 @@ extension VerificationReport {
       lines += trace.text(style, isFull: false).map { "    " + $0 }
     }
     if trace != nil, let replayCommand {
-      let title = isFull ? "replay" : rejection == nil ? "replay the failing steps" : "replay the steps up to there"
+      let title = isFull ? "replay" : rejection == nil ? "replay the failing steps" : "replay the matching steps"
       lines += ["", "  \(title): \(replayCommand)"]
     }
 
@@ -46,14 +46,14 @@ extension VerificationReport {
   private var reason: String {
     // With several processes, more lines may have been read than checked.
     let checked = "the best order explains \(counted(files.map(\.checked).reduce(0, +), "line"))"
-    let progress = ordering.means == [.lines] ? "nothing is wrong up to there" : checked
+    let progress = ordering.means == [.lines] ? "the earlier lines match" : checked
     return switch stopReason {
     case "unchecked" where rejection != nil:
       "\(rejection!.place.text(withFile: logs.count > 1)) does not fit, but a gap in the log may be the cause"
     case "unchecked" where trace != nil: "the log leads to a failure, but a gap in the log may be the cause"
     case "unchecked" where files.allSatisfy({ $0.checked == 0 }): "the log is cut off before its first event"
     case _ where rejection != nil:
-      "no order that was tried gets past \(rejection!.place.text(withFile: true)), but not all orders were tried"
+      "no event order tried so far explains \(rejection!.place.text(withFile: true)), but not all orders were tried"
     case "states":
       "more than \(grouped(limit ?? mostStates)) states fit the next line; \(progress); see --max-states"
     case "memory": "out of memory; \(progress); see --memory"
@@ -70,7 +70,7 @@ extension VerificationReport {
     if skipped > 0 { parts.append("\(grouped(skipped)) skipped") }
     if verdict == .accepted || verdict == .inconclusive {
       let isSingle = strategy == "depth" && verdict == .accepted
-      parts.append(isSingle ? "one behaviour that fits" : "\(counted(states, "state")) at the end")
+      parts.append(isSingle ? "one matching behaviour found" : "\(counted(states, "state")) at the end")
     }
     if mostStates > 1 { parts.append("at most \(grouped(mostStates)) states at a time") }
     parts.append(formatted(seconds: seconds))
@@ -142,9 +142,9 @@ extension VerificationReport.Rejection {
 
     if !allowed.isEmpty {
       let more = furtherAllowed > 0 ? ", and \(grouped(furtherAllowed)) more" : ""
-      lines.append("  Enabled there: \(allowed.map { cut($0) }.joined(separator: ", "))\(more).")
+      lines.append("  Enabled at that point: \(allowed.map { cut($0) }.joined(separator: ", "))\(more).")
     } else {
-      lines.append("  Nothing is enabled there.")
+      lines.append("  No action is enabled at that point.")
     }
 
     if !recent.isEmpty {

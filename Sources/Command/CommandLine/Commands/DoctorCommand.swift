@@ -81,7 +81,7 @@ struct DoctorCommand: AsyncParsableCommand {
       let reason = Platform.hasMatchingLLVM ? "clang is not in the same folder as swiftc" : "used on Linux only"
       return .absent("\(reason): searches have no transition cache, and can take several times as long")
     }
-    return .found("\(tool.path): for the inlining and tracing stages")
+    return .found("\(tool.path): optimises specifications, and instruments them for the transition cache")
   }
 
   private func stages() async throws -> Finding {
@@ -98,7 +98,7 @@ struct DoctorCommand: AsyncParsableCommand {
     let compiler = isTested ? "this compiler has been tested" : "this compiler has not been tested"
     let losses = CompilerStage.allCases.filter(failing.contains).map { "\($0) fails, so \($0.loss)" }
     return failing.isEmpty
-      ? .found("a small model passes each stage; \(compiler)") : .absent((losses + [compiler]).joined(separator: "; "))
+      ? .found("a test model passes every compilation stage; \(compiler)") : .absent((losses + [compiler]).joined(separator: "; "))
   }
 
   private var symbolizer: Finding {

@@ -72,7 +72,7 @@ struct GraphCommand: AsyncParsableCommand {
         .internalError,
         "Graphviz's dot failed (\(result.ending))\(said.map { ": \($0)" } ?? ""); instead, \(other)")
     }
-    if let said { Terminal.complain("dot says: \(said)") }
+    if let said { Terminal.complain("warning from Graphviz: \(said)") }
     return Data(result.bytes)
   }
 }

@@ -82,7 +82,7 @@ struct HistoryCommand: AsyncParsableCommand, TimeLimited {
     if Interrupts.count > 0 { ledger.open(.task, "the run").close(as: .partlyChecked(.interrupted)) }
 
     if !json.isSet, let command = Self.command(accepting: gaps, Array(CommandLine.arguments.dropFirst())) {
-      for line in ["", "To accept what was not checked, run:", "  \(command)"] { Terminal.print(line) }
+      for line in ["", "To accept the history despite these gaps, run:", "  \(command)"] { Terminal.print(line) }
     }
     try ledger.status.exitUnlessSuccess()
   }

@@ -42,6 +42,6 @@ struct ProofSweep {
     lines += inferences.map {
       "the invariants found for \($0.labels[0]) are enough for \($0.labels.joined(separator: "; "))"
     }
-    return lines + ["nothing is claimed for other values"]
+    return lines + ["other values were not checked"]
   }
 }

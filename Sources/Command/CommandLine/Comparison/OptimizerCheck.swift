@@ -106,7 +106,7 @@ struct OptimizerCheck: Sendable {
     func text(_ results: [String], _ build: Details?) -> String {
       guard build?.seconds != nil else { return "does not terminate" }
       guard let first else { return "no visible difference" }
-      return first < results.count ? results[first] : "nothing more"
+      return first < results.count ? results[first] : "no further results"
     }
     return "\(details?.place ?? "") behaves differently in an unoptimised build "
       + "(depth \(details?.depth ?? 0), \(details?.state ?? "")): "

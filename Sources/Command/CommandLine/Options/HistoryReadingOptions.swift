@@ -69,10 +69,10 @@ struct HistoryReadingOptions: ParsableArguments {
 
   @Option(
     name: .customLong("allow"), parsing: .singleValue,
-    help: ArgumentHelp("Let a model hold even if the history has this kind of gap. Repeatable.", valueName: "gap"))
+    help: ArgumentHelp("Accept the history even if part of it could not be checked for this reason. Repeatable.", valueName: "gap"))
   var allowedGaps: [HistoryGap.Kind] = []
 
-  @Flag(help: "The file may have lost its last lines. Report only violations that no lost line can explain.")
+  @Flag(help: "Assume that the file may be truncated, and report only violations that missing lines cannot explain.")
   var truncated: Bool = false
 
   @Flag(help: "In a bank history, allow accounts to be overdrawn.")

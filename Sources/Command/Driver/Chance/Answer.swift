@@ -33,11 +33,11 @@ struct Answer: Sendable {
     solver = loaded.solver
     solver.effort = effort
     if loaded.hasExtremeWeight {
-      refusal = "one step has a weight below 1e-45; spread its random choices over several steps"
+      refusal = "a step has a probability or rate below 1e-45; spread its random choices over several steps"
     } else if loaded.allMarks.contains(.instantaneous) && question.bound != nil {
       refusal = "a time bound or a quantile needs a rate on every action"
     } else if loaded.allMarks.contains(.idle) && question.kind == .sum && question.bound == nil && labels.goal == nil {
-      refusal = "a run may or may not stop where only faults are enabled; give the sum a goal"
+      refusal = "the sum has no definite end, because a run may stop or continue when only faults are enabled; add a goal"
     } else {
       do { try solve() } catch { refusal = Self.reason(error) }
     }
@@ -45,20 +45,20 @@ struct Answer: Sendable {
 
   private static func reason(_ refusal: Solver.Refusal) -> String {
     switch refusal {
-    case .impossibleCondition: "its condition is never reached"
+    case .impossibleCondition: "no run reaches the `given:` condition"
     case .undefinedRatio:
-      "either `per:` is negative, or a run can continue forever while no time passes or `per:` adds nothing"
+      "the average is undefined: its denominator (`per:`, or else time) is negative or can stop growing forever"
     case .mixedSigns:
       """
-      its reward can be both positive and negative, which needs a finite sum and a model without choices; compute the \
+      rewards of both signs are supported only for a finite sum in a model without nondeterminism; compute the \
       positive and negative parts separately
       """
-    case .lossesBesideMisses: "its reward can be negative, and only some schedulers are sure to reach its goal"
+    case .lossesBesideMisses: "negative rewards are not supported if some schedulers can miss the goal"
     case .choicesInContinuousTime: "a time bound needs a rate on every action"
     case .conditionalLosses:
-      "a mean with `given:` cannot have negative parts; compute the positive and negative parts separately"
+      "a conditional mean (`given:`) does not support negative values; use one quantity for gains and one for losses"
     case .uncertainGoal:
-      "its goal is not reached with probability 1, so there may be no state in which to read the value"
+      "the value at the goal is undefined, because the goal is not reached with probability 1"
     }
   }
 

@@ -34,7 +34,7 @@ extension Quantity {
     let isNarrow = all.allSatisfy { $0.isNarrow(2 * effort.precision) }
     let isWidened = answers.contains(where: \.isWidened)
     if all.contains(where: \.isInfinite), greatest.isOnlyDelayed {
-      notes.append("unbounded, since a fair scheduler reaches the goal, but can delay that arbitrarily long")
+      notes.append("there is no upper bound: fairness ensures that the goal is reached, but not how soon")
     } else if all.contains(where: \.isInfinite) {
       notes.append(
         reasonForInfinity(isForAll: all.allSatisfy(\.isInfinite), isConditional: least.labels.condition != nil))
@@ -55,11 +55,11 @@ extension Quantity {
     if let limit, !isNarrow {
       notes.append("\(limit); this is the interval so far")
     } else if answers.contains(where: \.isBoundedByCondition) {
-      notes.append("only bounds are known, since schedulers can change the probability of the condition")
+      notes.append("only bounds are known, since the probability of the `given:` condition depends on the scheduler")
     } else if !isWidened, effort.exactWork > 0, all.contains(where: { $0.exact == nil && !$0.isInfinite }),
       !loaded.isContinuous || question.bound == nil
     {
-      notes.append("an interval, since the exact fraction takes too much work; --exact lifts that limit")
+      notes.append("the exact fraction is expensive to compute, so an interval is shown; use --exact to get it")
     } else if !isWidened && !isNarrow {
       notes.append("the interval is wider than requested, because of rounding errors")
     }
@@ -69,7 +69,7 @@ extension Quantity {
     if judged.contains(false) {
       verdict = .violated
     } else if judged.contains(nil) {
-      notes.append("the interval is too wide to decide the claim")
+      notes.append("the computed interval is too wide to tell whether the expectation is met")
     } else if isNarrow || limit == nil || !judged.isEmpty {
       verdict = .holds
     }
@@ -84,7 +84,7 @@ extension Quantity {
 
     let ending =
       switch (isConditional, assumesFairness) {
-      case (true, true): ", or may delay that arbitrarily long"
+      case (true, true): ", or may take arbitrarily long to reach it"
       case (true, false): ""
       case (false, _): "; use `given:` to exclude such runs"
       }

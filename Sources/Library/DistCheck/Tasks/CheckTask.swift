@@ -257,7 +257,7 @@ struct CheckTask: ModelTask {
 
     if model.hasAnyMessages && report.verdict == .holds && report.isOpen {
       let phrase = Report.Expectation.phrase(for: report.expectation.outcome)
-      report.expectation.mismatches.append("\(phrase), which a model with .anyMessages() cannot show")
+      report.expectation.mismatches.append("\(phrase), but .anyMessages() cannot check that")
     }
 
     report.declaredProperties = plain.properties.map(\.name) + plain.quantities.map(\.question.name)

@@ -31,7 +31,7 @@ struct ExplainTask: ModelTask {
     guard let program = programCode(at: request.code),
       let explainer = Explainer(system, program, specification: specification)
     else {
-      throw .internalError("--why-not: the compiled specification cannot read its own file")
+      throw .internalError("--why-not: the compiled specification cannot read its own executable")
     }
 
     guard let name = request.name else { return explainGuards(explainer) }

@@ -30,7 +30,7 @@ struct ProveTask: ModelTask {
     }
 
     guard let program = programCode(at: request.code) else {
-      throw .internalError("prove: the compiled specification cannot read its own file")
+      throw .internalError("prove: the compiled specification cannot read its own executable")
     }
     if let count = request.comparedStates {
       let agreement = Agreement.compare(

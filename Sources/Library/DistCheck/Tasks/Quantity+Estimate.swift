@@ -8,7 +8,7 @@ extension Quantity {
     runs = all.count
     hasChoices = all.contains(where: \.hasChosen)
     guard !samples.isEmpty else {
-      return notes = [all.isEmpty ? "no run finished" : "no run reached the condition"]
+      return notes = [all.isEmpty ? "no run finished" : "no run reached the `given:` condition"]
     }
 
     let unknown = samples.count { $0.outcome == .unknown || $0.condition == .unknown }

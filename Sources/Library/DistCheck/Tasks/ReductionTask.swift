@@ -16,7 +16,7 @@ struct ReductionTask: ModelTask {
   func writeSieve(to path: String) throws(Event.Failure) {
     let system = try target.unlimited.system()
     guard let program = programCode(at: code) else {
-      throw .internalError("the compiled specification cannot read its own file")
+      throw .internalError("the compiled specification cannot read its own executable")
     }
     do { try SieveBuilder.sieve(of: system, program).write(to: path, behaviour: system.behaviour) } catch {
       throw .internalError("\(error)")
@@ -59,7 +59,7 @@ struct ReductionTask: ModelTask {
 
   private func reduction(of system: TransitionSystem) throws(Event.Failure) -> Reduction {
     guard let program = programCode(at: code) else {
-      throw .usage("--reduce: the compiled specification cannot read its own file")
+      throw .usage("--reduce: the compiled specification cannot read its own executable")
     }
     if let problem = SolverLibrary.problem { throw .internalError(problem) }
     let isStopped = channel.beginSearch(timeoutMilliseconds: timeoutMilliseconds)

@@ -112,7 +112,7 @@ struct SimulateTask: ModelTask {
             .evaluationError, "a run that estimates \"\(quantity.name)\" failed: \(fault.message)", model: model)
         case .mixture(let rated, let plain):
           throw .specification(
-            .evaluationError, "\(plain) has no rate, and is enabled together with \(rated), which has one",
+            .evaluationError, "\(plain) has no rate, but is enabled in the same state as \(rated), which has a rate",
             model: model)
         }
       }

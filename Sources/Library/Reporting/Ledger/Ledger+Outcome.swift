@@ -94,7 +94,7 @@ extension Ledger {
       case .firstModelOnly: "without --model, -D applies only to the first model"
       case .anotherShard: "another shard does this part of the job"
       case .anotherRank: "the first rank reports the results"
-      case .notSimulated: "simulate does not follow scenarios"
+      case .notSimulated: "distcheck simulate does not run scenarios"
       case .noModels: "it has no models"
       case .safetyOnly: "--safety checks only safety properties"
       case .anyMessages:
@@ -105,7 +105,7 @@ extension Ledger {
       case .scenario: "a scenario is only a single execution"
       case .notReached: "no process reaches the assertion"
       case .endedByViolation: "the search ended at a violation"
-      case .afterFailure: "an earlier error ended the work"
+      case .afterFailure: "an earlier error stopped the run"
       case .stopped: "the search stopped early"
       case .interrupted: "the run was interrupted"
       case .nothingToCheck: "every model was skipped"

@@ -83,13 +83,13 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   @Option(
     name: .customLong("allow"), parsing: .singleValue,
-    help: ArgumentHelp("Accept the log even if it has this kind of gap. Repeatable.", valueName: "gap"))
+    help: ArgumentHelp("Accept the log even if part of it could not be checked for this reason. Repeatable.", valueName: "gap"))
   var allowedGaps: [Request.Verification.Gap] = []
 
-  @Flag(help: "The logs may have lost their last lines. Reject them only if those lines cannot be the cause.")
+  @Flag(help: "Assume that the logs may be truncated, and reject them only if missing lines cannot be the cause.")
   var truncated: Bool = false
 
-  @Flag(help: "Draw the behaviours that fit the last lines.")
+  @Flag(help: "Draw the behaviours of the specification that match the log's last lines.")
   var explain = false
 
   @Flag(help: "Show which actions the log lines matched, and how often each action was enabled.")
