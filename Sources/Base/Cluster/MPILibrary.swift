@@ -47,7 +47,9 @@ package struct MPILibrary {
     }
 
     func function<Function>(_ name: String) throws(ClusterError) -> Function {
-      guard let symbol = dlsym(library, prefix + name) else { throw ClusterError("\(path): the function \(prefix)\(name) is missing") }
+      guard let symbol = dlsym(library, prefix + name) else {
+        throw ClusterError("\(path): the function \(prefix)\(name) is missing")
+      }
       return unsafeBitCast(symbol, to: Function.self)
     }
     initialize = try function("Init_thread")

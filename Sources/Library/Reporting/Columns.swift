@@ -80,12 +80,15 @@ extension [String] {
 extension String {
   /// Splits a word that is too wide. A path or a call is split between its components, if it has any.
   fileprivate func broken(at columns: Int) -> [String] {
+    // Do not break within the first few characters, which may be only indentation.
+    let indentAllowance = 4
+
     var lines: [String] = []
     var line = ""
     for character in self {
       line.append(character)
       guard line.width > columns && line.count > 1 else { continue }
-      let start = line.dropFirst(4).lastIndex(where: ".[(".contains) ?? line.index(before: line.endIndex)
+      let start = line.dropFirst(indentAllowance).lastIndex(where: ".[(".contains) ?? line.index(before: line.endIndex)
       lines.append(String(line[..<start]))
       line = String(line[start...])
     }

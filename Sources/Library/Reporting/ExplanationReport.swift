@@ -79,7 +79,9 @@ public struct ExplanationReport: Sendable {
 
   private var headline: String {
     if let refusal { return "\(name) cannot be explained: \(refusal)" }
-    if isProperty { return reasons.isEmpty ? "\"\(name)\" is true in the last state" : "\"\(name)\" is false in the last state" }
+    if isProperty {
+      return reasons.isEmpty ? "\"\(name)\" is true in the last state" : "\"\(name)\" is false in the last state"
+    }
     if states == 0 {
       return enabled > 0
         ? "\(name) is enabled in the last state, for \(grouped(enabled)) of \(grouped(instances)) instances"

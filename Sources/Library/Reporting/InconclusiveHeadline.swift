@@ -9,7 +9,8 @@ struct InconclusiveHeadline {
 
     let reason =
       switch (report.isComplete, report.stopReason) {
-      case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }: "a quantity could not be fully checked"
+      case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }:
+        "a quantity could not be fully checked"
       case (_, nil) where report.hasAnyMessages: "not everything could be decided with any number of messages"
       case (true, nil): "not everything was checked"
       case (true, _): "\(stop) after all states had been explored"
@@ -23,7 +24,7 @@ struct InconclusiveHeadline {
   }
 
   private var nothingWrong: String {
-    guard let loss = report.loss else { return "no violation found so far" }
+    guard let loss = report.loss else { return "nothing wrong in what was explored" }
     return "nothing wrong in a lossy search (expected \(significant(loss.expectedOmissions)) states omitted)"
   }
 

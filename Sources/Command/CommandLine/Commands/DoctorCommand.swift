@@ -98,7 +98,8 @@ struct DoctorCommand: AsyncParsableCommand {
     let compiler = isTested ? "this compiler has been tested" : "this compiler has not been tested"
     let losses = CompilerStage.allCases.filter(failing.contains).map { "\($0) fails, so \($0.loss)" }
     return failing.isEmpty
-      ? .found("a test model passes every compilation stage; \(compiler)") : .absent((losses + [compiler]).joined(separator: "; "))
+      ? .found("a test model passes every compilation stage; \(compiler)")
+      : .absent((losses + [compiler]).joined(separator: "; "))
   }
 
   private var symbolizer: Finding {

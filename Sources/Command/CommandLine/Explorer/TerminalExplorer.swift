@@ -69,7 +69,9 @@ struct TerminalExplorer {
       try await advance(request)
     case "w" where argument.isEmpty:
       for name in current.disabled {
-        Terminal.print(current.conditions[name].map { "\(name) could happen if \($0)" } ?? "\(name): type \"w \(name)\" to see why it is disabled")
+        Terminal.print(
+          current.conditions[name].map { "\(name) could happen if \($0)" }
+            ?? "\(name): type \"w \(name)\" to see why it is disabled")
       }
     case "w":
       let report = try await exploration.explain(argument, at: current.trace.token)

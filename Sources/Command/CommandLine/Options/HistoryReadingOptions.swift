@@ -69,7 +69,8 @@ struct HistoryReadingOptions: ParsableArguments {
 
   @Option(
     name: .customLong("allow"), parsing: .singleValue,
-    help: ArgumentHelp("Accept the history even if part of it could not be checked for this reason. Repeatable.", valueName: "gap"))
+    help: ArgumentHelp(
+      "Accept the history even if part of it could not be checked for this reason. Repeatable.", valueName: "gap"))
   var allowedGaps: [HistoryGap.Kind] = []
 
   @Flag(help: "Assume that the file may be truncated, and report only violations that missing lines cannot explain.")

@@ -93,9 +93,12 @@ struct ReductionAnalysis: Sendable {
   private static func notes(on analysis: Result<ReductionSummary, CommandError>?, _ plan: SearchPlan) -> [String] {
     switch analysis {
     case nil: ["the search finished before the analysis did; pass --analyze-first to wait for the analysis"]
-    case .failure(let error)?: ["the search was not reduced: \(error.reason.replacing("--reduce: ", with: ""))"]
+    case .failure(let error)?: ["not applied: \(error.reason.replacing("--reduce: ", with: ""))"]
     case .success(let summary)?:
-      [(summary.leavesOutValues ? plan.note(on: .deadFields) : nil) ?? "not applied, because it would save too few states"]
+      [
+        (summary.leavesOutValues ? plan.note(on: .deadFields) : nil)
+          ?? "not applied, because it would save too few states"
+      ]
         + summary.shortfalls
     }
   }

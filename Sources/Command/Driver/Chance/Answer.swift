@@ -37,7 +37,8 @@ struct Answer: Sendable {
     } else if loaded.allMarks.contains(.instantaneous) && question.bound != nil {
       refusal = "a time bound or a quantile needs a rate on every action"
     } else if loaded.allMarks.contains(.idle) && question.kind == .sum && question.bound == nil && labels.goal == nil {
-      refusal = "the sum has no definite end, because a run may stop or continue when only faults are enabled; add a goal"
+      refusal =
+        "the sum has no definite end, because a run may stop or continue when only faults are enabled; add a goal"
     } else {
       do { try solve() } catch { refusal = Self.reason(error) }
     }

@@ -116,7 +116,8 @@ final class SpecificationServer {
     case .rejected:
       explanation = follower.explanation(
         of: observation, number: follower.tracker.lineCount, text: event.description)
-      throw Refusal(code: 12, message: "no behaviour of the specification matches this event", data: .string(explanation))
+      throw Refusal(
+        code: 12, message: "no behaviour of the specification matches this event", data: .string(explanation))
     case .tooMany, .stopped:
       throw Refusal(code: Status.inconclusive.rawValue, message: "too many states fit the events to keep them all")
     case .fails(let fault, let part):

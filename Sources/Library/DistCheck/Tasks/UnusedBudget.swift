@@ -11,7 +11,9 @@ struct UnusedBudget {
   let isResumed: Bool
 
   func remarks(on model: String) -> [String] {
-    func remark(_ noun: String) -> String { "no \(noun) happens in \(model.quoted), although the fault budget allows it" }
+    func remark(_ noun: String) -> String {
+      "no \(noun) happens in \(model.quoted), although the fault budget allows it"
+    }
     let unused = system.faultKinds.filter { budget.limits[$0] != nil && budget.allows($0) && !happens($0) }
     let allowsOthers = budget != .unlimited && budget.others > 0 && budget.total > 0
     if unused.isEmpty && allowsOthers && !system.faultKinds.contains(where: happens) { return [remark("fault")] }

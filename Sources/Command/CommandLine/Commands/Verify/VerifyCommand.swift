@@ -83,7 +83,8 @@ struct VerifyCommand: AsyncParsableCommand, StateLimited, TimeLimited {
 
   @Option(
     name: .customLong("allow"), parsing: .singleValue,
-    help: ArgumentHelp("Accept the log even if part of it could not be checked for this reason. Repeatable.", valueName: "gap"))
+    help: ArgumentHelp(
+      "Accept the log even if part of it could not be checked for this reason. Repeatable.", valueName: "gap"))
   var allowedGaps: [Request.Verification.Gap] = []
 
   @Flag(help: "Assume that the logs may be truncated, and reject them only if missing lines cannot be the cause.")
