@@ -41,13 +41,15 @@ package struct MPILibrary {
     }
 
     let prefix = dlsym(library, "shim_MPI_Init_thread") != nil ? "shim_MPI_" : "MPI_"
-    // The library of an older MPI has the same names, but other constants.
+    // An MPI library without the standard ABI has the same function names but different constants, so reject it.
     guard prefix != "MPI_" || dlsym(library, "MPI_Abi_get_version") != nil && Self.isStandard(library) else {
       throw ClusterError("\(path): does not use the standard MPI ABI; set DISTCHECK_MPI to its mpicc instead")
     }
 
     func function<Function>(_ name: String) throws(ClusterError) -> Function {
-      guard let symbol = dlsym(library, prefix + name) else { throw ClusterError("\(path): has no \(prefix)\(name)") }
+      guard let symbol = dlsym(library, prefix + name) else {
+        throw ClusterError("\(path): the function \(prefix)\(name) is missing")
+      }
       return unsafeBitCast(symbol, to: Function.self)
     }
     initialize = try function("Init_thread")

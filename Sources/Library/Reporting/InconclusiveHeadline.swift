@@ -9,7 +9,8 @@ struct InconclusiveHeadline {
 
     let reason =
       switch (report.isComplete, report.stopReason) {
-      case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }: "a quantity is undecided"
+      case (true, nil) where report.quantities.contains { $0.verdict == .inconclusive }:
+        "a quantity could not be fully checked"
       case (_, nil) where report.hasAnyMessages: "not everything could be decided with any number of messages"
       case (true, nil): "not everything was checked"
       case (true, _): "\(stop) after all states had been explored"

@@ -12,7 +12,7 @@ struct ReductionAnalysis: Sendable {
   /// The model in the optimised build.
   private let compiled: CompiledModel
 
-  /// A small model waits this long for its analysis, so that the report shows what is left out.
+  /// How long to wait for the analysis after a quick search, so that even a small model's report shows the reduction.
   private static let grace = Duration.seconds(1)
 
   init(of compiled: CompiledModel) { self.compiled = compiled }
@@ -93,9 +93,12 @@ struct ReductionAnalysis: Sendable {
   private static func notes(on analysis: Result<ReductionSummary, CommandError>?, _ plan: SearchPlan) -> [String] {
     switch analysis {
     case nil: ["the search finished before the analysis did; pass --analyze-first to wait for the analysis"]
-    case .failure(let error)?: ["nothing was left out: \(error.reason.replacing("--reduce: ", with: ""))"]
+    case .failure(let error)?: ["not applied: \(error.reason.replacing("--reduce: ", with: ""))"]
     case .success(let summary)?:
-      [(summary.leavesOutValues ? plan.note(on: .deadFields) : nil) ?? "the analysis found too little to leave out"]
+      [
+        (summary.leavesOutValues ? plan.note(on: .deadFields) : nil)
+          ?? "not applied, because it would save too few states"
+      ]
         + summary.shortfalls
     }
   }

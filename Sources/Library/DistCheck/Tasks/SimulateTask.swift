@@ -38,7 +38,7 @@ struct SimulateTask: ModelTask {
     options.seed = request.seed
     options.depth = request.depth
     options.walks = request.walks
-    // Estimates get most of the time.
+    // Reserve most of the time limit for estimating quantities.
     let timeout = request.timeoutMilliseconds.map { Duration.milliseconds($0) }
     options.timeout = system.quantities.isEmpty ? timeout : timeout.map { $0 / 4 }
     options.threads = request.threads
@@ -112,7 +112,7 @@ struct SimulateTask: ModelTask {
             .evaluationError, "a run that estimates \"\(quantity.name)\" failed: \(fault.message)", model: model)
         case .mixture(let rated, let plain):
           throw .specification(
-            .evaluationError, "\(plain) has no rate, and is enabled together with \(rated), which has one",
+            .evaluationError, "\(plain) has no rate, but is enabled in the same state as \(rated), which has a rate",
             model: model)
         }
       }
