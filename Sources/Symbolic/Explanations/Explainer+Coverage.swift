@@ -7,14 +7,14 @@ extension Explainer {
   public struct Constant {
     public enum Outcome {
       case alwaysTrue, alwaysFalse
-      /// An earlier condition decided the result each time.
+      /// The condition was never evaluated, because an earlier condition always short-circuited it.
       case neverEvaluated
     }
     public var line: Int
     /// The condition as it is written in the specification.
     public var condition: String
     public var outcome: Outcome
-    /// The action or the property that it belongs to.
+    /// The name of the action or property that contains the condition.
     public var part: String
   }
 
@@ -52,7 +52,7 @@ extension Explainer {
       let share = (end - now) / max(1, parts)
       var anywhere = empty
       for (number, words) in others.enumerated() where ContinuousClock.now < now + share / 4 && !isStopped() {
-        // In an impossible state, the code may fail in ways that it otherwise never does.
+        // Ignore errors, because the specification's code may trap in unreachable states.
         try? add(&anywhere, words, number)
       }
 

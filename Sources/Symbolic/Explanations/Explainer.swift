@@ -21,10 +21,10 @@ public final class Explainer {
     }
   }
 
-  /// How often a condition decided that an action is not enabled.
+  /// Counts how often one condition of a guard disabled its action.
   public struct Tally {
     public var reason: Reason
-    /// The instance that the values are from.
+    /// The action instance from which the example values were taken.
     public var example: String
     /// How often the condition was evaluated.
     public var evaluated = 0
@@ -53,6 +53,8 @@ public final class Explainer {
   private var firstConditions: [Int: Conjunct?] = [:]
   private var conditions: [SourcePosition: Conjunct?] = [:]
 
+  /// Creates an explainer for a compiled specification.
+  ///
   /// - Parameter specification: The specification's file.
   public init?(_ system: TransitionSystem, _ program: ProgramCode, specification: String) {
     guard let text = WholeFile.read(specification) else { return nil }
@@ -115,6 +117,8 @@ public final class Explainer {
     words.withUnsafeBytes { action.arguments($0.baseAddress!, ordinal) }.map(\.description)
   }
 
+  /// Describes a false condition, together with the state values that it read.
+  ///
   /// - Parameter arguments: The arguments of the instance, which select the relevant entries of maps.
   private func reason(of condition: Conjunct, arguments: [String]) -> Reason {
     // Compiled code hoists loads and copies whole maps, so keep only the parts that the condition mentions.
@@ -217,7 +221,7 @@ public final class Explainer {
     return condition
   }
 
-  /// How often each condition of an action decided that it is not enabled.
+  /// Counts how often each condition in an action's guard disables the action.
   public func summary(
     of action: ActionTable, in states: [[UInt64]], isStopped: () -> Bool
   ) throws(ExplanationError) -> Summary {
@@ -303,16 +307,17 @@ public final class Explainer {
     }
     let result = search(changed, bounds, 1)
     if result.verdict == .violated || result.fault != nil || outcome.hasFailed { return false }
-    // Some guards only read a Boolean, which cannot be flipped.
+    // Give no answer if the condition was never bypassed. The interpreter cannot invert a guard that only reads a
+    // stored Boolean.
     return result.isComplete && outcome.isLeftOut && !outcome.isUnknown ? true : nil
   }
 
-  /// The findings of a search that leaves out a condition.
+  /// The results of a search that ignores one condition of a guard.
   private struct Omission {
     var isLeftOut = false
     /// Whether the effect fails in a state that the condition used to exclude.
     var hasFailed = false
-    /// Whether the effect has parts that cannot be executed here.
+    /// Whether the action's effect contains code that the interpreter cannot execute.
     var isUnknown = false
   }
 

@@ -14,7 +14,7 @@ extension SpecificationSource {
   func alternative(at position: SourcePosition) -> Alternative? {
     guard var offset = offset(of: position) else { return nil }
     while let group = group(around: offset) {
-      // An alternative begins after the last `||`, statement or argument before the offset.
+      // An operand of `||` starts after the previous `||`, or at the start of its statement or argument.
       var start = group.start
       var isOnlyAlternative = true
       var depth = 0

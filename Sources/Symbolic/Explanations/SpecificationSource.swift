@@ -18,7 +18,7 @@ struct SpecificationSource {
     lineStarts = [0] + text.indices.filter { text[$0] == 10 }.map { $0 + 1 }
   }
 
-  /// The condition that a source position belongs to.
+  /// The condition in the source text that contains a position.
   func condition(at position: SourcePosition) -> Conjunct? { offset(of: position).flatMap { condition(around: $0) } }
 
   private func condition(around offset: Int) -> Conjunct? {
@@ -31,7 +31,7 @@ struct SpecificationSource {
     while end < text.count {
       let byte = text[end]
       if depth == 0 && byte == UInt8(ascii: "}") { break }
-      // `guard … else {`, `if …, … {`
+      // In a `guard` or an `if`, a condition also ends at a comma, an opening brace or `else`.
       if depth == 0, isHead, "{,".utf8.contains(byte) || text[end...].starts(with: " else ".utf8) {
         if end > offset { break }
         isHead = byte == UInt8(ascii: ",")
@@ -49,7 +49,7 @@ struct SpecificationSource {
     }
 
     while start < end, text[start] == 32 || text[start] == 10 { start += 1 }
-    // `case .granted: return …`
+    // Skip a case label, as in `case .granted: return …`.
     if begins(start, with: ["case ", "default:"]), let colon = text[start..<end].firstIndex(of: UInt8(ascii: ":")) {
       start = min(end, skippingSpace(colon + 1))
     }
@@ -124,7 +124,7 @@ struct SpecificationSource {
     begins(start, with: ["return ", "guard ", "if ", "let ", "var ", "for ", "switch ", "case ", "default:", "else "])
   }
 
-  /// Whether a statement starts here whose conditions end at an opening brace.
+  /// Whether a control statement, such as `guard`, `if` or `switch`, starts at this offset.
   private func beginsHead(_ start: Int) -> Bool { begins(start, with: ["guard ", "if ", "switch "]) }
 
   private func begins(_ start: Int, with words: [String]) -> Bool {

@@ -5,6 +5,8 @@ public struct ProgramCode {
   package let code: CompiledCode
   let symbols: SymbolTable
 
+  /// Loads the LLVM IR and the symbol table.
+  ///
   /// - Parameters:
   ///   - path: The LLVM IR of the specification, compiled with the flags of this program.
   ///   - specification: The specification's own file.

@@ -2,9 +2,10 @@
 package struct Untranslatable: Error {
   package enum Kind: Sendable {
     case refusal
-    /// The path cannot continue. A stray memory access was recorded for it, which a proof has to exclude.
+    /// The path ends in an invalid memory access. The access has been recorded, and a proof must show that it is
+    /// unreachable.
     case deadEnd
-    /// The translation ran out of time, or of memory for terms, so no solver can help.
+    /// The translation exceeded its time or memory limit.
     case limit
   }
 
@@ -20,7 +21,7 @@ package struct Untranslatable: Error {
     self.kind = kind
   }
 
-  /// An instruction that has no translation.
+  /// The error for an LLVM instruction that cannot be translated.
   static func instruction(_ name: String, at location: Int?) -> Untranslatable {
     // Matches instructions such as `fadd`, `fcmp`, `sitofp` and `fptoui`, but not `fence`.
     let isFloating = name.contains("fp") || ["fadd", "fsub", "fmul", "fdiv", "frem", "fneg", "fcmp"].contains(name)
@@ -48,7 +49,7 @@ package struct Untranslatable: Error {
   static let deadEnd = Untranslatable(Reason.stray, kind: .deadEnd)
 }
 
-/// Why code has no translation, and what to write instead.
+/// Messages that explain why code cannot be translated into formulas, and what to write instead.
 package enum Reason {
   static let floatingPoint = "it uses floating point; use integers instead"
   static let wideNumbers = "it uses integers wider than 64 bits; use Int instead"

@@ -51,6 +51,8 @@ struct Induction {
   /// The maximum number of steps in one query. A larger query takes longer than several smaller ones.
   private static let most = 8
 
+  /// Finds the largest subset of the invariants that is inductive.
+  ///
   /// - Parameters:
   ///   - given: Assumptions on the state before a step.
   ///   - preferred: The values that the state before the step should have, if possible.

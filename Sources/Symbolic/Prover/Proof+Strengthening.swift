@@ -51,7 +51,7 @@ extension Proof {
     }
   }
 
-  /// A solver for all steps from states in which the invariants hold.
+  /// Creates a solver for the transition relation, restricted to states in which the proved invariants hold.
   private func relation(until deadline: ContinuousClock.Instant, where conditions: [Term] = []) -> TransitionRelation? {
     let step = induction.isTaken(induction.transitions)
     let axioms = terms.all(invariants + conditions + [formulas.state.isOrdered, translation.constraint, step])
@@ -94,7 +94,8 @@ extension Proof {
     let samples = Samples(reached.states.map { Array(formulas.values(of: $0)[formulas.state.variables]) }, terms)
     let phrases = Phrases(system.layout, source, terms, options.generality)
 
-    // Z3 is slow on full networks, and most counterexamples need only a few messages.
+    // Start with a limit on the messages in flight. Z3 is slow on full networks, and most counterexamples need only a
+    // few messages.
     var limits = [2, 4].map { phrases.haveMessages(atMost: $0, in: formulas.state.bytes) }.filter {
       $0 != terms.isTrue
     }[...]
@@ -145,8 +146,8 @@ extension Proof {
     }
   }
 
-  /// The run through the given states, followed by a step that breaks a property. Nil if the compiled code has no such
-  /// run.
+  /// The run through the given states, followed by a step that violates a property. Nil if the compiled code has no
+  /// such run.
   private func replay(through states: [[UInt64]], breaking property: Int) -> Path? {
     guard let initial = system.initialStates.firstIndex(of: states[0]) else { return nil }
     let code = NativeCode(system)

@@ -119,7 +119,7 @@ final class Proof {
 
   private func proveByInduction() throws(Prover.Stop) {
     let past = try past()
-    // Induction does not cover the first states of each run. One extra step is explored for step properties.
+    // Check the base case by exploring the first states of each run. Step properties need one extra step.
     let isCovered = reached.explore(steps: options.bound == 1 ? 0 : options.bound, atMost: 1_000_000)
     if isStopped() { throw .stopped }
     guard isCovered else {
@@ -216,7 +216,7 @@ final class Proof {
     var isKept = terms.isTrue
     for instance in translation.instances {
       var action = system.actions[instance.action]
-      // `??` would wrap the closure in code that has no translation.
+      // Avoid `??` here, because it would wrap the closure in a thunk that cannot be translated into formulas.
       if let unnumbered = action.unnumbered { action.expand = unnumbered }
       let isAllowed = try formulas.holds(written, from: before, to: ghostSteps.step(action, instance.ordinal).successor)
       let isTaken = terms.and(instance.step.isEnabled, next.isMeant(by: instance.step.successor))
@@ -252,7 +252,8 @@ final class Proof {
   @discardableResult
   func search(for index: Int, maxStates: Int, seconds: Int) -> Bool {
     options.progress("searching for a run that violates \"\(system.properties[index].name)\"")
-    // A ghost that an earlier search had to store could overflow, and end this search before it finds the violation.
+    // Erase the ghost fields again. A ghost that an earlier search needed could overflow, and end this search before it
+    // finds the violation.
     if let initialKnowledge { system.knowledge = initialKnowledge }
 
     var single = system
@@ -305,7 +306,7 @@ final class Proof {
       } ?? .isFalseInitially
   }
 
-  // MARK: What a proof rests on
+  // MARK: Checking the proof's assumptions
 
   /// Checks that no action accesses invalid memory, since the formulas are exact only in that case. This check may
   /// assume the proved invariants.
@@ -332,7 +333,8 @@ final class Proof {
         solving.canHold(invariants + [$0], "can an action fail?")
       }
     }
-    // The other queries assume the constraint, which is false where it fails.
+    // Check the state constraint for evaluation errors separately. The other queries assume that it holds, which hides
+    // such errors.
     note(translation.predicate(.constraint)?.failures ?? [], of: translation.name(of: .constraint)) {
       formulas.solver.check(terms.all(invariants + [formulas.state.isOrdered, $0]))
     }

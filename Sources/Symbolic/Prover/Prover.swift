@@ -79,7 +79,7 @@ public struct Prover {
   public enum Stop: Error {
     case noSolver
     case nothingToProve
-    /// An action has no translation, so no property can be proved.
+    /// An action cannot be translated into formulas, so no property can be proved.
     case untranslatable(part: String, reason: String, line: Int?)
     /// The formulas disagree with the compiled code.
     case disagreement(String)
@@ -87,6 +87,8 @@ public struct Prover {
     case stopped
   }
 
+  /// Tries to prove the invariants and step properties of a model.
+  ///
   /// - Parameters:
   ///   - search: Looks for runs that violate a property.
   ///   - isStopped: Polled continually to find out whether to stop.

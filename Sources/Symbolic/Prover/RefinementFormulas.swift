@@ -1,7 +1,7 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// The formula for a step of a specification that a more abstract specification does not allow.
+/// Builds the formula for a refinement violation: a step that the abstract specification does not allow.
 ///
 /// The abstract states before and after the step have their own variables, which are constrained to be the images of
 /// the concrete states under the mapping. This keeps the formulas of the abstract actions small.
@@ -37,7 +37,7 @@ struct RefinementFormulas {
     }
 
     areImages = terms.and(before.isMeant(by: first.bytes), after.isMeant(by: second.bytes))
-    // If the variables cannot represent an image, nothing is known about it, so the step counts as broken.
+    // If the solver variables cannot represent a mapped state, conservatively treat the step as a violation.
     let areKnown = terms.and(before.canBeMeant(by: first.bytes, terms), after.canBeMeant(by: second.bytes, terms))
     let areDefined = terms.and(first.isDefined, second.isDefined)
     isBroken = terms.or(terms.not(terms.and(areDefined, areKnown)), terms.and(areImages, terms.not(isAllowed)))
@@ -54,7 +54,7 @@ struct RefinementFormulas {
     let code = NativeCode(system)
     var evaluation = Evaluation(of: [isBroken, areImages], formulas.terms)
     for state in states where !isStopped() {
-      // One instance of each action is enough, and any will do.
+      // It is enough to test one instance of each action.
       var last = -1
       for instance in translation.instances where instance.action != last {
         guard let successor = try? code.successor(of: state, system.actions[instance.action], instance.ordinal),
@@ -77,7 +77,8 @@ struct RefinementFormulas {
     return nil
   }
 
-  /// The images of both states and the verdict on the step, computed by the compiled code. Nil if that code fails.
+  /// Uses the compiled code to map both states to the abstract specification, and to check whether it allows the step.
+  /// Nil if that code fails.
   private func images(_ state: [UInt64], _ successor: [UInt64]) -> ([UInt64], [UInt64], isAllowed: Bool)? {
     unlessFailing { () -> ([UInt64], [UInt64], isAllowed: Bool)? in
       (refinement.image(of: state), refinement.image(of: successor), refinement.allows(state, successor))

@@ -5,11 +5,13 @@ import DistCheckKernel
 package struct Reduction {
   package var relation: StepRelation
   package var deadValues = DeadValues()
-  /// A sentence for the report on each part of the analysis that was given up.
+  /// Notes for the report, one for each part of the analysis that was abandoned.
   package var shortfalls: [String]
   /// Whether Z3 was available.
   package var hasSolver: Bool
 
+  /// Analyses a model for partial-order and dead-value reduction.
+  ///
   /// - Parameters:
   ///   - system: A system without a fault budget.
   ///   - mayStopAnywhere: Whether the model has replaced `mayStop` with library code that reads nothing.

@@ -13,7 +13,8 @@ final class BehaviourHistory {
     /// The index of the action, or -1 for an initial state.
     var action: Int32
     var ordinal: UInt32
-    /// The number of lines read when the step was taken. The step belongs to that line, or is hidden before it.
+    /// The number of log lines read when the step was taken. The step either matches the last of those lines, or is an
+    /// unlogged step just before it.
     var line: UInt32
     /// Whether the step was taken without being logged.
     var isHidden: Bool
@@ -27,7 +28,7 @@ final class BehaviourHistory {
   typealias Edge = (child: Int32, parent: Int32)
 
   @exclusivity(unchecked) private(set) var nodes: [Node] = []
-  /// The `event` of the nodes that are added next.
+  /// The event number to store in newly added nodes.
   @exclusivity(unchecked) var event: UInt32 = 0
   /// The additional edges, which are recorded only if all behaviours are to be drawn.
   private(set) var edges: [Edge] = []
@@ -49,7 +50,7 @@ final class BehaviourHistory {
   }
 
   func addEdge(to child: Int32, from parent: Int32) {
-    // No path can be drawn if the earlier steps are forgotten.
+    // Skip the edge if either node has been discarded, or if the edge limit is reached.
     guard child >= 0, parent >= 0, edges.count < limit else { return }
     edges.append((child, parent))
   }

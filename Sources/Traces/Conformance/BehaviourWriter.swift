@@ -18,6 +18,8 @@ public final class BehaviourWriter {
   /// A cache of the arguments that are the same in all states, keyed by action and ordinal.
   private var fixedArguments: [Int: [Value]] = [:]
 
+  /// Creates a writer for the behaviours of a system.
+  ///
   /// - Parameter seed: The random seed. The same seed gives the same behaviours.
   public init(_ system: TransitionSystem, seed: Int) {
     self.system = system
@@ -33,7 +35,8 @@ public final class BehaviourWriter {
   private func parts(_ state: UnsafePointer<UInt64>) -> Parts { system.layout.value(at: state).parts() }
 
   private func step(_ choice: Path.Choice, in state: UnsafePointer<UInt64>, _ old: Parts, _ new: Parts) -> Step {
-    // An optional struct has different parts once it is not nil, so the indices may not match.
+    // The old and new states may have different parts, because an optional struct gains its fields when it becomes
+    // non-nil.
     let changes = new.indices.compactMap { index -> (path: String, text: String)? in
       let (path, value) = new[index]
       let earlier = index < old.count && old[index].path == path ? old[index] : old.first { $0.path == path }

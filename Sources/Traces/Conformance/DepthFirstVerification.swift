@@ -3,18 +3,19 @@ import DistCheckKernel
 /// Follows a log depth-first, one behaviour at a time. It remembers each pair of a log position and a state that it has
 /// tried, so that no pair is tried twice.
 ///
-/// If many states fit each line, this finds one behaviour that fits the whole log without enumerating the others. To
-/// reject a log, it has to try every pair, as a breadth-first search does. It then knows all states at the furthest
+/// If many states match each line, this finds one behaviour that matches the whole log without enumerating the others.
+/// To reject a log, it has to try every pair, as a breadth-first search does. It then knows all states at the furthest
 /// position.
 ///
-/// Time and memory are proportional to the pairs tried, which are at most the number of lines times the states that fit
-/// each line.
+/// Time and memory are proportional to the pairs tried, which are at most the number of lines times the states that
+/// match each line.
 public final class DepthFirstVerification {
   public enum Outcome: Equatable {
     case accepted
-    /// No behaviour gets beyond the positions in `furthest`.
+    /// No behaviour matches the whole log. `furthest` has the positions at which the search got stuck.
     case rejected
-    /// A behaviour that fits breaks a property or has an evaluation error. The log has to be followed breadth-first.
+    /// A matching behaviour violates a property or has an evaluation error, so a breadth-first search has to decide the
+    /// verdict.
     case unsettled
     case tooMany
     case stopped
@@ -37,7 +38,7 @@ public final class DepthFirstVerification {
     /// The index of the first step in `steps`. The origin has `count` consecutive steps.
     var first: Int32
     var count: Int32
-    /// The number of those steps that are hidden.
+    /// The number of steps that have no line in the log.
     var hidden: Int32 = 0
   }
 
@@ -48,18 +49,20 @@ public final class DepthFirstVerification {
   private var origins: [Int: [Origin]] = [:]
   private var steps: [Path.Choice] = []
   private var tasks: [Task] = []
-  /// The number of pairs of a position and a state that were reached.
+  /// The number of distinct (log position, state) pairs that the search has reached.
   public private(set) var pairCount = 0
   private var isUnsettled = false
   /// The furthest positions that the search has reached.
   public private(set) var furthest: [Int] = [0]
-  /// The number of events before the furthest positions.
+  /// The greatest number of events that any behaviour has matched so far.
   public private(set) var followedCount = 0
   private var end: (position: Int, index: Int)?
 
   /// The maximum number of states to expand.
   private let budget: Int
 
+  /// Creates a depth-first search that starts from the tracker's current states.
+  ///
   /// - Parameters:
   ///   - tracker: A tracker that holds the states in which the log begins.
   ///   - budget: The maximum number of states to expand.
@@ -77,7 +80,8 @@ public final class DepthFirstVerification {
     let set = tracker.emptySet()
     var first: [Origin] = []
     for index in 0..<tracker.current.count {
-      // A behaviour that has broken a property may get further than all others.
+      // This search skips states that violate a property. Such a state might still match the log, so a rejection would
+      // not be certain.
       guard tracker.current.note(index).broken < 0 else {
         isUnsettled = true
         continue
@@ -138,7 +142,8 @@ public final class DepthFirstVerification {
       for index in first..<set.count { found.append(Task(position: position, index: index, limit: 16)) }
       if set.count > first { note(position) }
 
-      // Every line needs one state, so only the states beyond that count against the limit.
+      // Even a search without backtracking stores one state per line, so only the additional states count against the
+      // limit.
       if pairCount - followedCount > tracker.options.maxStates
         || pairCount * (set.words * 8 + 64) > tracker.options.memory
       {
@@ -198,14 +203,14 @@ public final class DepthFirstVerification {
     return (Int(start.index), lines)
   }
 
-  /// Counts the coverage of the behaviour that fits the whole log.
+  /// Counts the coverage of the behaviour that matches the whole log.
   public func noteCoverage(from beginning: (Int) -> [UInt64]?) {
     guard let end, let (start, lines) = behaviour(to: end.position, end.index), var state = beginning(start)
     else { return }
     let scan = SuccessorScan(tracker.system)
     defer { scan.deallocate() }
     for (number, line) in lines.enumerated() {
-      // A guard that is unrelated to the log may trap, which is no error here.
+      // Ignore traps, because coverage also evaluates guards that have nothing to do with the log.
       ignoringTraps { [tracker, state] in tracker.coverage.noteEnabled(in: state) }
       let choices = Array(line.choices)
       tracker.coverage.noteTaken(choices, line: tracker.lineCount + number + 1)
@@ -214,7 +219,7 @@ public final class DepthFirstVerification {
     ignoringTraps { [tracker, state] in tracker.coverage.noteGoals(in: state) }
   }
 
-  /// Counts the coverage of the behaviour that fits the whole log. It begins in one of the tracker's states.
+  /// Counts the coverage of the behaviour that matches the whole log. It begins in one of the tracker's states.
   public func noteCoverage() {
     guard tracker.options.countsCoverage else { return }
     noteCoverage { $0 < tracker.current.count ? tracker.current.state($0) : nil }

@@ -5,7 +5,7 @@
 public protocol EventOrder: AnyObject {
   /// The events that can come next, each with the position after it (`place`), in the order in which to try them.
   func next(at position: Int) -> [(event: Int, place: Int)]
-  /// How many events come before a position.
+  /// The number of events that precede a position.
   func count(before position: Int) -> Int
 }
 
@@ -31,7 +31,7 @@ public final class PartialOrder: EventOrder {
     public var process: Int
     /// For each process, how many of its events come before this one.
     public var after: [Int32]
-    /// Events of a lower rank are tried first.
+    /// The event's search priority. Events with lower values are tried first.
     public var rank: Double
 
     public init(process: Int, after: [Int32], rank: Double) {

@@ -36,7 +36,7 @@ public final class LogCoverage {
   /// For each action, the last line at which it was counted as taken.
   private var lastLines: [Int]
   private let expansions: [ActionTable.Expand]
-  /// Room for one successor, which is written but never read.
+  /// A scratch buffer for testing whether an action is enabled. The successor that it receives is discarded.
   private let probe: SuccessorBuffer
 
   init(_ system: TransitionSystem) {
@@ -70,7 +70,7 @@ public final class LogCoverage {
     }
   }
 
-  /// Counts the guards and goals that are true in a state before a line.
+  /// Records which actions are enabled, and which coverage goals hold, in the state before a log line.
   func noteEnabled(in state: UnsafePointer<UInt64>) {
     noteGoals(in: state)
     for index in actions.indices {

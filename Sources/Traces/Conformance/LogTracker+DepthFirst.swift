@@ -2,10 +2,10 @@ import DistCheckKernel
 
 // The operations that `DepthFirstVerification` needs of a tracker.
 extension LogTracker {
-  /// Follows a line from one state, and adds to `target` up to `limit` resulting states that break no property.
+  /// Follows a line from one state, and adds to `target` up to `limit` resulting states that violate no property.
   ///
   /// - Parameter body: Called with the steps that lead to each new state.
-  /// - Returns: Whether a step that fits breaks a property or fails, and whether there may be more states.
+  /// - Returns: Whether a step that matches violates a property or fails, and whether there may be more states.
   func follow(
     _ observation: Observation, from state: [UInt64], into target: StateSet, limit: Int,
     _ body: @escaping (_ steps: [Path.Choice], _ hidden: Int) -> Void

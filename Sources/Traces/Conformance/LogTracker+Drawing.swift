@@ -4,8 +4,8 @@ extension LogTracker {
   private static let mostDrawnLines = 30
   private static let mostDrawnNodes = 200
 
-  /// Draws the behaviours that fit the log as a graph in text. For each of the last lines, it lists the steps that the
-  /// line may stand for, each with the numbers of the steps that it can follow.
+  /// Draws the behaviours that match the log as a graph in text. For each of the last lines, it lists the steps that
+  /// the line may correspond to, each with the numbers of the steps that it can follow.
   ///
   /// - Parameter lineNumber: Converts the number of a followed line to its line number in the file.
   public func drawing(_ lineNumber: (Int) -> Int) -> [String] {
@@ -56,7 +56,7 @@ extension LogTracker {
     return dropped > 0 ? ["… \(dropped) earlier step\(dropped == 1 ? "" : "s")"] + lines : lines
   }
 
-  /// Reconstructs the state at a node. It returns nil if the beginning of the behaviour has been forgotten.
+  /// Reconstructs the state at a node. Returns nil if the beginning of the behaviour has been forgotten.
   ///
   /// - Parameter known: A cache of reconstructed states, which saves replaying from the beginning.
   private func state(of node: Int32, _ known: inout [Int32: [UInt64]]) -> [UInt64]? {

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
 extension LogTracker {
-  /// Looks for changes to the log that would let the rejected line pass, along with all known lines after it.
+  /// Looks for small corrections that would make a rejected log line, and the lines after it, match the specification.
   ///
   /// - Parameters:
   ///   - observation: The line that was rejected.
@@ -33,7 +33,7 @@ extension LogTracker {
     return steps + hints + changes.dropFirst(steps.count)
   }
 
-  /// Looks for an extra step before a line, or for different fields or arguments of the line, that make the log fit.
+  /// Looks for an extra step before a line, or for different fields or arguments of the line, that make the log match.
   ///
   /// - Parameter fits: Whether a changed line, and the lines after it, can be followed from the given states.
   func changes(of observation: Observation, lines: Int, fits: (StateSet, Observation) -> Bool) -> [Hint] {
@@ -72,7 +72,7 @@ extension LogTracker {
 
   private static let mostTrials = 200
 
-  /// Looks for one extra step of any action before the line that makes the log fit, and returns its title.
+  /// Looks for a single missing step that would make the log line match, and returns the title of that step.
   private func hiddenStep(_ observation: Observation, _ fits: (StateSet, Observation) -> Bool) -> String? {
     var trials = 0
     for number in system.actions.indices {
@@ -99,8 +99,8 @@ extension LogTracker {
     return nil
   }
 
-  /// Calls `text` with the states before and after each step that fits a line, and returns the first result that is not
-  /// nil.
+  /// Calls `text` with the states before and after each step that matches a line, and returns the first result that is
+  /// not nil.
   private func firstText(
     fitting observation: Observation, _ text: @escaping ([UInt64], UnsafePointer<UInt64>) -> String?
   ) -> String? {
@@ -115,7 +115,7 @@ extension LogTracker {
     }
   }
 
-  /// The number of `observations` that can be followed from the states of a set.
+  /// Counts how many of `observations` match in sequence, starting from the states in `set`.
   private func survived(from set: StateSet, _ observations: [Observation]) -> Int {
     guard set.count <= 1000 else { return 0 }
     var options = options

@@ -4,10 +4,11 @@ import DistCheckKernel
 extension LogTracker {
   /// The number of steps at the end of a behaviour that a report considers.
   static let shownSteps = 2_000
-  /// A longer trace would take more time and memory than the verification.
+  /// The maximum length of a reported trace. Building a longer one would cost more time and memory than verifying the
+  /// log.
   private var mostTracedSteps: Int { min(100_000, (32 << 20) / (8 * system.layout.words)) }
 
-  /// The steps that led to a state of the set.
+  /// The steps that led to the current state with the given index.
   func steps(to index: Int) -> [BehaviourHistory.Node] {
     guard index < current.count else { return [] }
     return history.steps(to: current.note(index).node)
@@ -28,7 +29,7 @@ extension LogTracker {
     return state
   }
 
-  /// The last steps that led to the first state, each with the state before it.
+  /// The last steps that led to the first of the current states, each with the state before that step.
   func lastSteps() -> [(step: BehaviourHistory.Node, before: [UInt64])] {
     let steps = steps(to: 0)
     var found: [(step: BehaviourHistory.Node, before: [UInt64])] = []
@@ -53,7 +54,8 @@ extension LogTracker {
     return found
   }
 
-  /// The line of each step that led to a state of the set; nil for the initial state and for hidden steps.
+  /// The log line of each step that led to the state at `index`. The entry is nil for the initial state and for
+  /// unlogged steps.
   package func lines(to index: Int) -> [Int?] {
     steps(to: index).map { $0.isHidden || $0.action < 0 ? nil : Int($0.line) }
   }
@@ -66,7 +68,7 @@ extension LogTracker {
     replaceCurrent(by: current, lineCount: line)
   }
 
-  /// Counts the coverage of the behaviour that leads to the first state.
+  /// Records the coverage of the behaviour that leads to the first of the current states.
   package func noteCoverageOfBehaviour() {
     let steps = steps(to: 0)
     let last = replay(steps) { index, before in

@@ -9,11 +9,11 @@ import DistCheckRuntime
 /// does. An accepted log is always a behaviour.
 ///
 /// The state constraint only bounds a search, so it is ignored here. Invariants and step properties are evaluated in
-/// every state and for every step. A behaviour that breaks one is marked and followed further. The log breaks the
+/// every state and for every step. A behaviour that breaks one is marked and followed further. The log violates the
 /// property once only marked behaviours remain.
 ///
 /// Memory is proportional to the set; see `BehaviourHistory` for how much of the past is kept. The time for a line is
-/// proportional to the number of states times the action instances that the line may stand for.
+/// proportional to the number of states times the action instances that the line may correspond to.
 public final class LogTracker {
   public struct Options {
     /// The maximum number of states to keep at a time.
@@ -33,10 +33,10 @@ public final class LogTracker {
   }
 
   public enum Outcome: Equatable {
-    /// The line fits, and leaves this number of states.
+    /// The line matches. The payload is the number of states that the specification can now be in.
     case fits(Int)
     case rejected
-    /// Every remaining behaviour has broken a property. The payload is the index of one such property.
+    /// Every remaining behaviour has violated a property. The payload is the index of one such property.
     case broken(property: Int)
     /// The set of states has exceeded its limit.
     case tooMany
@@ -48,14 +48,14 @@ public final class LogTracker {
   let system: TransitionSystem
   /// The system as reports show it, with the log's names for identities.
   public private(set) var shown: TransitionSystem
-  /// Computes an up-to-date `shown`. It is called before anything is reported.
+  /// Recomputes `shown` with the names that the log has used so far. The tracker calls this before it builds a report.
   public var naming: (() -> TransitionSystem)?
-  /// Called with each step that fits a line, and with the state before that step.
+  /// Called with each step that matches a line, and with the state before that step.
   @exclusivity(unchecked) package var onStep: ((UnsafePointer<UInt64>, Path.Choice) -> Void)?
   package let options: Options
   let matcher: StepMatcher
   let history: BehaviourHistory
-  /// Makes the keys by which states are compared; nil if states are their own keys.
+  /// Computes the keys under which symmetric states are merged. Nil if states are compared directly.
   @exclusivity(unchecked) private(set) var merging: StateMerging?
   @exclusivity(unchecked) package private(set) var lastError: Fault?
   private let hiddenLimit: Int
@@ -63,18 +63,19 @@ public final class LogTracker {
   private let invariants: [PropertyChecks.StateCheck]
   private let stepProperties: [PropertyChecks.StepCheck]
 
-  /// The states before the line that is read next, or before the one that was rejected.
+  /// The states that the specification can be in before the next log line. After a rejection, these are the states
+  /// before the rejected line.
   @exclusivity(unchecked) package private(set) var current: StateSet
   /// The states one line earlier than `current`.
   @exclusivity(unchecked) private(set) var previous: StateSet
   @exclusivity(unchecked) private var next: StateSet
-  /// The states before a line, with those that hidden steps lead to. They are kept apart from `current`, so that a line
-  /// that is tried again gets no more hidden steps than the first time.
+  /// The current states, plus those that unlogged steps can reach. This set is separate from `current`, so that
+  /// retrying a line does not allow further unlogged steps.
   private var withHidden: StateSet
-  /// True during a trial of a line, which records neither history nor coverage.
+  /// Whether a line is being matched speculatively, without recording history or coverage.
   @exclusivity(unchecked) private var isTrial = false
   @exclusivity(unchecked) private var stopPolls = 0
-  /// Whether coverage is counted in all states that fit, rather than along one behaviour at the end.
+  /// Whether coverage is counted in all states that match, rather than along one behaviour at the end.
   @exclusivity(unchecked) private var countsCoverage: Bool
   /// The first evaluation error that did not end the verification, because another step matched the same line.
   package private(set) var firstError: (fault: EvaluationError, part: String, line: Int)?
@@ -82,17 +83,18 @@ public final class LogTracker {
   package private(set) var disabledInstances: [String: (state: [UInt64], choice: Path.Choice)] = [:]
   let workerState: UnsafeMutablePointer<WorkerState> = .copying([WorkerState()])
   @exclusivity(unchecked) private var actors: [(line: Int, actor: (() -> Value)?)] = []
-  /// The indices of the states in a set that hidden steps have changed.
+  /// The indices of the states that unlogged steps have added or updated.
   @exclusivity(unchecked) private var changed: [Int] = []
 
-  /// The maximum number of instances to try for one line. Beyond it, the outcome is `tooMany`.
+  /// The maximum number of action instances to try for one log line. Exceeding it gives the outcome `tooMany`.
   @exclusivity(unchecked) public var lineWorkLimit = Int.max
 
-  /// The number of lines followed so far.
+  /// The number of log lines matched so far.
   @exclusivity(unchecked) public private(set) var lineCount = 0
   /// The largest number of states after any line.
   @exclusivity(unchecked) public private(set) var mostStates = 0
-  /// The first property that any behaviour broke, and the line. Other behaviours of the same log may not break it.
+  /// The first property that any matching behaviour violated, and the log line. Other matching behaviours may satisfy
+  /// the property.
   public private(set) var firstBroken: (property: Int, line: Int)?
   public let coverage: LogCoverage
 
@@ -134,7 +136,7 @@ public final class LogTracker {
     workerState.deallocate()
   }
 
-  /// Begins in the states of a set, without their history.
+  /// Restarts the tracker from the given states, without the steps that led to them.
   func adopt(_ set: StateSet) {
     for index in 0..<set.count { _ = insert(set[index], into: current, broken: set.note(index).broken) }
   }
@@ -180,7 +182,7 @@ public final class LogTracker {
   /// Makes new sets merge the states that differ only by a permutation of identities of these kinds. Identities whose
   /// bits are set in `named` are never permuted.
   ///
-  /// This is sound if no remaining line distinguishes the unnamed identities, since a line then fits one such state
+  /// This is sound if no remaining line distinguishes the unnamed identities, since a line then matches one such state
   /// exactly if it fits the other. The specification declares which kinds are interchangeable.
   public func mergeStates(upTo kinds: [(kind: Layout.IdentityKind, named: UInt64)]) {
     merging = StateMerging(system.layout, kinds) ?? merging
@@ -219,12 +221,12 @@ public final class LogTracker {
 
   // MARK: Beginning
 
-  /// Begins in the initial states.
+  /// Starts tracking from the specification's initial states.
   ///
   /// - Throws: `EvaluationError` if a property cannot be evaluated in an initial state.
   public func begin() throws(EvaluationError) -> Outcome { try begin(in: system.initialStates.indices) }
 
-  /// Forgets all lines, and begins in some of the initial states.
+  /// Restarts the tracker from the initial states with the given indices.
   package func begin(in numbers: Range<Int>) throws(EvaluationError) -> Outcome {
     let set = current
     set.removeAll()
@@ -242,7 +244,8 @@ public final class LogTracker {
 
   // MARK: Lines
 
-  /// Follows a line. If the line cannot be followed, the tracker keeps the states before it, for ``explain(_:)``.
+  /// Advances the tracker by one log line. If the line does not match, the states stay unchanged, so that
+  /// ``explain(_:)`` can use them.
   public func advance(_ observation: Observation) -> Outcome {
     if history.isFull { history.collect([previous, current]) }
     lineCount += 1
@@ -268,7 +271,8 @@ public final class LogTracker {
     return afterHiddenSteps(analysis.rejection)
   }
 
-  /// Counts the goals that are true in the states at the end of the log, which no line has counted.
+  /// Records the coverage goals that hold at the end of the log. Each line records coverage only for the states before
+  /// it.
   public func noteLastStates() {
     guard options.countsCoverage else { return }
     for index in 0..<current.count {
@@ -278,7 +282,7 @@ public final class LogTracker {
 
   private static let rememberedActors = 512
 
-  /// Records the actor of a line. Only the most recent lines are remembered.
+  /// Records which node a log line belongs to. Only the most recent lines are remembered.
   func noteActor(_ observation: Observation, line: Int) {
     if actors.isEmpty && observation.actor == nil { return }
     if actors.isEmpty { actors = Array(repeating: (-1, nil), count: Self.rememberedActors) }
@@ -347,7 +351,8 @@ public final class LogTracker {
     return target
   }
 
-  /// The work of following a line from one state. A job is created for every state, so it avoids reference counting.
+  /// The arguments for matching one log line from one state. A job is created for every state, so it avoids reference
+  /// counting.
   private struct Job {
     let tracker: Unmanaged<LogTracker>
     let observation: UnsafePointer<Observation>
@@ -429,8 +434,8 @@ public final class LogTracker {
     return -1
   }
 
-  /// The index of the first property that the steps of the trail or their states break, or -1 if there is none. An
-  /// empty trail breaks nothing, since its state has been checked before.
+  /// The index of the first property that the steps just matched violate, or -1 if there is none. If no step was taken,
+  /// nothing is checked, because the state has been checked before.
   func brokenOnTheWay(_ origin: UnsafePointer<UInt64>, _ state: UnsafePointer<UInt64>) -> Int32 {
     let count = matcher.trail.count
     var before = origin
@@ -449,7 +454,7 @@ public final class LogTracker {
     return -1
   }
 
-  /// The outcome of a line that has left at least one state.
+  /// The outcome of a log line that matched, given the non-empty set of states after it.
   private func outcome(of set: StateSet) -> Outcome {
     mostStates = max(mostStates, set.count)
     for index in 0..<set.count where set.note(index).broken < 0 { return .fits(set.count) }
@@ -489,11 +494,11 @@ public final class LogTracker {
   /// - Returns: Whether it finished, rather than being stopped or finding too many states, and any evaluation error.
   func addHidden(to set: StateSet) -> (Bool, Fault?) {
     var fault: Fault?
-    // The states that the last level has added, or has reached again without breaking a property.
+    // The states that the last level has added, or has reached again without violating a property.
     var level = Array(0..<set.count)
     for _ in 0..<options.hidden.limit where !level.isEmpty {
       changed.removeAll(keepingCapacity: true)
-      // Copy the notes now, since changes made during this level count only for the next one.
+      // Copy each state's metadata now, because updates made in this iteration must not take effect until the next one.
       let sources = level.map { (index: $0, note: set.note($0)) }
       for (number, source) in sources.enumerated() {
         if number & 63 == 63 && options.isStopped() { return (false, fault) }

@@ -1,9 +1,9 @@
 import DistCheckKernel
 
-/// The meaning of one line of a log, with its types erased: which steps it may stand for, and what it shows of the
-/// states before and after them. Whatever it does not say is unknown.
+/// The type-erased meaning of one log line: the steps that it may correspond to, and the state values that it reports.
+/// Everything else is unconstrained.
 public struct Observation {
-  /// The sequences of steps that the line may stand for. An empty sequence means no step at all. If there are no
+  /// The sequences of steps that the line may correspond to. An empty sequence means no step at all. If there are no
   /// alternatives, the line stands for one step of any action.
   public var alternatives: [[StepPattern]] = []
   /// The logged fields of the states before the first step and after the last one.
@@ -16,10 +16,10 @@ public struct Observation {
 
   public init() {}
 
-  /// Whether the observation says anything that a specification could disagree with.
+  /// Whether the observation constrains the steps or the state, and so can be checked against the specification.
   @inlinable package var saysSomething: Bool { alternatives.count != 1 || !alternatives[0].isEmpty || !fields.isEmpty }
 
-  /// Whether the mapping has said nothing about the line, which then stands for a step of any action.
+  /// Whether the mapping left the observation empty. The line then matches one step of any action.
   @inlinable package var isBlank: Bool { alternatives.isEmpty && fields.isEmpty && parameters.isEmpty }
 
   public mutating func removeAll() {
@@ -31,26 +31,26 @@ public struct Observation {
 }
 
 extension Array {
-  /// Removes all elements, and keeps the capacity only if it is small. Otherwise shared storage would grow a little
-  /// with each copy.
+  /// Removes all elements, and keeps the capacity only if it is small. Otherwise, each copy-on-write would make the
+  /// storage a little larger.
   @inlinable @inline(__always)
   package mutating func empty() { if !isEmpty { removeAll(keepingCapacity: capacity <= 8) } }
 }
 
-/// Describes the instances of an action for which some parameters are known.
+/// A pattern that matches steps by their action and by any arguments that are known.
 public struct StepPattern {
   /// The index of the action in the specification, or nil for any action.
   public var action: Int?
-  /// The first arguments, in their order. The others are unknown.
+  /// The leading arguments of the action. Any further arguments can have any value.
   public var arguments: [Argument]
-  /// A further condition on an enabled instance, in the state before it.
+  /// An optional extra test that a matching step must pass. It receives the state before the step.
   package var admits: ((UnsafePointer<UInt64>, Path.Choice) -> Bool)?
 
   public enum Argument: Hashable {
     case unknown
-    /// A value of a finite type, by its ordinal.
+    /// A value of a finite type, identified by its index among the values of that type.
     case ordinal(Int)
-    /// A value of any other type, by its bytes. See `InstanceIdentity`.
+    /// A value of a non-finite type, identified by its bytes. See `InstanceIdentity`.
     case bytes([UInt8])
   }
 
@@ -70,8 +70,8 @@ public struct StateField {
   public var isBefore: Bool
   private let answer: (Question) -> Answer
 
-  /// A question about a field. One closure answers all questions, since separate closures would each be allocated for
-  /// every line.
+  /// A query about a logged field. A single closure handles all queries, to avoid allocating several closures for every
+  /// log line.
   public enum Question {
     case agreement(before: UnsafeRawPointer, after: UnsafeRawPointer)
     /// Asks for the field's value in the log.
@@ -132,7 +132,7 @@ public struct ParameterField {
 
 /// Steps that leave no line in the log.
 public struct HiddenSteps {
-  /// The indices of their actions in the specification.
+  /// The indices of the actions that can happen without being logged.
   public var actions: [Int]
   /// The maximum number of hidden steps between two lines.
   public var limit: Int

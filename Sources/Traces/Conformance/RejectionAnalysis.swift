@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Explains why a tracker cannot follow a line from any state: which steps come closest, and which were possible
+/// Explains why a log line was rejected: which steps come closest to matching it, and which steps were possible
 /// instead.
 final class RejectionAnalysis {
   private static let mostCandidates = 8
@@ -42,14 +42,14 @@ final class RejectionAnalysis {
   private func candidates(in state: [UInt64]) -> [Rejection.Candidate] {
     let refusal = observation.fields.lazy.filter(\.isBefore).compactMap { self.refusal($0, state, state) }.first
     guard let refusal else { return stepCandidates(in: state) }
-    // The line's fields for the state after the step may be wrong too, and are then more informative.
+    // Also report mismatches in the state after the step, since these often explain the rejection better.
     let further = stepCandidates(in: state).filter { if case .field = $0.reason { true } else { false } }
     return [Rejection.Candidate(title: "before the step", reason: refusal, location: nil)] + further
   }
 
   private func stepCandidates(in state: [UInt64]) -> [Rejection.Candidate] {
     if observation.alternatives.isEmpty {
-      // The line may be any action. Show only the closest instances, rather than all disabled ones.
+      // The line does not name an action. Show only the closest matches, rather than every disabled step.
       let all = tracker.system.actions.indices.flatMap { candidates(StepPattern(action: $0), in: state) }
       let near = all.filter { if case .field = $0.reason { true } else { false } }
       return near.isEmpty ? [Rejection.Candidate(title: "any action", reason: .notEnabled, location: nil)] : near
@@ -76,7 +76,7 @@ final class RejectionAnalysis {
     return result
   }
 
-  /// The instances of a pattern that come closest to the line, each with the reason why it does not fit.
+  /// The instances of a pattern that come closest to the line, each with the reason why it does not match.
   private func candidates(
     _ pattern: StepPattern, in state: [UInt64], rest: [StepPattern] = []
   ) -> [Rejection.Candidate] {
@@ -136,7 +136,7 @@ final class RejectionAnalysis {
       return [Rejection.Candidate(title: name(of: pattern), reason: .noInstance, location: action.location)]
     }
     let nearest = found.filter { $0.agreement == best }.map(\.candidate)
-    // Many disabled instances are no more informative than one.
+    // If many candidates are all disabled, a single entry is enough to say so.
     if nearest.count > 3, nearest.allSatisfy({ $0.reason == .notEnabled }) {
       return [Rejection.Candidate(title: name(of: pattern), reason: .notEnabled, location: action.location)]
     }
@@ -180,7 +180,8 @@ final class RejectionAnalysis {
     }
   }
 
-  /// Whether an earlier step belongs to the line's actor. If that step's own line named an actor, the name decides.
+  /// Whether an earlier step was taken by the same node as the rejected line. If the mapping named the step's node,
+  /// that name is used.
   private func isOfActor(_ step: BehaviourHistory.Node, _ before: [UInt64]) -> Bool {
     guard let actor = observation.actor?() else { return true }
     if !step.isHidden, let known = tracker.actor(ofLine: Int(step.line)) { return known == actor }

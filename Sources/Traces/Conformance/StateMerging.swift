@@ -10,13 +10,15 @@ import DistCheckSymmetry
 final class StateMerging {
   private let packer: StatePacker
   private let words: Int
-  /// The state, followed by the labels.
+  /// A scratch buffer that holds a state, followed by one label for each identity.
   private var labelled: [UInt64]
   private var packed: [UInt64]
 
   /// The number of words in a key.
   var width: Int { packed.count }
 
+  /// Prepares to merge the symmetric states of a layout.
+  ///
   /// - Parameter kinds: The interchangeable kinds of identities, each with a bit set of those that the log names.
   /// - Returns: Nil if nothing can be permuted.
   init?(_ layout: Layout, _ kinds: [(kind: Layout.IdentityKind, named: UInt64)]) {
@@ -52,7 +54,7 @@ final class StateMerging {
     return packed
   }
 
-  /// A byte for each identity of a kind.
+  /// A layout with one label byte for each identity of the given kind.
   private static func labels(of kind: Layout.IdentityKind) -> Layout {
     let numbers = (0..<kind.count).map { Value.integer($0) }
     let identity = Layout(typeName: kind.name, size: 1, stride: 1, kind: .ordinal(numbers), identity: kind)

@@ -1,8 +1,8 @@
 internal import CDistCheckEngine
 import DistCheckKernel
 
-/// Finds the states that a specification can be in after a line of a log. It takes each step that the line may stand
-/// for, and keeps the successors that agree with all logged values.
+/// Finds the states that a specification can be in after a line of a log. It takes each step that the line may
+/// correspond to, and keeps the successors that agree with all logged values.
 ///
 /// If a line determines its step, only that instance is tried. Known parameters are compared before an instance is run.
 ///
@@ -13,7 +13,8 @@ final class StepMatcher {
   @exclusivity(unchecked) private var levels: [Level] = []
   private let first: Level
   private let words: Int
-  /// The packing is stored behind a pointer, because Swift would otherwise copy it for each use.
+  /// The state's packing information. It is stored behind a pointer, because Swift would otherwise copy it on every
+  /// use.
   let packing = UnsafeMutablePointer<Packing>.allocate(capacity: 1)
   private let expansions: [Expansion]
 
@@ -26,25 +27,27 @@ final class StepMatcher {
   private let instanceCounts: [Int]
   private let scratch: UnsafeMutableRawPointer
 
-  /// The steps that have led to the state that the body is called with.
+  /// The steps that lead to the match that is currently being passed to the callback.
   @exclusivity(unchecked) private(set) var trail: [Path.Choice] = []
   /// The order in which instances are tried. It matters to a caller that takes the first match.
   enum Sequence {
     /// The order of an exhaustive search, in which the first parameter changes fastest.
     case ordinals
-    /// The last parameter changes fastest, so the same process keeps acting for as long as that fits.
+    /// The last parameter changes fastest. The first parameter is usually the process, so one process keeps taking
+    /// steps for as long as they match.
     case firstParameterFirst
     /// The reverse of `firstParameterFirst`.
     case reversed
   }
 
   @exclusivity(unchecked) var sequence = Sequence.ordinals
-  /// The body sets this to false when it needs no more matches.
+  /// Whether to keep looking for matches. The callback sets this to false to stop early.
   @exclusivity(unchecked) var wantsMore = true
   /// The approximate number of instances tried so far.
   @exclusivity(unchecked) private(set) var work = 0
 
-  /// The buffers for one step. This is a class, because copying a scan would retain each of its many parts.
+  /// The buffers for matching one step. This is a class, because copying a struct with so many references would be
+  /// slow.
   private final class Level {
     let scan: SuccessorScan
     let state: UnsafeMutablePointer<UInt64>
@@ -55,7 +58,7 @@ final class StepMatcher {
       scan = SuccessorScan(system)
       state = .allocate(capacity: system.layout.words)
       successor = .allocate(capacity: system.layout.words)
-      // The last word may hold bytes that the specification never writes.
+      // Zero the buffer, because the specification never writes the padding at the end of a state.
       successor.initialize(repeating: 0, count: system.layout.words)
     }
 
@@ -94,12 +97,12 @@ final class StepMatcher {
     packing.deinitialize(count: 1).deallocate()
   }
 
-  /// The state after a step of the trail. It is not valid for the last step.
+  /// The state after the given step of `trail`. Do not call this for the last step.
   func intermediate(_ step: Int) -> UnsafePointer<UInt64> { UnsafePointer(levels[step].state) }
 
   // MARK: Lines
 
-  /// The instance that a line stands for, if it names just one, as most lines do.
+  /// The action instance that a log line describes, or nil if the line does not identify exactly one.
   func onlyInstance(of observation: Observation) -> Path.Choice? {
     guard observation.parameters.isEmpty, observation.alternatives.count == 1 else { return nil }
     return observation.alternatives[0].withUnsafeBufferPointer { steps in
@@ -108,8 +111,8 @@ final class StepMatcher {
     }
   }
 
-  /// Follows a line that stands for one instance. Returns the next state, which is valid until the next call, or nil if
-  /// the line does not fit.
+  /// Matches a log line against a single action instance. Returns the next state, which is valid until the next call,
+  /// or nil on a mismatch.
   func match(
     _ choice: Path.Choice, from state: UnsafePointer<UInt64>, _ observation: UnsafePointer<Observation>
   ) -> UnsafePointer<UInt64>? {
@@ -122,7 +125,7 @@ final class StepMatcher {
     return UnsafePointer(first.successor)
   }
 
-  /// Calls the body with each state after a line. A state that is found several times is passed each time.
+  /// Calls `body` with each state that a log line can lead to. The same state may be passed more than once.
   func forEachMatch(
     from state: UnsafePointer<UInt64>, _ observation: Observation, _ body: (UnsafePointer<UInt64>) -> Void
   ) {
@@ -154,7 +157,7 @@ final class StepMatcher {
     return buffer.room == 0
   }
 
-  /// Replaces the trail with steps that were taken elsewhere.
+  /// Replaces `trail` with steps that the caller has executed itself.
   func setTrail(_ steps: [(choice: Path.Choice, state: [UInt64])]) {
     trail = steps.map(\.choice)
     while levels.count < steps.count { levels.append(Level(system)) }
@@ -315,7 +318,7 @@ final class StepMatcher {
     return nil
   }
 
-  /// The value of a field in an instance, as text.
+  /// The value that the specification gives a logged parameter field, formatted for display.
   func specified(_ field: ParameterField, action number: Int, _ ordinal: Int, _ state: UnsafePointer<UInt64>) -> String
   {
     let types = system.actions[number].parameterTypes
@@ -340,8 +343,8 @@ final class StepMatcher {
 }
 
 extension [StateField] {
-  /// Whether all fields for the state before the step agree or, if `isBefore` is false, all fields for the state after
-  /// it.
+  /// Whether the logged fields match the specification. `isBefore` selects the fields of the state before or after the
+  /// step.
   @inline(__always)
   fileprivate func agree(_ before: UnsafePointer<UInt64>, _ after: UnsafePointer<UInt64>, isBefore: Bool) -> Bool {
     for index in indices where self[index].isBefore == isBefore && !self[index].agrees(before, after) { return false }

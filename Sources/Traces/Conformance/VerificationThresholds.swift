@@ -1,4 +1,5 @@
-/// The thresholds at which the verification of a log changes its method. Tests set them to 1, 2 and 3.
+/// The thresholds at which trace validation changes its search strategy. Tests use tiny values, so that short logs
+/// reach them.
 package struct VerificationThresholds: Sendable {
   /// The `auto` strategy switches to depth-first if a line tries more than `lineWork` instances, once the whole log has
   /// tried more than `totalWork`.
@@ -12,15 +13,15 @@ package struct VerificationThresholds: Sendable {
 
   /// The number of events that are read ahead, in all files together.
   package var lookahead = 40_000
-  /// The number of events that the search over several processes may backtrack. It settles the open nodes that lie
-  /// further back.
+  /// How many events the search over several processes can backtrack. Older search nodes are fully expanded and then
+  /// freed.
   package var window = 8_192
-  /// The number of states to spend on the orders that commutation trials have left out, before a log is rejected.
+  /// The number of states to spend on retrying skipped event orders before a log is rejected.
   package var confirmation = 200_000
-  /// The minimum number of events of another process against which a trial tests an event.
+  /// When an event is tested for commutativity, the minimum number of events to try from each other process.
   package var trialLength = 32
-  /// The number of successful trials after which two kinds of events are assumed to commute in the levels that are
-  /// being settled.
+  /// The number of successful tests after which two kinds of events are assumed to commute. This applies only while old
+  /// search levels are being freed.
   package var trust = 8
 
   package init() {}

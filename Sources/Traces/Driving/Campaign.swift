@@ -15,7 +15,7 @@ package final class Campaign {
   package struct Source {
     var name: String
     var isScenario: Bool
-    /// Returns nil if the source has no execution, or if none is found within the given time.
+    /// Finds the steps to run. Returns nil if there is no such execution, or if none is found within the given time.
     var plan: (Duration) -> Plan?
 
     package init(name: String, isScenario: Bool, plan: @escaping (Duration) -> Plan?) {
@@ -117,7 +117,7 @@ package final class Campaign {
     return tracking
   }
 
-  /// Makes one run, and records a failure or an early end.
+  /// Executes one test run, and records whether it failed or ended early.
   ///
   /// - Returns: Whether the campaign should continue.
   @discardableResult
@@ -171,7 +171,7 @@ package final class Campaign {
     let text =
       "\(counted(plan.steps.count - session.run.steps.count, "step")) could not be taken, "
       + "starting with step \(index + 1), \(plan.steps[index].title)"
-    // A thin driver refuses a step by taking it off its list.
+    // A driver that lists its own steps refuses a step by leaving it out of that list.
     let isRefused =
       index == plan.steps.count - 1 && session.coverage.endings.isEmpty
       && (session.judge as? ThinJudge)?.hasListed(plan.steps[index]) == true
@@ -194,7 +194,7 @@ package final class Campaign {
     if let judge = sessions[0].judge as? ModelJudge {
       try requireWeighted(among: system.actions.map(\.name))
       guard followSources() else { return noteStop(during: "the scenarios and counterexamples") }
-      // Reserve a quarter of the time for the walks.
+      // Reserve a quarter of the time for random walks.
       let whole = deadline
       if options.walks != 0 { deadline = whole.map { $0 - ($0 - .now) / 4 } }
       findGraph()

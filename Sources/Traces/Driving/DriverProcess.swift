@@ -4,9 +4,11 @@ import DistCheckSystem
 
 /// A connection to a driver, which answers each line of JSON with one line.
 package protocol DriverConnection: AnyObject {
+  /// Sends a request to the driver, and waits for its reply.
+  ///
   /// - Returns: The reply without its line feed, valid until the next call.
   func exchange(_ request: [UInt8], isImpatient: Bool) throws(Halt) -> UnsafeRawBufferPointer
-  /// Ends the driver. The next exchange starts another.
+  /// Stops the driver. The next request starts a new driver process.
   ///
   /// - Returns: The last lines of the driver's standard error, and a complaint about any unrequested output.
   @discardableResult func close() -> (errors: [String], surplus: String?)
@@ -56,7 +58,7 @@ package final class DriverProcess: DriverConnection {
   private let limit: Duration?
   private let isStopped: () -> Bool
   @exclusivity(unchecked) private var running: Running?
-  /// The driver's output, its standard error and its input.
+  /// The `poll` entries for the driver's standard output, standard error and standard input.
   private let watched: UnsafeMutablePointer<pollfd> = .allocate(capacity: 3)
   private let buffer: UnsafeMutableRawPointer = .allocate(byteCount: longestReply, alignment: 1)
   @exclusivity(unchecked) private var hasAnswered = false
@@ -65,6 +67,8 @@ package final class DriverProcess: DriverConnection {
   private var errorTail: [UInt8] = []
   private var lastOutput: [UInt8] = []
 
+  /// Creates a connection to the driver that `command` starts.
+  ///
   /// - Parameter limit: The timeout for a reply, or nil for the default.
   package init(_ command: [String], number: Int, limit: Duration?, isStopped: @escaping () -> Bool) {
     self.command = command
@@ -91,6 +95,8 @@ package final class DriverProcess: DriverConnection {
     errorTail = []
   }
 
+  /// Sends a request to the driver, and waits for its reply.
+  ///
   /// - Parameter isImpatient: Whether to time out early if the reply is much slower than all earlier ones.
   package func exchange(_ request: [UInt8], isImpatient: Bool) throws(Halt) -> UnsafeRawBufferPointer {
     if running == nil { try start() }
@@ -100,7 +106,8 @@ package final class DriverProcess: DriverConnection {
     while true {
       if sent < request.count {
         let written = request.withUnsafeBytes { write(watched[2].fd, $0.baseAddress! + sent, $0.count - sent) }
-        // A driver that has closed its input is dying. The end of its output reports the death below.
+        // Ignore EPIPE, which means that the driver is exiting. The code below reports the exit when the driver's
+        // output ends.
         sent = written < 0 && errno == EPIPE ? request.count : sent + max(0, written)
       }
 
@@ -124,7 +131,8 @@ package final class DriverProcess: DriverConnection {
 
       since = since ?? .now
       if isStopped() { throw fail(.stopped) }
-      // A child of the driver may keep its pipes open.
+      // Check whether the driver has exited. End of file may never come if one of its child processes keeps the pipes
+      // open.
       if !isReady, running!.process.hasEnded, poll(watched, 1, 0) == 0 { throw death() }
       var patience = limit ?? .seconds(hasAnswered ? 5 : 30)
       if isImpatient, hasAnswered { patience = min(patience, .milliseconds(300) + slowest * 10) }
@@ -196,6 +204,8 @@ package final class DriverProcess: DriverConnection {
     return halt
   }
 
+  /// Waits for the driver to exit, and kills it after the grace period.
+  ///
   /// - Returns: How the driver ended, or nil if it had to be killed.
   private func end(grace: Duration, isPatient: Bool = false) -> SystemProcess.Termination? {
     guard let running = running.take() else { return nil }
@@ -212,7 +222,7 @@ package final class DriverProcess: DriverConnection {
   package func finish() -> DriverEnding {
     guard running != nil else { return .clean }
     lastOutput = []
-    // Go's race detector sleeps for a second before it sets the status.
+    // Allow at least five seconds, because Go's race detector sleeps for a second before it exits.
     let ending = end(grace: max(limit ?? .zero, .seconds(5)), isPatient: true)
 
     var finding: Finding
@@ -239,8 +249,7 @@ package final class DriverProcess: DriverConnection {
   @discardableResult package func close() -> (errors: [String], surplus: String?) {
     let count = running != nil && poll(watched, 1, 5) > 0 ? read(watched[0].fd, buffer, 120) : 0
     if running != nil { readErrors() }
-    // Take the lines before closing the input, since the driver's complaints about a closed input would explain
-    // nothing.
+    // Capture standard error before closing the driver's input, so that errors caused by the shutdown are not reported.
     let lines = Self.lastLines(12, of: errorTail)
     _ = end(grace: .seconds(1))
     return (lines, count > 0 ? Self.surplus(buffer, count) : nil)

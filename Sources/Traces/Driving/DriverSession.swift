@@ -5,7 +5,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// One driver and its judge. A session makes one run at a time, and remembers the last run.
+/// Executes test runs against one driver, one at a time, and remembers the last run.
 final class DriverSession {
   let connection: any DriverConnection
   @exclusivity(unchecked) private(set) var coverage: Coverage
@@ -13,18 +13,20 @@ final class DriverSession {
   private let tracking: LogTracker.Options
   private let mapping: (() throws(Halt) -> LogInterpreter)?
   private let reply: Reply = Reply()
-  /// Nil until the first reply, which decides between `ThinJudge` and `ModelJudge`.
+  /// Checks the driver's replies. It is nil until the first reply shows whether a `ThinJudge` or a `ModelJudge` is
+  /// needed.
   @exclusivity(unchecked) private(set) var judge: (any Judge)!
   @exclusivity(unchecked) private(set) var run: Plan = Plan(seed: 0, initial: 0)
   /// The replies of the current run, up to a size limit. Each ends with a line feed.
   @exclusivity(unchecked) private(set) var replies: [UInt8] = []
   @exclusivity(unchecked) private(set) var options: [Step] = []
   @exclusivity(unchecked) var isImpatient = false
-  /// The session calls this closure before each request.
+  /// Polled before each request to find out whether to stop.
   @exclusivity(unchecked) var isStopped: () -> Bool
-  /// The earlier runs, up to two million steps. One of them may be to blame for the driver's exit status.
+  /// The earlier runs, up to two million steps in total. If the driver exits with an error, they are replayed to find
+  /// the cause.
   private var earlierRuns: [Plan] = []
-  /// Whether each run has a process of its own, whose exit status counts.
+  /// Whether to restart the driver after each run, and check its exit status.
   var endsEachRun: Bool = false
   private var initials: [Int: String] = [:]
 
@@ -165,7 +167,7 @@ final class DriverSession {
     try judge.options(into: &options)
   }
 
-  /// Makes a random run, which prefers transitions that are new.
+  /// Executes a random walk that prefers transitions which have not been tested yet.
   func walk(_ number: Int, _ settings: DriveOptions) throws(Halt) {
     var random = RandomSource(seed: settings.seed, walk: number)
     try reset(seed: random.below(1 << 31), initial: random.below(system.initialStates.count))

@@ -3,7 +3,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// Follows one run at a time. It decides which steps can be requested, and whether the driver's replies are right.
+/// The test oracle for a run. It decides which steps can be requested, and whether the driver's replies are correct.
 protocol Judge: AnyObject {
   func begin(initial: Int) throws(Halt)
   func willAsk()
@@ -14,7 +14,7 @@ protocol Judge: AnyObject {
   /// Steps that the code must refuse whenever they are not enabled.
   var probes: [Step] { get }
   var stateHash: UInt64 { get }
-  /// The trace of the run so far, optionally ending with a step whose reply was not followed.
+  /// The trace of the run so far. If `step` is given, it is appended as a final step without a resulting state.
   func trace(then step: Step?) -> Report.Trace?
 }
 
@@ -46,6 +46,8 @@ extension Reply {
 }
 
 extension Report.Trace {
+  /// Converts a trace for display in a report.
+  ///
   /// - Parameter notes: The notes for the last steps of the trace.
   init(_ trace: DistCheckKernel.Trace, notes: [[String]]) {
     self.init(trace)
@@ -80,7 +82,7 @@ final class Coverage {
   var results: Int = 0
   /// Describes something that the driver reported, but that nothing checked.
   var unchecked: String?
-  /// The path of a struct that a thin driver has omitted from a map, and that therefore kept its value.
+  /// The path of a map entry of struct type that a reply omitted, and that was assumed to be unchanged.
   var keptStruct: String?
   var reachedGoals: Set<Int> = []
   /// The number of runs that ended early, for each reason.

@@ -1,17 +1,19 @@
 import DistCheckJSON
 import DistCheckKernel
 
-/// Records which leaves of the state have appeared in replies. Every value except a struct or a map is a leaf. The
-/// fields of a collection's elements, and of a payload, are further leaves.
+/// Records which parts of the state the driver's replies have included. Coverage is counted in *leaves*: values other
+/// than structs and maps, including the fields of collection elements and enum payloads.
 final class LeafCoverage {
   private let decoder: PlainDecoder
   private let isLeaf: Bool
-  /// The coverage of each of the decoder's parts, or nil for a part without leaves.
+  /// The coverage of each child value, or nil for a child that has nothing to cover.
   private let parts: [LeafCoverage?]
   let count: Int
   @exclusivity(unchecked) private var isSeen: Bool = false
   @exclusivity(unchecked) private(set) var seen: Int = 0
 
+  /// Creates empty coverage for the type that a decoder reads.
+  ///
   /// - Parameter isContent: Whether the container of this value already counts as its leaf.
   /// - Parameter enclosing: The pooled types around this value. A type that contains itself is a single leaf there.
   init(_ whole: PlainDecoder, isContent: Bool = false, inside enclosing: [PooledType] = []) {
@@ -32,7 +34,8 @@ final class LeafCoverage {
 
   func note(_ value: Int, of reply: Reply) {
     guard seen < count else { return }
-    // An empty object says nothing about a struct or a map, but it does about a dictionary.
+    // `{}` counts as a value for a dictionary, where it means "empty". For a struct or a map, it only omits all
+    // members.
     if isLeaf, !isSeen { isSeen = decoder.pooled != nil || reply.saysSomething(value) }
 
     switch decoder.form {
@@ -62,7 +65,7 @@ final class LeafCoverage {
     recount()
   }
 
-  /// Whether a key names a field of which no leaf was seen.
+  /// Whether a JSON key names a field for which no reply has reported any value yet.
   func isUnseen(_ key: Int, of reply: Reply) -> Bool { decoder.index(of: key, reply).flatMap { parts[$0] }?.seen == 0 }
 
   private func noteAbsence() {
@@ -78,13 +81,13 @@ final class LeafCoverage {
 
   private func recount() { seen = parts.reduce(isSeen ? 1 : 0) { $0 + ($1?.seen ?? 0) } }
 
-  /// The fields that have leaves.
+  /// The names of the fields that a reply can report values for.
   var fields: [String] { zip(decoder.names, parts).filter { $1 != nil }.map(\.0) }
 
-  /// The fields in which at least one leaf was seen.
+  /// The names of the fields that replies have reported at least partly.
   var seenFields: [String] { zip(decoder.names, parts).filter { $1?.seen ?? 0 > 0 }.map(\.0) }
 
-  /// The paths of the largest parts in which no leaf was seen, such as `.node[*].vote`.
+  /// The paths of the largest parts of the state that no reply has reported, such as `.node[*].vote`.
   var unseen: [String] {
     let all: [[String]] = parts.map { part in
       part.map { $0.seen == 0 && !decoder.isOptional ? [""] : $0.unseen } ?? []

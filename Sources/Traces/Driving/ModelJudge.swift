@@ -7,7 +7,7 @@ import DistCheckReporting
 import DistCheckRuntime
 import DistCheckStateSpace
 
-/// Tracks all states of a specification that fit the driver's replies, as `verify` does for the lines of a log.
+/// Tracks all states of a specification that match the driver's replies, as `verify` does for the lines of a log.
 final class ModelJudge: Judge {
   private let system: TransitionSystem
   private let reply: Reply
@@ -33,10 +33,10 @@ final class ModelJudge: Judge {
   private let scratch: UnsafeMutablePointer<UInt64>
   private let words: Int
 
-  /// The step that is being followed. The closures in `usual` read this property and the reply, so they are built only
-  /// once.
+  /// The step that was last requested. The closures in `usual` read it from here, so they need not be rebuilt for each
+  /// step.
   @exclusivity(unchecked) private var asked: Step = Step("", [])
-  /// For each action, the observation that the requested step leads to the reported state.
+  /// For each action, a reusable observation that checks whether the requested step leads to the state in the reply.
   @exclusivity(unchecked) private var usual: [Observation] = []
   @exclusivity(unchecked) private var stateAlone: Observation = Observation()
   @exclusivity(unchecked) private var reported: JSON?
@@ -86,7 +86,8 @@ final class ModelJudge: Judge {
     }
   }
 
-  /// Decodes the reply over a copy of the state. The slower comparison of values runs only if the copy differs.
+  /// Whether the reply matches a state. As a fast path, it decodes the reply into a copy of the state, and compares
+  /// values only if the copy has changed.
   private func agrees(_ state: UnsafePointer<UInt64>) -> Bool {
     guard let value = reply.fields.state else { return true }
     let key = mix(hash(state, width: words), reply.hash &+ UInt64(initial))
@@ -121,7 +122,7 @@ final class ModelJudge: Judge {
   var stateHash: UInt64 { hash(tracker.current[0], width: words) }
   private var hasHidden: Bool { isHidden.contains(true) }
 
-  /// The graph node of the first state that fits.
+  /// The index in the state graph of the first state that matches the replies so far.
   var node: Int? { graph?.states.index(of: tracker.current[0]) }
   func isOnly(_ state: UnsafePointer<UInt64>) -> Bool {
     tracker.stateCount == 1 && equal(tracker.current[0], state, width: words)
@@ -185,7 +186,7 @@ final class ModelJudge: Judge {
 
   func begin(initial: Int) throws(Halt) {
     if let mapping {
-      // A mapping may remember earlier lines.
+      // Start each run with a fresh log mapping, because a mapping can keep state between lines.
       var options = tracker.options
       options.hidden = HiddenSteps()
       let interpreter = try mapping()
@@ -275,7 +276,8 @@ final class ModelJudge: Judge {
     if !isWithin { throw .outOfBounds("the state is outside the state constraint") }
   }
 
-  /// A struct that a map omits is not compared. Unless it has its initial value, the code may have lost it.
+  /// Notes when a reply omits a struct from a map, although that struct no longer has its initial value. The
+  /// implementation may have lost the entry, and the comparison would not notice.
   private func noteLostRow() {
     guard coverage.unchecked == nil, reply.fields.partial == nil, let state = reply.fields.state else { return }
     var lost: String?
@@ -287,6 +289,8 @@ final class ModelJudge: Judge {
     if let lost { coverage.noteLostKey(lost) }
   }
 
+  /// Checks the driver's reply against a step of the specification.
+  ///
   /// - Parameter named: The step that the implementation took instead of the requested step.
   private func followStep(_ action: Int, named: Step?) throws(Halt) {
     let taken = named ?? asked
@@ -338,7 +342,7 @@ final class ModelJudge: Judge {
 
       var read: Observation?
       do { read = try follower.read(record)?.observation } catch {
-        // A refusal need not have the fields of a step.
+        // Ignore the mapping's error if the driver refused the step, since such a reply need not have the usual fields.
         if case .log = error, line == 0, reply.fields.refused != nil, reply.fields.state == nil { return }
         throw Self.halt(error)
       }
@@ -366,7 +370,7 @@ final class ModelJudge: Judge {
     }
   }
 
-  /// The ordinals of a step's arguments, which identify the step in an explanation.
+  /// Converts a step's arguments to the form that the explanation of a mismatch needs.
   private func arguments(of step: Step) -> [StepPattern.Argument] {
     guard let action = table.action(of: step), case .ordinals(1..., let counts) = system.actions[action].identity,
       var rest = (0..<counts().reduce(1, *)).first(where: {
@@ -397,7 +401,8 @@ final class ModelJudge: Judge {
   }
 
   private func isFitting(_ outcome: LogTracker.Outcome) throws(Halt) -> Bool {
-    // Recovering from an evaluation error would try instances other than the requested one.
+    // Stop on an evaluation error. The tracker's recovery would try steps other than the one that the driver was asked
+    // to take.
     if let failure = tracker.lastError, !hasHidden { throw halt(failure.0) }
     switch outcome {
     case .fits: return true

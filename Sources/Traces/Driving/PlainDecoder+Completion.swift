@@ -1,9 +1,9 @@
 import DistCheckJSON
 import DistCheckSystem
 
-// The meaning of parts that a reply leaves out.
+// Supplies default values for the parts of the state that a driver's reply omits.
 extension PlainDecoder {
-  /// The keys that are missing from the JSON of a map, if their absence implies a value.
+  /// The keys that a reply omits from a map, if omitted entries of that map have a default value.
   func impliedKeys(in value: Int, of reply: Reply) -> [Int] {
     guard form == .map, isImplied, reply.fields.partial == nil, reply.kind(value) != .array else { return [] }
     let present = Set(reply.children(value).lazy.compactMap { self.index(of: $0, reply) })
@@ -45,7 +45,8 @@ extension PlainDecoder {
     return lost.map { "[\(names[$0])]" }
   }
 
-  /// Spells out what JSON only implies: the keys that a map lacks, and an empty collection for `null`.
+  /// Fills in the values that a reply leaves implicit: it adds missing map keys, and replaces `null` with an empty
+  /// collection.
   ///
   /// - Parameters:
   ///   - initial: This part of the initial state. It is null inside a collection, where a plain value defaults to 0 or

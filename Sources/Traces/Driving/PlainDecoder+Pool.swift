@@ -2,8 +2,7 @@ import DistCheckJSON
 import DistCheckKernel
 import DistCheckReporting
 
-// Decodes strings, Swift's collections and the other values that are kept in the pool. A reply replaces such a value as
-// a whole.
+// Decodes strings, Swift collections and other interned values. A reply always replaces such a value completely.
 extension PlainDecoder {
   static func form(of type: PooledType) -> Form {
     switch type.form {
@@ -24,7 +23,7 @@ extension PlainDecoder {
     return layouts.map { $0.map { PlainDecoder($0, hasDefaults: hasDefaults) } }
   }
 
-  /// Stores a case of a pooled enum, or the content of a wrapper. The body writes the payload.
+  /// Interns an enum case or a wrapped value, and stores the result. The `body` closure writes the payload.
   func storePooled<Reason>(
     part index: Int, at target: UnsafeMutableRawPointer, _ write: (UnsafeMutableRawPointer) throws(Reason) -> Void
   ) throws(Reason) {
@@ -36,12 +35,13 @@ extension PlainDecoder {
   func decodeText(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer) throws(Failure) {
     let text = reply.string(value)
     let isString = reply.kind(value) == .string || reply.kind(value) == .escapedString
-    // JSON has no numbers for infinity and NaN.
+    // Infinity and NaN arrive as strings, because JSON cannot write them as numbers.
     let isNumber = layout.feature == .floatingPoint && Double(text)?.isFinite == true
     guard isString != isNumber, layout.store(parsing: text, at: target) else { throw typeMismatch(value, reply) }
   }
 
-  /// JSON cannot create an object or an existential, so a reply can only repeat the value that the state has.
+  /// Checks that a reply repeats the current value of a class instance or an existential. Such values cannot be decoded
+  /// from JSON.
   func confirm(_ value: Int, of reply: Reply, at target: UnsafeRawPointer, isNew: Bool) throws(Failure) {
     guard !isNew, layout.value(at: target).agrees(with: reply.json(value)) else {
       throw Failure(reason: "a value of type \(layout.typeName) cannot be read from JSON; use a struct or an enum")
@@ -95,7 +95,7 @@ extension PlainDecoder {
     try parts[1]!.decode(value, of: reply, to: target + offsets[1], isNew: true)
   }
 
-  /// The key of an object is always a string, even if it stands for a number or a Boolean.
+  /// Decodes a dictionary key. JSON writes every key as a string, even if the key is a number or a Boolean.
   private func decodeKey(_ key: Int, of reply: Reply, to target: UnsafeMutableRawPointer) throws(Failure) {
     if (try? decode(key, of: reply, to: target, isNew: true)) != nil { return }
     let text = reply.string(key)
@@ -115,7 +115,7 @@ extension PlainDecoder {
 }
 
 extension Reply {
-  /// The second element of an array that has exactly two.
+  /// The second element of a two-element JSON array, or nil for any other value.
   func second(ofPair value: Int) -> Int? {
     let elements = kind(value) == .array ? Array(children(value)) : []
     return elements.count == 2 ? elements[1] : nil

@@ -9,7 +9,7 @@ final class PlainDecoder {
   struct Failure: Error {
     var path: String = ""
     var reason: String
-    /// Whether a larger type would have room for the value.
+    /// Whether decoding failed only because the value exceeds the range or capacity of its type.
     var isTooLarge: Bool = false
   }
 
@@ -33,12 +33,11 @@ final class PlainDecoder {
   /// These decoders are made on demand, because a pooled type can contain itself.
   private lazy var pooledParts: [PlainDecoder?] = makePooledParts()
   let offsets: [Int]
-  /// The values of an integer, or of ordinals that stand for numbers.
+  /// The valid range of values, if the type is written as a number.
   private let range: ClosedRange<Int>?
   private let isBoolean: Bool
   let isOptional: Bool
-  /// Whether a plain value that is missing from a map counts as its initial value, which
-  /// `completed(_:initial:isPartial:)` supplies.
+  /// Whether a map entry that the JSON omits defaults to its initial value. See `completed(_:initial:isPartial:)`.
   let hasDefaults: Bool
 
   init(_ layout: Layout, hasDefaults: Bool = false) {
@@ -121,11 +120,11 @@ final class PlainDecoder {
 
   var isCollection: Bool { form == .list || form == .subset || form == .dictionary }
 
-  /// The decoder that determines the form of the JSON. A wrapper is written like its content.
+  /// The decoder for the value inside any wrapper types. Wrappers do not appear in the JSON.
   var unwrapped: PlainDecoder { form == .wrapper ? parts[0]!.unwrapped : self }
 
-  /// Whether a missing map entry of this type implies a value. A missing struct does not, because drivers leave out the
-  /// structs of idle processes.
+  /// Whether an omitted map entry of this type gets a default value. Structs do not, because drivers often omit the
+  /// state of idle processes.
   var isImplied: Bool { canBeEmpty || hasDefaults && !isStruct }
 
   var isStruct: Bool { form == .map || form == .hidden ? parts.first??.isStruct ?? false : unwrapped.form == .record }
@@ -148,6 +147,8 @@ final class PlainDecoder {
     }
   }
 
+  /// Decodes a JSON value into the memory at `target`.
+  ///
   /// - Parameter isNew: Whether there is no earlier value, in which case the JSON must be complete.
   func decode(_ value: Int, of reply: Reply, to target: UnsafeMutableRawPointer, isNew: Bool = false) throws(Failure) {
     if reply.kind(value) == .null, isCollection { return empty(target) }
@@ -194,7 +195,7 @@ final class PlainDecoder {
       ? names.firstIndex(of: reply.string(name)) : hashes.firstIndex(of: fnv1a(reply.source(name)))
   }
 
-  /// Reads `"idle"` or `{"case": "idle"}`.
+  /// Decodes an enum case without a payload, written as `"idle"` or `{"case": "idle"}`.
   private func bareCase(_ value: Int, of reply: Reply) -> Int? {
     guard let name = reply.member("case", of: value) else { return index(of: value, reply) }
     return reply.children(value).allSatisfy { $0 + 1 == name || reply.kind($0 + 1) == .null }
@@ -314,7 +315,7 @@ final class PlainDecoder {
         throw Failure(reason: "the array has more than \(counted(list.capacity, "element"))", isTooLarge: true)
       }
       try part.decode(element, of: reply, to: first + count * stride, isNew: true)
-      // Containers without an order keep their elements sorted.
+      // Unordered containers store their elements sorted, so that equal containers have equal bytes.
       var slot = count
       while slot > 0,
         links.map({ $0.link(first + slot * stride) < $0.link(first + (slot - 1) * stride) })

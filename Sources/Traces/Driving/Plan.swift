@@ -3,7 +3,8 @@ import DistCheckKernel
 import DistCheckReporting
 import DistCheckRuntime
 
-/// A request for a step. Unlike an ordinal, a request means the same in every state and in every model.
+/// A request for the driver to take a step. It consists of an action name and arguments, so it has the same meaning in
+/// every state and model.
 package final class Step: Sendable {
   let action: String
   let arguments: [JSON]
@@ -13,6 +14,8 @@ package final class Step: Sendable {
   let actionHash: UInt64
   let isFault: Bool
 
+  /// Creates a request for an action with the given arguments.
+  ///
   /// - Parameter verbatim: The text of the arguments, if `JSON` cannot hold their numbers.
   init(_ action: String, _ arguments: [JSON], isFault: Bool = false, verbatim: String? = nil) {
     self.isFault = isFault
@@ -24,7 +27,8 @@ package final class Step: Sendable {
     hash = mix(actionHash, fnv1a(JSON.array(arguments).sorted().description.utf8) &+ (verbatim == nil ? 0 : 1))
   }
 
-  /// The code chooses drawn values itself, so the request leaves them out.
+  /// Creates the request for a step of the specification. Random draws are omitted, because the implementation makes
+  /// its own.
   convenience init(_ choice: Path.Choice, in state: UnsafePointer<UInt64>, of system: borrowing TransitionSystem) {
     var values = system.actions[choice.action].arguments(state, choice.ordinal)
     if case .variant(ActionTable.drawn, _)? = values.last { values.removeLast() }
@@ -46,13 +50,15 @@ package final class Step: Sendable {
   }
 }
 
-/// The requests of one run.
+/// The sequence of requests that make up one test run.
 package struct Plan {
   var seed: Int
   /// The index of an initial state.
   var initial: Int
   var steps: [Step] = []
 
+  /// The JSON request that resets the driver at the start of the run.
+  ///
   /// - Parameter state: The initial state, in JSON.
   func reset(to state: String) -> String { #"{"reset":{"seed":\#(seed),"initial":\#(state)}}"# }
 
@@ -137,7 +143,7 @@ extension TransitionSystem {
     ])
   }
 
-  /// The name of the only action of a thin specification.
+  /// The name of the placeholder action in a thin specification, whose real steps are listed by the driver.
   package static let driverSteps: String = "the driver's steps"
   var isThin: Bool { actions.contains { $0.name == Self.driverSteps } }
 }

@@ -10,7 +10,7 @@ package typealias Finding = DriveReport.Finding
 /// Why a run ends before its last step.
 package enum Halt: Error {
   case found(Finding)
-  /// The run has left the bounds within which the specification can follow it.
+  /// The implementation has exceeded the bounds of the model, such as its state constraint.
   case outOfBounds(String)
   /// The specification cannot follow the run any further, and the last reply could not be compared.
   case unchecked(String)
@@ -27,7 +27,7 @@ final class Reply {
   @exclusivity(unchecked) private var text: JSONText = JSONText()
   @exclusivity(unchecked) private(set) var fields: Fields = Fields()
 
-  /// The note and the result, as a trace shows them.
+  /// The reply's `note` and `result` fields, formatted for display in a trace.
   @exclusivity(unchecked) var notes: [String] = []
   /// Whether the first reply had the keys `error` and `refused`. If so, a serializer writes them in every reply, even
   /// when they are empty.
@@ -41,6 +41,8 @@ final class Reply {
     var hasSteps: Bool = false
   }
 
+  /// Parses one line of the driver's output as a reply.
+  ///
   /// - Parameter line: Bytes that have to stay valid until the next call.
   func read(_ line: UnsafeRawBufferPointer) throws(Halt) {
     bytes = line
@@ -57,7 +59,7 @@ final class Reply {
     for key in children(0) {
       let value: Int? = kind(key + 1) == .null || kind(key + 1) == .boolean && isText(key + 1, "false") ? nil : key + 1
       let filled = value.flatMap { isEmpty($0) ? nil : $0 }
-      // An exception may have no message.
+      // Keep empty strings, because an exception without a message is reported as `"error": ""`.
       let text = kind(key + 1) == .string ? value : filled
       switch true {
       case isText(key, "state"): fields.state = filled

@@ -3,7 +3,7 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// Compares the `result` of a reply with what the specification `Returns`.
+/// Compares the `result` field of a driver's reply with the value that the specification declares with `Returns`.
 final class ResultCheck {
   private var declared: [UInt64: (result: ActionResult, decoders: [PlainDecoder])] = [:]
   private let reply: Reply
@@ -12,7 +12,7 @@ final class ResultCheck {
   private var arguments: [UnsafeMutableRawPointer] = []
   private var evaluate: ActionResult.Evaluation?
   private var reported: JSON = .null
-  /// The differences in the last step that did not agree.
+  /// The differences between the expected and the actual result in the most recent mismatch.
   private var differences: [DriveReport.Difference] = []
 
   init(_ system: TransitionSystem, _ reply: Reply, _ coverage: Coverage) throws(Halt) {

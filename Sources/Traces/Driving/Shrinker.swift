@@ -20,12 +20,15 @@ final class Shrinker {
     random = RandomSource(seed: plan.seed, walk: 0)
   }
 
+  /// Shortens `plan` for as long as it still fails in the same way.
+  ///
   /// - Parameter shortcut: The model's shortest path to the failing step.
   /// - Throws: Only `Halt.stopped`. `plan` then holds the shortest failing run so far.
   func shrink(shortcut: Plan?) throws(Halt) {
     if let shortcut { try attempt(shortcut.steps, initial: shortcut.initial) }
 
-    // A run that fails by its exit status continues after the step that is to blame, so try its prefixes first.
+    // If only the driver's exit status shows the failure, the faulty step can be anywhere in the run, so try prefixes
+    // first.
     if session.endsEachRun {
       for length in [0] + sequence(first: 1, next: { 2 * $0 }).prefix(18) where length < plan.steps.count {
         try attempt(Array(plan.steps.prefix(length)))
@@ -68,7 +71,7 @@ final class Shrinker {
     switch random.below(8) {
     case 0, 1: steps.remove(at: one)
     case 2:
-      // Two steps are removed together, since the later step may handle a request of the earlier step.
+      // Remove two steps together, since the later step may handle a message that the earlier step sent.
       let kind = steps[other].hash
       steps.remove(at: one)
       if let next = steps[one...].firstIndex(where: { $0.hash == kind }) { steps.remove(at: next) }
@@ -79,7 +82,8 @@ final class Shrinker {
       }
     case 4: steps.insert(steps.remove(at: one), at: other)
     case 5:
-      // Swapping two processes in the later steps can make the steps that gave one process its role unnecessary.
+      // Try swapping two processes in the rest of the run. That can make earlier steps, such as a change of leader,
+      // unnecessary.
       let values = steps.flatMap(\.arguments)
       guard !values.isEmpty else { return }
       let a = values[random.below(values.count)]

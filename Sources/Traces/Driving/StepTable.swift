@@ -2,19 +2,21 @@ import DistCheckConformance
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Translates between the instances of a system's actions and requests, for one thread.
+/// Converts between a specification's action instances and the requests that are sent to a driver. Each thread needs
+/// its own table.
 final class StepTable {
   private let system: TransitionSystem
   private let scan: SuccessorScan
   private let actionHashes: [UInt64]
-  /// The steps, indexed by action and ordinal, for actions whose ordinals mean the same arguments in all states.
+  /// Cached requests, indexed by action and instance, for the actions whose arguments do not depend on the state.
   @exclusivity(unchecked) private var fixed: [[Step?]]
   /// The steps that are not in `fixed`, keyed by `key(of:in:)`.
   @exclusivity(unchecked) private var varying: [UInt64: Step] = [:]
   /// The first few thousand distinct steps, in order of first appearance.
   @exclusivity(unchecked) private(set) var met: [Step] = []
   private var metHashes: Set<UInt64> = []
-  /// The identity of each action's instances; nil unless the parameters alone decide the arguments.
+  /// For each action, a way to identify its instances by their parameter values. Nil if the parameters do not determine
+  /// all arguments.
   private let identities: [InstanceIdentity?]
   private let scratch: UnsafeMutableRawPointer
 
@@ -63,7 +65,8 @@ final class StepTable {
     guard case .bytes(let parameters, _, let write)? = identities[choice.action] else {
       return mix(mix(actionHashes[choice.action], UInt64(choice.ordinal)), hash(state, width: system.layout.words))
     }
-    // A further argument says whether a message stays in its network.
+    // The key includes whether the step leaves its message in the network, because the request has an extra argument
+    // for that.
     var key = mix(
       actionHashes[choice.action], system.actions[choice.action].takesMessage?(state, choice.ordinal) == false ? 1 : 2)
     for parameter in 0..<parameters {

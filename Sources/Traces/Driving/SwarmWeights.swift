@@ -1,12 +1,12 @@
 import DistCheckRuntime
 import DistCheckSystem
 
-/// The weights of steps in one walk (Groce et al., Swarm Testing, 2012).
+/// Random weights for choosing the steps of one random walk (Groce et al., Swarm Testing, 2012).
 ///
-/// A deep bug needs a system that makes progress between disturbances, and the right mixture is unknown, so each walk
-/// draws its own. Faults are rare in most walks. Timeouts and requests are disturbances too, but the specification does
-/// not mark them. Since they need no cause, we approximate them by the actions that can begin a run, and make those
-/// rare in half of the walks.
+/// Deep bugs appear only if the system can make progress between disruptions. The best mix of steps is unknown, so each
+/// walk picks its own weights, and most walks make faults rare. Timeouts and client requests are disruptive too, but a
+/// specification does not label them. As an approximation, half of the walks give a low weight to the actions that are
+/// enabled initially.
 struct SwarmWeights {
   private let salt: UInt64
   private let given: [String: Double]

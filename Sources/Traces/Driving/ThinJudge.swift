@@ -3,7 +3,8 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// The judge for a thin specification, which has only properties. The driver lists the steps and reports the states.
+/// Checks runs against a thin specification, which has properties but no actions. The driver lists the possible steps
+/// and reports the states.
 final class ThinJudge: Judge {
   private let system: TransitionSystem
   private let reply: Reply
@@ -144,7 +145,8 @@ final class ThinJudge: Judge {
 
     if let broken { throw violation(of: system.properties[broken]) }
     if let failure {
-      // The code produced this state, so the user needs to see the code's steps.
+      // Report this as a test failure with a trace, because the implementation produced the state that caused the
+      // error.
       var finding = Finding(.violation, "the properties cannot be evaluated in the code's state: \(failure.message)")
       finding.trace = trace(then: nil)
       throw .found(finding)

@@ -2,15 +2,15 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckStateSpace
 
-/// Executes runs of a tour with one driver, and replans when the code takes a different path.
+/// Executes the runs of a transition tour with one driver, and replans when the implementation takes a different path.
 final class TourRunner {
   private let tour: Tour
   private let graph: StateGraph
   private let session: DriverSession
   private let judge: ModelJudge
-  /// Several drivers share the tour.
+  /// Protects the tour, which several drivers share.
   private let lock: ConditionVariable
-  /// For each state, whether its forbidden steps have been requested.
+  /// For each state, whether the driver has already been tested with steps that the specification disables there.
   @exclusivity(unchecked) private var isProbed: [Bool]
   private static let mostProbes: Int = 32
 

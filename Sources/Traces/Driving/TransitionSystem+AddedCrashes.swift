@@ -2,8 +2,8 @@ import DistCheckKernel
 import DistCheckMessages
 
 extension TransitionSystem {
-  /// Removes the crashes that version 0.4.2 added to handlers, because existing drivers do not know these actions. An
-  /// action stays if the options name it, and in a replay.
+  /// Removes the mid-handler crash actions, which drivers written before version 0.4.2 do not know. Such an action is
+  /// kept if the options name it, or if a saved run is being replayed.
   ///
   /// - Returns: A note for the report, or nil if nothing was removed.
   package mutating func removeAddedCrashes(unlessNamedIn options: DriveOptions) -> String? {

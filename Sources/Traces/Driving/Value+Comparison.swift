@@ -86,7 +86,7 @@ extension Value {
     case (.set(let own), .array(let all)):
       guard own.count == all.count else { return false }
 
-      // An element with parts left out may fit several elements, so augmenting paths find a bipartite matching.
+      // A JSON element that omits fields may match several expected elements, so pair them up by bipartite matching.
       var partners = [Int?](repeating: nil, count: own.count)
       func place(_ element: Int, _ tried: inout Set<Int>) -> Bool {
         for slot in own.indices where !tried.contains(slot) && own[slot].agrees(with: all[element], isWhole: isWhole) {
@@ -117,7 +117,7 @@ extension Value {
       }
       return ways.contains(links.map(\.count))
 
-    // The field is ignored, or is a constant whose content is hidden.
+    // "…" is the placeholder for an ignored field or a hidden constant, and matches any value.
     case (.name("…"), _): return true
     case (.variant, .number(let number)): return asDouble == number
     case (.variant, .integer(let integer)): return asDouble == Double(integer)

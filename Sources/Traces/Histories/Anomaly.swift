@@ -20,7 +20,7 @@ public struct Anomaly: Sendable {
 /// Collects the anomalies of a history by their names. The first example of each is kept.
 struct AnomalyList {
   private(set) var all: [Anomaly] = []
-  /// Further remarks of the check, one sentence each.
+  /// Additional notes for the report, one sentence each.
   var notes: [String] = []
   /// The reason why the list may be incomplete, or nil if it is complete.
   var gap: String?
@@ -63,7 +63,7 @@ struct AnomalyList {
     _ name: String, witness: String? = nil, count: Int = 1, forbiddenBy models: [String], example: () -> Violation
   ) {
     let index = all.firstIndex { $0.name == name } ?? all.count
-    // An instance that more models forbid becomes the example.
+    // Prefer the example that violates the most consistency models.
     if index < all.count, all[index].forbiddenBy.count < models.count {
       all[index].forbiddenBy = models.map(ConsistencyModel.init)
       all[index].example = Self.named(name, example())

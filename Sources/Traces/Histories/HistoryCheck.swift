@@ -2,8 +2,8 @@ import DistCheckLogs
 
 /// Finds out which models of a lattice a history satisfies, with as few checks as the implications allow.
 ///
-/// If the strongest model holds, one check is enough. Otherwise, each check is of the model whose verdict decides the
-/// most other models, whether it holds or not. The strongest models that hold and the weakest that do not are always
+/// If the strongest model holds, one check is enough. Otherwise, the next model to check is the one whose verdict,
+/// either way, implies the most other verdicts. The strongest models that hold and the weakest that do not are always
 /// checked directly, so that each boundary has an explanation.
 public struct HistoryCheck {
   /// Checks one model. The check should poll `isStopped` to find out whether to give up.
@@ -21,7 +21,7 @@ public struct HistoryCheck {
     self.check = check
   }
 
-  /// Checks a history with the checks of its type.
+  /// Creates a check of all consistency models that apply to the history's data type.
   public init(_ history: RecordedHistory) {
     self.init(.models(of: history), hasRealTime: history.hasRealTime, check: HistoryChecker(history).verdict)
   }
@@ -90,13 +90,13 @@ public struct HistoryCheck {
     }
   }
 
-  /// The models that can be checked and about which nothing is known.
+  /// The indices of the checkable models that have no verdict yet.
   private func open(_ known: [Finding?]) -> [Int] {
     known.indices.filter { known[$0] == nil && (hasRealTime || !lattice.entries[$0].needsRealTime) }
   }
 
-  /// The model to check next. The strongest comes first, and after that the one that decides the most others, whatever
-  /// its verdict.
+  /// The model to check next: first the strongest, and then the model whose verdict, either way, implies the most other
+  /// verdicts.
   private func next(_ known: [Finding?]) -> Int? {
     let open = open(known)
     guard known.contains(where: { $0 != nil }) else { return open.first }
@@ -124,7 +124,7 @@ extension [HistoryCheck.Finding] {
     }
   }
 
-  /// The violated models that imply no other violated model.
+  /// The weakest models that are violated.
   public func weakestViolated(in lattice: Lattice) -> [HistoryCheck.Finding] {
     let violated = filter { $0.verdict.violation != nil }
     return violated.filter { one in
@@ -132,6 +132,6 @@ extension [HistoryCheck.Finding] {
     }
   }
 
-  /// The models about which nothing is known.
+  /// The findings whose verdict is inconclusive.
   public var undecided: [HistoryCheck.Finding] { filter(\.verdict.isOpen) }
 }

@@ -8,10 +8,11 @@ final class HistoryChecker {
   private var levelVerdicts: [IsolationLevel: Verdict] = [:]
   private(set) var knownAnomalies: AnomalyList?
 
-  /// For each model whose verdict depends on something that the file leaves open, a question for the user.
+  /// The question to ask the user for each model whose verdict depends on an ambiguity in the file.
   private(set) var openQuestions: [ConsistencyModel: (question: String, isEssential: Bool)] = [:]
 
-  /// The gaps that make each model's verdict inconclusive. Gaps that affect all verdicts are not listed here.
+  /// For each model, the unchecked parts of the file that make its verdict inconclusive. Parts that affect all models
+  /// are not listed here.
   private(set) var decisiveGaps: [ConsistencyModel: [HistoryGap]] = [:]
 
   private lazy var reliableParts: [(checker: HistoryChecker, isWhole: Bool)] =
@@ -28,14 +29,14 @@ final class HistoryChecker {
     self.history = history
     lattice = .models(of: history)
     rivals = history.rivals.map { rival in
-      // Only the main interpretation is also checked in timestamp order.
+      // Do not recheck alternative interpretations in timestamp order. That is done only for the main interpretation.
       var other = rival.history
       other.unusedTimes = nil
       return (HistoryChecker(other), rival)
     }
   }
 
-  /// The verdict on which all interpretations of the file agree.
+  /// Checks a model under every plausible interpretation of the file. The verdict is inconclusive if they disagree.
   func verdict(for model: ConsistencyModel, isStopped: () -> Bool) -> Verdict {
     let verdict = confirmedVerdict(for: model, isStopped)
     if case .unknown = verdict { return verdict }
@@ -75,7 +76,8 @@ final class HistoryChecker {
     return .unknown(gap.reason)
   }
 
-  /// The verdict on this interpretation. In a damaged file, a violation counts only if the damage cannot explain it.
+  /// Checks a model under one interpretation of the file. A violation is reported only if damaged or missing lines
+  /// cannot explain it.
   private func confirmedVerdict(for model: ConsistencyModel, _ isStopped: () -> Bool) -> Verdict {
     let verdict = ownVerdict(for: model, isStopped)
     guard verdict.violation != nil, history.damage.needsConfirmation else { return verdict }
@@ -101,7 +103,8 @@ final class HistoryChecker {
     history.gaps.first?.reason ?? vacuityDespiteGaps(of: model, isStopped: isStopped)
   }
 
-  /// The reason why a verdict of "holds" would be meaningless even if the user accepted all gaps.
+  /// Explains why a verdict of "holds" would be vacuous even if the user accepted all unchecked parts of the file. Nil
+  /// if it would not be.
   func vacuityDespiteGaps(of model: ConsistencyModel, isStopped: () -> Bool) -> String? {
     if let lackOfEvidence { return lackOfEvidence }
     guard Lattice.workloads[model] != nil else {
@@ -131,15 +134,15 @@ final class HistoryChecker {
     }
 
     var verdict = (isSearchFirst ? nil : refutation()) ?? search(for: model, isStopped)
-    // The search may report a long cycle of a weaker level, although there is a short cycle that uses real time.
+    // If the search gave no verdict or a very long counterexample, use a shorter one from the list of anomalies.
     if isSearchFirst, case let size = verdict.violation?.core.count, verdict.isOpen || size ?? 0 > 40,
       let short = refutation(), short.violation!.core.count < size ?? .max
     {
       verdict = short
     }
 
-    // The true start times are unknown. Earlier ones could only make the history easier to explain, so a violation is
-    // not certain.
+    // The file has no start times. If operations started earlier than assumed, the history might be valid, so the
+    // violation is not certain.
     if verdict.violation != nil, lattice[model]?.needsRealTime == true, !history.hasBeginnings {
       let weaker = lattice.only { !$0.needsRealTime && lattice.implies(model, $0.model) }.entries.first
       return weaker.flatMap { ownVerdict(for: $0.model, isStopped).violation }.map(Verdict.violated)
@@ -193,7 +196,7 @@ final class HistoryChecker {
       levelVerdicts[level] = verdict
       return verdict
     }
-    // Even if values were written twice, the strongest model can still be decided.
+    // Repeated values defeat the dependency graph, but a direct search can still decide strict serializability.
     guard model.name == "strict-serializable", history.type == .rwRegister, history.hasRealTime, !isStopped() else {
       return verdict
     }
@@ -244,7 +247,8 @@ extension RecordedHistory {
     return operations.count { $0.call == .read && $0.span.isFinal && $0.span.outcome == .ok }
   }
 
-  /// The reason why the history says nothing about the store, or nil if it has a result that could have been wrong.
+  /// Explains why checking this history would be vacuous. Nil if the history has at least one result that can be
+  /// checked.
   fileprivate var lackOfEvidence: String? {
     guard (0..<count).contains(where: { span($0).outcome == .ok }) else { return "no operation succeeded" }
     let hasResult =

@@ -1,7 +1,7 @@
 import DistCheckLogs
 
 extension HistoryReport {
-  /// How long the other models may take before a known violation is announced.
+  /// How long to wait for the remaining checks before printing a violation that has already been found.
   private static let patience = Duration.milliseconds(300)
 
   /// Checks a history, and creates a report of the results.
@@ -18,6 +18,8 @@ extension HistoryReport {
     self.init(checking: history, file: file, models: models, limit: limit, memory: nil, isStopped: isStopped) { _ in }
   }
 
+  /// Checks a history within a memory limit, and can announce the first violation early.
+  ///
   /// - Parameters:
   ///   - memory: The number of bytes that a search may use.
   ///   - announce: Called with a report of the first violation, if the other models take a long time.
@@ -95,7 +97,8 @@ extension HistoryReport {
     seconds = (ContinuousClock.now - start) / .seconds(1)
   }
 
-  /// Finds out whether the verdicts would remain inconclusive even if the user accepted the gaps, and records why.
+  /// Records why the verdicts would remain inconclusive even if the user accepted the unchecked parts of the file, if
+  /// that is the case.
   private mutating func noteObstacles(_ checker: HistoryChecker, isStopped: () -> Bool) {
     guard !gaps.isEmpty, summary == .inconclusive else { return }
     var obstacles: [String] = []
@@ -133,7 +136,7 @@ extension HistoryReport {
     }
   }
 
-  /// Keeps the anomalies that matter to the models of the report, and lets them settle models that are still open.
+  /// Adds the relevant anomalies to the report, and marks any undecided model that forbids one of them as violated.
   ///
   /// - Parameter doubted: The models that a gap leaves open. The anomalies that they forbid are equally doubtful.
   private mutating func take(_ list: AnomalyList, sparing doubted: [ConsistencyModel]) {

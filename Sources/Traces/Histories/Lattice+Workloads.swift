@@ -1,16 +1,17 @@
 extension Lattice {
-  /// The models that are decided in full for a history of this type.
+  /// The consistency models that can be checked completely for the given data type.
   public static func models(for type: RecordedHistory.ObjectType) -> Lattice {
     switch type {
     case .register: .objects
     case .listAppend, .rwRegister: .transactions
     case .bank: transactions.only { $0.model.name == "strict-serializable" }
-    // The other models are defined in terms of which single write each read returns.
+    // Other data types support only the general models. The rest assume that each read returns the value of a single
+    // write.
     default: anyObject
     }
   }
 
-  /// The models that a history can be checked against, with the cheap checks of its workload.
+  /// The consistency models that apply to a history, including workload-specific checks such as `set-full`.
   public static func models(of history: RecordedHistory) -> Lattice {
     models(of: history, withConvergence: history.finalReads > 0)
   }
@@ -41,7 +42,7 @@ extension Lattice {
     }
   }
 
-  /// The cheap checks, which even weakly consistent stores should pass.
+  /// Fast workload-specific checks, which even weakly consistent stores should pass.
   public static let workloads = Lattice([setFull, totalQueue, counterBounds, uniqueIDs, kafka, echo])
 
   private static let anyObject = objects.only { ["linearizable", "sequential"].contains($0.model.name) }
@@ -52,8 +53,8 @@ extension Lattice {
     return Lattice(entries + checks)
   }
 
-  /// A bank's history does not say what a transfer read. So only strict serializability is decided in full. For the
-  /// other levels, only their guarantees about the balances are checked.
+  /// The isolation levels for the bank workload. Transfers do not record their reads, so only strict serializability is
+  /// checked completely. For weaker levels, only the balances are checked.
   private static let bank = Lattice(
     transactions.entries.map { entry in
       var entry = entry

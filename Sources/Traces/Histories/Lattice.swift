@@ -8,9 +8,9 @@ public struct Lattice: Sendable {
     public var model: ConsistencyModel
     /// The model's name in prose, such as "snapshot isolation".
     public var title: String
-    /// One sentence that says what the model guarantees.
+    /// A one-sentence description of what the model guarantees.
     public var meaning: String
-    /// The source of the definition that is checked here.
+    /// The publication that defines the model.
     public var paper: String
     /// The strongest of the models that this model implies.
     public var implies: [ConsistencyModel]
@@ -55,7 +55,7 @@ public struct Lattice: Sendable {
     return weaker[strong] >> UInt64(weak) & 1 == 1
   }
 
-  /// Returns the lattice of some of the models, with the implications between them.
+  /// Returns the sublattice of the models that `isKept` selects.
   public func only(_ isKept: (Entry) -> Bool) -> Lattice {
     Lattice(
       entries.filter(isKept).map { entry in

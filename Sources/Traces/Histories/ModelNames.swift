@@ -1,7 +1,7 @@
 extension ConsistencyModel {
-  /// Finds the model for one of our names, one of Elle's, or the name of an anomaly that must be absent.
+  /// Looks up a consistency model by its distcheck name, its Elle name, or the name of an anomaly that it forbids.
   ///
-  /// Case does not matter, and a keyword may keep its colon.
+  /// The lookup ignores case, and the leading colon of a Clojure keyword.
   public init?(resolving text: String) {
     let name = (text.hasPrefix(":") ? String(text.dropFirst()) : text).lowercased()
     let known =
@@ -26,8 +26,8 @@ extension ConsistencyModel {
   ]
 }
 
-/// A model of transactions that is not in the lattice. Its verdict follows from the models in the lattice and from the
-/// anomalies.
+/// An isolation level without a check of its own. Its verdict is derived from other levels and from the anomalies that
+/// were found.
 struct DerivedModel {
   var name: String
   var title: String
@@ -87,7 +87,8 @@ struct DerivedModel {
       absence("fractured-read", of: ["fractured-read"], clearOf: ["G-single"]),
     ]
 
-  /// As in Elle, the name of a cycle includes its special cases, and `-realtime` includes `-process`.
+  /// The models that each forbid one kind of dependency cycle. As in Elle, a kind includes its special cases, and
+  /// `-realtime` includes `-process`.
   private static let cycles: [Self] = {
     let single = ["lost-update", "G-single"]
     let classes = [
@@ -106,7 +107,8 @@ struct DerivedModel {
     }
   }()
 
-  /// Anomalies that no search looks for. They can be ruled out only by a level that forbids them.
+  /// These anomalies are not detected directly. They are known to be absent only if an isolation level that forbids
+  /// them holds.
   private static let unlisted = [
     ("G-SI", "snapshot-isolation"), ("G-SIa", "snapshot-isolation"), ("G-SIb", "snapshot-isolation"),
     ("G-MSR", "snapshot-isolation"), ("G-monotonic", "parallel-snapshot-isolation"),
@@ -117,6 +119,8 @@ struct DerivedModel {
 
   private var needsRealTime: Bool { forbids.contains { $0.hasSuffix("-realtime") } }
 
+  /// Derives this model's verdict from the anomalies and from the verdicts of other models.
+  ///
   /// - Parameter hasLists: Whether reads show the order of versions. Otherwise anti-dependencies may be unknown.
   func verdict(_ anomalies: AnomalyList, hasLists: Bool, of model: (String) -> Verdict) -> Verdict {
     func first(of names: [String]) -> Anomaly? {

@@ -8,14 +8,14 @@ public enum Verdict: Sendable {
 
 /// Why a history does not satisfy a model.
 public struct Violation: Sendable {
-  /// A small set of operations or transactions that cannot have happened together, as indices in the history.
+  /// The counterexample: a small set of conflicting operations or transactions, given as indices in the history.
   public var core: [Int]
-  /// If the core forms a cycle, the edges that lead from each operation to the next.
+  /// The edges of the cycle, if the conflicting operations form one.
   public var edges: [Edge] = []
-  /// The operation at whose end the violation first becomes visible. Everything that ended earlier satisfies the model.
+  /// The operation whose completion first reveals the violation. The history before that point satisfies the model.
   public var breaksAt: Int?
-  /// For linearizability, the longest orders in which part of the core can have happened. No other operation of the
-  /// core can follow them.
+  /// For a linearizability violation, the longest valid partial orders of the operations in `core`. None of them can be
+  /// extended.
   public var orders: [[Int]] = []
   /// The anomaly's name in the literature, such as "G-single" or "write skew".
   public var anomaly: String?

@@ -18,10 +18,10 @@ public final class FieldUse {
 
   func noteMissed(_ name: String) { if !missed.contains(name) { missed.append(name) } }
 
-  /// Fields that were read.
+  /// The fields in the log that the mapping has read.
   package var found: [String] { present.filter(read.contains) }
 
-  /// Fields that were never read.
+  /// The fields in the log that the mapping has never read.
   public var notRead: [String] { present.filter { !read.contains($0) } }
 
   /// Fields that the mapping looked for, but that no line has.

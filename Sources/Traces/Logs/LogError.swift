@@ -1,4 +1,4 @@
-/// A part of a log that cannot be read, or that is invalid whatever the specification says.
+/// An error for a log that cannot be parsed, or that is invalid regardless of the specification.
 public struct LogError: Error, Equatable {
   /// The file, as the user named it; nil until it is known.
   public var file: String?
@@ -22,7 +22,7 @@ public struct LogError: Error, Equatable {
     self.line = line
   }
 
-  /// This error as the report of a damaged line.
+  /// Returns a copy of this error that marks its line as damaged, with up to `events` events lost.
   package func losing(events: Int) -> LogError {
     var error = self
     error.lostEvents = events
@@ -31,7 +31,7 @@ public struct LogError: Error, Equatable {
 }
 
 extension LogError: CustomStringConvertible {
-  /// `server.ndjson:17: msg.term: "x" is not an integer`
+  /// The error with its location, as in `server.ndjson:17: msg.term: "x" is not an integer`.
   public var description: String {
     var text = ""
     if let file { text += line.map { "\(file):\($0): " } ?? "\(file): " }

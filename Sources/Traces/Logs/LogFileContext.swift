@@ -29,7 +29,8 @@ package final class LogFileContext {
     guard first.extent == stamp.extent else { return nil }
     guard let period = stamp.extent.period else { return stamp.seconds }
 
-    // A clock that steps back by an hour, as at the end of summer time, has not begun a new day.
+    // Allow the clock to go back a little, as it does when daylight saving time ends, without assuming that a new day
+    // has begun.
     let earliest = lastTime.map { $0 - period / 12 } ?? first.seconds - period / 2
     lastTime = stamp.seconds + ((earliest - stamp.seconds) / period).rounded(.up) * period
     return lastTime

@@ -1,5 +1,5 @@
-/// The names that a log gives to the values of one type: the first name that appears is the first value, unless the
-/// names are known beforehand.
+/// Maps the names in a log, such as host names, to the values of one type. Unless the names are declared in advance,
+/// they are numbered in order of appearance.
 public final class LogNames {
   /// The number of values of the type.
   public let capacity: Int
@@ -8,7 +8,7 @@ public final class LogNames {
   private var numbers: [String: Int] = [:]
   @exclusivity(unchecked) public private(set) var names: [String] = []
   @exclusivity(unchecked) private var fingerprints: [(print: Fingerprint, number: Int)] = []
-  /// A bit set of the values that lines have named. There are at most 64 identities of a type.
+  /// A bit set of the values whose names have appeared in the log. An identity type has at most 64 values.
   @exclusivity(unchecked) public private(set) var named: UInt64 = 0
   /// Whether the names were given beforehand. New names are then rejected.
   package private(set) var isDeclared = false
@@ -20,7 +20,7 @@ public final class LogNames {
     self.capacity = capacity
   }
 
-  /// The number of a name. A new name gets the next number.
+  /// Returns the index of a name, and assigns the next unused index if the name is new.
   func number(of name: String) throws(LogError) -> Int {
     if let number = numbers[name] { return noting(number) }
     if isDeclared { throw LogError("\"\(name)\" is not one of the names declared for \(type): \(list)") }
@@ -65,7 +65,7 @@ public final class LogNames {
     names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", …" : "")
   }
 
-  /// Fixes the names, in the order of the values. Other names are then rejected.
+  /// Declares the name of each value, in order. Any other name is then an error.
   ///
   /// - Throws: `LogError` if there are more names than values. A name that is given twice counts once.
   public func declare(_ names: [String]) throws(LogError) {
@@ -88,13 +88,13 @@ public final class LogNames {
   }
 }
 
-/// The names of all types, for one log.
+/// The name tables of one log, with one table for each type.
 public final class LogNameTables {
   /// The tables, in the order in which their first names appeared. There are few, so they are searched linearly.
   @exclusivity(unchecked) package private(set) var byType: [(type: ObjectIdentifier, name: String, table: LogNames)] =
     []
 
-  /// The names that an earlier reading of the log has found, keyed by type name.
+  /// The names that an earlier pass over the log found, keyed by type name.
   package var reported: [String: [String]] = [:]
 
   public init() {}
@@ -114,7 +114,7 @@ public final class LogNameTables {
   /// The number of names in each table.
   package var counts: [Int] { byType.map(\.table.names.count) }
 
-  /// Forgets the names that have appeared since `counts` was read, because their line was not an event.
+  /// Rolls the tables back to the given sizes. This discards the names from a line that turned out not to be an event.
   package func restore(_ counts: [Int]) {
     for (index, entry) in byType.enumerated() {
       entry.table.forgetNames(from: index < counts.count ? counts[index] : 0)
@@ -125,7 +125,7 @@ public final class LogNameTables {
   public var all: [(type: String, names: [String])] { byType.map { ($0.name, $0.table.names) } }
 }
 
-/// The length of a token and its last eight bytes.
+/// A cheap key for comparing JSON tokens, made of a token's length and its last eight bytes.
 struct Fingerprint: Equatable {
   var count: Int
   var last: UInt64
@@ -134,7 +134,7 @@ struct Fingerprint: Equatable {
 }
 
 extension LogValue {
-  /// The number that a name stands for. A name that has not appeared before gets the next number.
+  /// Looks up this value as a name, and returns its index. A new name gets the next unused index.
   public func number(in names: LogNames) throws(LogError) -> Int {
     if let known = names.number(of: self) { return known }
     let number = try number(of: try name, in: names)

@@ -1,4 +1,4 @@
-// Tells cut lines from other text, and from events that the mapping cannot read.
+// Distinguishes truncated lines from unrelated text, and from events that the mapping cannot read.
 extension LogReader {
   static let cutLine: String = "the line is only the beginning of an event"
   static let joinedLines: String = "the line is the beginning of one event, followed by another"
@@ -23,19 +23,21 @@ extension LogReader {
     if lastForm == .csv, lastLine.contains(0x20), isProse(lastLine) { hasSpacedRows = true }
   }
 
-  /// Whether a line can only be the beginning of an event.
+  /// Whether a line is certainly a truncated event.
   func isCutEvent(_ line: [UInt8]) -> Bool {
     !line.isBlank && (shapes.isBeginning(line) && !LinePrefix(line).isUsual || prefixes.isCutWithinWord(line))
   }
 
-  /// Whether a line is a prefix alone, which is also how Docker Compose and journald show an empty line.
+  /// Whether a line has a prefix but no message. It may be truncated, but Docker Compose and journald also print empty
+  /// lines this way.
   func isBarePrefix(_ line: [UInt8]) -> Bool {
     (shapes.isBeginning(line) || prefixes.begin(with: line)) && LinePrefix(line).isUsual && !isCutEvent(line)
   }
 
   package var firstBarePrefix: Int? { earlyText.first { isBarePrefix($0.bytes) }?.line ?? barePrefixLine }
 
-  /// If a line was appended to a cut prefix, puts that line back and returns the error for the lost event.
+  /// Detects a truncated prefix with a new line appended to it. Queues the new line to be read next, and returns an
+  /// error for the lost event.
   func separateCutPrefix(of line: ProgramOutput.Line, before following: [ProgramOutput.Line] = []) -> LogError? {
     guard let offset = prefixes.restart(in: line.bytes, key: eventKeys.first ?? "") else { return nil }
     var rest = line
@@ -52,15 +54,15 @@ extension LogReader {
     let equals = UInt8(ascii: "=")
     let lacksValue =
       lastLine.last != UInt8(ascii: "\"") && !lastLine.reversed().prefix { !$0.isSpace }.dropFirst().contains(equals)
-    // A key that was cut from its value reads as `true`.
+    // A logfmt line that is truncated after a key still parses, because a key without a value means `true`.
     guard isUnreadable else { return lacksValue && isCutEvent(isSkipped ? lastLine : lastLine + [equals]) }
     return isCutEvent(lastLine)
       || record.extras?.wasFound == true && Logfmt.keys(lastKeys, begin: eventKeys)
         && (lastKeys != eventKeys || lacksValue)
   }
 
-  /// The damaged lines for which `next(into:)` has thrown no error: cut batches, and cut lines that came before the
-  /// first complete event of their kind.
+  /// The damaged lines that `next(into:)` did not report: truncated telemetry batches, and lines that only later events
+  /// revealed to be truncated.
   package var lateLosses: [LogError] {
     lostBatches
       + earlyText.filter { isCutEvent($0.bytes) || shapes.isJoined($0.bytes) }.map {

@@ -1,12 +1,12 @@
 /// The lines that follow the start of an unfinished JSON object, but may not be part of that object.
 ///
-/// A cut line looks like the start of an object that spans several lines. If that object never ends, the reader reads
-/// these lines again.
+/// A truncated line looks like the start of an object that spans several lines. If that object never ends, the reader
+/// reads these lines again.
 struct Backlog {
   var lines: [ProgramOutput.Line] = []
-  /// The length of the unfinished object before these lines.
+  /// The length of the incomplete JSON object before the first buffered line.
   var offset: Int = 0
-  /// Whether one of the lines may begin an event. Otherwise, none of them is JSON.
+  /// Whether any buffered line could be the start of a new JSON event.
   var hasObject: Bool = false
   /// Whether the object uses a syntax other than JSON, in which case any line can belong to it.
   var hasOtherSyntax: Bool = false
@@ -17,7 +17,7 @@ extension LogReader {
   /// The maximum number of unrelated lines that may interrupt an object before it counts as truncated.
   private static let longestInterruption: Int = 1_000
 
-  /// Takes a line within an object or an array.
+  /// Processes a line that continues a multi-line JSON object or array.
   func continueDocument(_ line: ProgramOutput.Line) throws(LogError) {
     var isForeign = JSONFragment.isForeign(line.bytes)
     guard let length = splitter.open?.bytes.count else {
@@ -40,13 +40,13 @@ extension LogReader {
       releaseBacklog()
     }
 
-    // No line returns to the backlog after it was read again, which keeps the time linear.
+    // Never buffer a line for rereading twice, so that the total time stays linear.
     let isRepeated = line.number <= lastRepeatedLine && !backlog.lines.isEmpty
     if isUnexpected || isRepeated || !backlog.hasObject && backlog.lines.count > Self.longestInterruption {
       return try giveUpObject()
     }
 
-    // An empty line in place of other text keeps the line numbers right.
+    // Replace unrelated text with an empty line, so that errors still have the correct line numbers.
     var part = line
     if isForeign { part.bytes = [] }
     try split(part)
@@ -87,7 +87,7 @@ extension LogReader {
     }
   }
 
-  /// Reports an object that does not end, and continues with the first line that may not belong to it.
+  /// Reports an unclosed JSON object as damaged, and resumes reading at the first line that may not belong to it.
   func giveUpObject() throws(LogError) {
     guard var document = splitter.abandon() else { return }
     if let last = backlog.lines.last {
@@ -104,7 +104,7 @@ extension LogReader {
     pendingCutOff = cutOff(failure.reason, line: failure.line ?? document.line).losing(events: mostEvents(in: document))
   }
 
-  /// After a crash, a program appends its next event to the cut line.
+  /// Splits off a complete event that a restarted program has appended to a truncated line.
   private func separateAppendedObject(from document: inout JSONSplitter.Document) {
     guard !document.bytes.trimmed.contains(10), lines.wrapping == nil || lines.wrapping == .some(.none),
       let (offset, mayBeValue) = JSONFragment.finalObject(in: document.bytes)
@@ -119,7 +119,8 @@ extension LogReader {
     document.bytes.removeSubrange(offset...)
   }
 
-  /// A damaged element of an array may have swallowed any number of the elements after it.
+  /// An upper bound on the events lost in a damaged object. Inside an array there is no bound, since the object may
+  /// have swallowed later elements.
   func mostEvents(in document: JSONSplitter.Document) -> Int {
     let mayHoldOthers = splitter.arrayLine != nil && document.bytes.dropFirst().contains(UInt8(ascii: "{"))
     return mayHoldOthers ? .max : JSONFragment.mostEvents(in: document.bytes)

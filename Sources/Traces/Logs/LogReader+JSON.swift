@@ -39,7 +39,7 @@ extension LogReader {
     }
   }
 
-  /// Parses one line. It returns nil if the line does not form a record by itself.
+  /// Parses one line. Returns nil if the line does not form a record by itself.
   private func read(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     if stackTraces.isFrame(line.bytes) || StackTraces.isException(line.bytes) {
       countOther(line.bytes, line: line.number)
@@ -47,7 +47,7 @@ extension LogReader {
     }
 
     if let loss = separateCutPrefix(of: line) { throw loss }
-    // The beginning of a prefix such as `[pod/web]` can look like JSON.
+    // Check for a truncated prefix first, because one such as `[pod/web` looks like the start of a JSON array.
     if prefixes.begin(with: line.bytes) || lines.isCutEnvelope(line.bytes) {
       noteOther(line.bytes, line: line.number)
       return nil
@@ -64,11 +64,12 @@ extension LogReader {
 
     let isArrayOfObjects = text.first == UInt8(ascii: "[") && (second ?? UInt8(ascii: "{")) == UInt8(ascii: "{")
     if forms.isEmpty || forms == [.jsonValue], table == nil, parse(line.bytes, into: record, line: line.number) == nil {
-      // A file of arrays has an event in each line. A single array has an event in each element.
+      // If each line is an array, each array is one event. If the whole file is one array, each element is an event.
       let mayBeSingle = forms.isEmpty && isArrayOfObjects && record.root[0].kind == .object && !isCollectingTelemetry
       let next = mayBeSingle ? try lines.peek()?.bytes.trimmed.first : text.first
       if next == text.first {
-        // Such a value has no field names that the mapping could look up, so count it as read.
+        // The value is not an object, so the mapping cannot look up fields in it. Mark it as read, so that it is not
+        // dismissed as unrelated text.
         record.madeExtras.wasFound = true
         record.madeExtras.wasListed = true
         return .jsonValue
@@ -95,7 +96,7 @@ extension LogReader {
 
   // MARK: Prefixes
 
-  /// Reads a line that ends with a JSON object. It returns nil for any other line.
+  /// Reads a line that ends with a JSON object. Returns nil for any other line.
   func readPrefixedJSON(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     let plain = LinePrefix.withoutColours(line.bytes)
     let (text, rest) = EscapedJSON.unescaping(plain) ?? (plain, [])
@@ -106,7 +107,7 @@ extension LogReader {
       let prefix = LinePrefix(text[..<offset])
       let form = Form.prefixedJSON(prefix.wordCount)
       var object = Array(text[offset...].trimmed)
-      // Monolog ends a line with an empty list of further fields.
+      // Remove the empty `extra` array that PHP's Monolog appends to each line.
       if object.suffix(3).text == " []" { object.removeLast(3) }
       guard let failure = parse(object, into: record, line: line.number) else {
         // The object is only the value of a logfmt pair.
@@ -117,7 +118,7 @@ extension LogReader {
           throw damage(Self.joinedLines, in: line, events: 2)
         }
         record.madeExtras.prefix = prefix.bytes
-        // Two writers may have shared the line.
+        // An object inside the prefix may mean that the output of two writers was interleaved on this line.
         if let earlier = LinePrefix.objectStart(in: prefix.bytes[...]) {
           suspects.add(prefix.bytes[earlier...], line: line.number)
         }
@@ -134,7 +135,7 @@ extension LogReader {
       var splitter = JSONSplitter()
       _ = splitter.feed(text[offset...], number: line.number)
       let closed = splitter.next()
-      // If the prefix comes again after a whole object, only a line feed is lost, and both events can be read.
+      // If a complete object is followed by another prefix, only a newline is missing, so both events can be read.
       if let closed, offset > 0, rest.isEmpty, case let after = text[(offset + closed.bytes.count)...],
         let second = LinePrefix.objectStart(in: after),
         EventShapes.shape(of: Array(after[..<second])) == EventShapes.shape(of: Array(text[..<offset])),
@@ -148,7 +149,7 @@ extension LogReader {
       }
 
       let isExpected = forms.contains(form) || forms.isEmpty && prefix.isUsual
-      // A valid object in the middle of a sentence is not damaged.
+      // Do not report damage if the line is just a text message that quotes a valid JSON object.
       let isDamaged =
         closed.map { isExpected && parse($0.bytes, into: record, line: line.number) != nil }
         ?? (isExpected || forms.contains(where: \.hasPrefix))

@@ -1,8 +1,8 @@
-// Collects the batches of OpenTelemetry, Jaeger and Zipkin.
+// Reads telemetry exports from OpenTelemetry, Jaeger and Zipkin.
 extension LogReader {
   /// Reads the rest of the file.
   ///
-  /// - Parameter first: The first batch, or nil if only cut batches were found.
+  /// - Parameter first: The first batch, or nil if only truncated batches were found.
   func collectTelemetry(from first: LogRecord?) throws(LogError) {
     var batches = OpenTelemetry(delivered: context.shared.delivered)
     isCollectingTelemetry = true
@@ -41,7 +41,7 @@ extension LogReader {
     }
   }
 
-  /// Keeps the complete records of a cut document, if that document is a batch.
+  /// Salvages the complete records from a truncated telemetry batch. Other documents are ignored.
   func keepRecords(ofCutBatch document: JSONSplitter.Document) {
     let batch = LogRecord()
     guard let bytes = JSONFragment.closing(document.bytes[...], afterElementOf: ["spans", "logRecords", "logs"]),
@@ -57,6 +57,6 @@ extension LogReader {
     telemetry.map { min(line, $0.firstUnorderedLine, cutBatches.first?.line ?? .max, unclosedArrayLine ?? .max) }
   }
 
-  /// The number of spans and log records that were left out because they had arrived before.
+  /// The number of duplicate spans and log records that were dropped.
   package var duplicates: Int { telemetry?.duplicates ?? 0 }
 }

@@ -1,6 +1,6 @@
-// Reads the lines whose fields have no types: matches of a pattern, logfmt and CSV.
+// Reads the text formats, whose fields are untyped: logfmt, CSV, and lines matched by a regular expression.
 extension LogReader {
-  /// Reads a line that does not begin with JSON. It returns nil for other text and for a header.
+  /// Reads a line that does not begin with JSON. It returns nil for unrelated text and for a header.
   func readText(_ line: ProgramOutput.Line, into record: LogRecord) throws(LogError) -> Form? {
     if !forms.contains(.logfmt), shapes.isJoined(line.bytes) { throw damage(Self.joinedLines, in: line, events: 2) }
     if forms.isEmpty { continueTable(line) }
@@ -11,7 +11,7 @@ extension LogReader {
     if table != nil { return try readRow(line, into: record) }
     let plain = LinePrefix.withoutColours(line.bytes)
     let start = forms.contains(where: \.isJSON) ? nil : Logfmt.start(in: plain)
-    // In a logfmt file, an object after the pairs is part of a message.
+    // In a logfmt file, a JSON object after the `key=value` pairs is just part of the message text.
     let endsPairs = forms.contains(.logfmt) && start ?? .max < LinePrefix.objectStart(in: plain[...]) ?? 0
     if !endsPairs, let form = try readPrefixedJSON(line, into: record) { return form }
 
@@ -19,7 +19,7 @@ extension LogReader {
       if let offset = Logfmt.appendedEvent(
         in: plain[start...], firstKey: eventKeys.first, prefixWords: LinePrefix(plain[..<start]).wordCount)
       {
-        // The prefix of the second event cannot be told from the end of the first.
+        // If lines have prefixes, there is no way to tell where the second event starts, so both events are lost.
         guard start == 0 else { throw damage(Self.joinedLines, in: line, events: 2) }
         var second = line
         second.bytes = Array(plain[offset...])
@@ -91,7 +91,8 @@ extension LogReader {
         throw damage(Self.joinedLines, in: line, events: 2)
       }
 
-      // A pattern can also be written for the envelope.
+      // Try the pattern on the program's own output first, and then on the whole line with its container or journald
+      // wrapper.
       if window.count == pattern.lineCount,
         let fields = pattern.fields(in: line.bytes.text)
           ?? line.envelope.flatMap({ pattern.fields(in: $0.text(limit: .max)) })
@@ -129,7 +130,8 @@ extension LogReader {
     forms = [.csv]
   }
 
-  /// Whether a line in a table is a sentence: unlike the header, it has a space after every comma.
+  /// Whether a line in a CSV file looks like prose rather than a row: unlike the header, it has a space after every
+  /// comma.
   func isProse(_ line: [UInt8]) -> Bool {
     func hasSpaces(_ line: [UInt8]) -> Bool {
       let parts = line.split(separator: UInt8(ascii: ","))
@@ -145,7 +147,8 @@ extension LogReader {
     var row = first
     var parts = [first]
     var cells = csv.cells(of: row.bytes)
-    /// The error for a row that was cut inside quotes. The lines that it has swallowed are read again.
+    /// Returns the error for a row that was truncated inside quotes. The following lines, which were mistaken for part
+    /// of the cell, are read again.
     func cutRow(_ reason: String) -> LogError {
       lines.putBack(Array(parts.dropFirst()))
       lastRepeatedLine = max(lastRepeatedLine, parts[parts.count - 1].number - 1)
@@ -156,7 +159,7 @@ extension LogReader {
     while cells == nil {
       guard first.number > lastRepeatedLine, row.bytes.count <= LogInput.longestLine, let bytes = try lines.next()
       else {
-        // If the rest has no complete row, the file was cut within this cell.
+        // If none of the following lines is a complete row, the file itself was truncated inside this cell.
         let hasRows = parts.dropFirst().contains { csv.cells(of: $0.bytes)?.count == csv.names.count }
         if !hasRows, try lines.peek() == nil { throw cutOff("it ends inside a quoted string", line: first.number) }
         throw cutRow("a quote is never closed")

@@ -3,12 +3,12 @@
 /// The form of each line is detected separately. A line without fields, such as a stack trace, is *other text*. It is
 /// counted, and some of it is kept for the report.
 public final class LogReader {
-  /// How a line holds its fields.
+  /// The format of a log line.
   enum Form: Equatable {
     case json, jsonValue, splitJSON, logfmt, csv, pattern, itf, openTelemetry
     /// JSON after a prefix of the given number of words.
     case prefixedJSON(Int)
-    /// Text within an envelope, which has only the envelope's fields.
+    /// Plain text wrapped by a container runtime or journald. Its only fields are those of the wrapper.
     case envelope
 
     var hasPrefix: Bool { if case .prefixedJSON = self { true } else { false } }
@@ -23,11 +23,11 @@ public final class LogReader {
   private var states: ITFTrace?
   var splitter = JSONSplitter()
   var table: (csv: CSV, header: ProgramOutput.Line, firstRow: [ProgramOutput.Line])?
-  /// The table of the file that was rotated before this one.
+  /// The CSV header of the previous file in a series of rotated logs.
   var earlierTable: (csv: CSV, header: ProgramOutput.Line)?
   /// A line that may be the header of a table, although no row has followed it directly.
   var spareHeader: (csv: CSV, header: ProgramOutput.Line)?
-  /// Whether an event in the table has had a space after every comma.
+  /// Whether any valid CSV row so far had a space after every comma.
   var hasSpacedRows: Bool = false
   package var context: LogFileContext
 
@@ -36,32 +36,33 @@ public final class LogReader {
   /// The complete records of batches that were cut off.
   var cutBatches: [LogRecord] = []
   var lostBatches: [LogError] = []
-  /// The first line of an array that was never closed. The cut may be anywhere from there on.
+  /// The first line of a JSON array that was never closed. Events may have been lost anywhere after that line.
   var unclosedArrayLine: Int?
-  /// Whether the mapping has found an event in the file. A batch of telemetry after an event is an ordinary line.
+  /// Whether the mapping has found an event in the file. If so, the file is no longer treated as a possible telemetry
+  /// export.
   @exclusivity(unchecked) package var hasEvents: Bool = false
 
   var backlog: Backlog = Backlog()
-  /// The last line that was put back from the backlog.
+  /// The number of the last line that was queued for rereading after an unclosed JSON object.
   var lastRepeatedLine: Int = 0
   /// The errors for damaged lines, which are thrown after the records before them have been read.
   var pendingLosses: ArraySlice<LogError> = []
   var stackTraces: StackTraces = StackTraces()
   var shapes: EventShapes = EventShapes()
   var prefixes: KnownPrefixes = KnownPrefixes()
-  /// The first line that was known to be only a prefix when it was read.
+  /// The first line that had a known prefix but no message.
   private(set) var barePrefixLine: Int?
   /// The text of the last line, unless it was plain JSON.
   var lastLine: [UInt8] = []
-  /// The keys of the last line of logfmt, and those of the last such line that was an event.
+  /// The keys of the most recent logfmt line. `eventKeys` has those of the most recent logfmt line that was an event.
   var lastKeys: [String] = []
   var eventKeys: [String] = []
-  /// The first lines of other text. Later events may show that they were cut.
+  /// The first few lines that were skipped as unrelated text. Later events may reveal that they were truncated events.
   private(set) var earlyText: [(line: Int, bytes: [UInt8])] = []
   /// The values seen so far in each field. They help to decide whether a last line without a line feed is complete.
   var knownValues: [String: Set<[UInt8]>] = [:]
 
-  /// The forms of the lines that were events.
+  /// The line formats in which events have been found so far.
   @exclusivity(unchecked) var forms: [Form] = []
   /// The last record's format. It is added to `forms` only once the record is known to be an event (see `dismisses`).
   @exclusivity(unchecked) private(set) var lastForm: Form?
@@ -71,7 +72,7 @@ public final class LogReader {
   /// The error for a truncated end of the file, which is thrown after the records before it have been read.
   var pendingCutOff: LogError?
 
-  /// The number of lines of other text, and the first few.
+  /// The number of lines that were skipped as unrelated text.
   package private(set) var otherLines = 0
   package private(set) var otherText: [(line: Int, text: String)] = []
 
@@ -79,9 +80,11 @@ public final class LogReader {
   /// Polled while the reader goes through many lines without returning a record.
   package var isStopped: () -> Bool = { false }
 
-  /// The number of skipped lines: empty lines, and other text.
+  /// The number of lines that were skipped, because they were empty or unrelated text.
   public var passedOver: Int { emptyLines + otherLines }
 
+  /// Opens a log file.
+  ///
   /// - Parameters:
   ///   - path: A file, or a named pipe.
   ///   - name: The file's name in error messages.
@@ -124,7 +127,7 @@ public final class LogReader {
     return isWhole
   }
 
-  /// Closes the file. The counts and the losses remain available.
+  /// Closes the file. The line counts and the list of damaged lines remain available.
   package func close() { lines.input.close() }
 
   /// The file's name, as the user gave it.
@@ -154,7 +157,8 @@ public final class LogReader {
     if form == .envelope || !forms.contains(form) && isDoubtful(form, record) {
       record.madeExtras.doubt = record.doubt ?? .foreign
     } else if form == .logfmt, record.doubt == nil {
-      // A banner can have pairs too, but none that the mapping needs.
+      // A startup banner can contain `key=value` pairs too. Mark the line, so that it can be dismissed if it lacks the
+      // mapping's fields.
       record.madeExtras.doubt = .foreign
       record.madeExtras.wasListed = true
     }
@@ -189,7 +193,8 @@ public final class LogReader {
 
   // MARK: Other text
 
-  /// Whether a line may be unrelated text that happens to have fields. This applies to forms that no event has had yet.
+  /// Whether a line may be unrelated text that happens to parse. This applies to a line whose format no earlier event
+  /// has used.
   private func isDoubtful(_ form: Form, _ record: LogRecord) -> Bool {
     switch form {
     case .json, .pattern, .itf, .openTelemetry: false
@@ -199,7 +204,7 @@ public final class LogReader {
     }
   }
 
-  /// Treats a doubtful record as other text if the mapping found nothing in it.
+  /// Discards a line that may be unrelated text, if the mapping found none of its fields there.
   ///
   /// - Parameter error: The error that the mapping threw, if any.
   /// - Returns: Whether the record was dismissed as not being an event.

@@ -7,7 +7,7 @@ package enum TextValue {
   case null
   case text([UInt8])
 
-  /// logfmt and CSV have no types. Writers leave a missing value empty, or spell it in their language.
+  /// Interprets an unquoted logfmt or CSV value. An empty value, or a word such as `null`, counts as missing.
   init(unquoted word: ArraySlice<UInt8>) {
     self =
       word.isEmpty || word.count <= 5 && ["null", "NULL", "<nil>"].contains(word.text) ? .null : .text(Array(word))
@@ -25,7 +25,7 @@ public final class LogRecord {
   /// The line number, counted from 1.
   @exclusivity(unchecked) public internal(set) var line = 0
 
-  /// State that the reader of the log attaches to it.
+  /// An object that the code which interprets the log can attach to this record.
   @exclusivity(unchecked) public var context: AnyObject?
 
   /// The log that the line belongs to.
@@ -43,9 +43,9 @@ public final class LogRecord {
   /// The length of the line itself. In a line that is not JSON, the names and values of the fields follow it in
   /// `bytes`.
   @exclusivity(unchecked) private var textLength = 0
-  /// Whether some object may have two fields of one name.
+  /// Whether any JSON object in the line may have duplicate keys.
   @exclusivity(unchecked) private(set) var mayRepeatNames = false
-  /// Details that few lines have; nil for a plain line of JSON.
+  /// Rarely needed details about the line. Nil for a plain JSON line.
   @exclusivity(unchecked) var extras: Extras?
   /// The regular expressions that the mapping has used.
   var patterns: [String: LinePattern] = [:]
@@ -60,7 +60,7 @@ public final class LogRecord {
     /// Whether the mapping found a field by its name. `wasListed` says whether it asked for all fields.
     var wasFound = false
     var wasListed = false
-    /// A field that was read, and that the line has twice with different values.
+    /// The name of a field that the mapping read, but that occurs twice in the line with different values.
     var ambiguousName: String?
     /// If the record was parsed from a field of a line, the path of that field.
     var path = ""
@@ -70,7 +70,7 @@ public final class LogRecord {
   package enum Doubt {
     /// The line's form differs from that of the events before it, as with a banner that contains `key=value`.
     case foreign
-    /// The line is text, ends the file, and has no line feed.
+    /// The line may be truncated: it is in a text format, and ends the file without a newline.
     case unfinished
   }
 
@@ -87,10 +87,10 @@ public final class LogRecord {
 
   package var doubt: Doubt? { extras?.doubt }
 
-  /// Whether the line is in a format in which a cut line can be mistaken for a complete one.
+  /// Whether the line is in a format in which a truncated line can be mistaken for a complete one.
   package var isText: Bool { extras?.isText == true }
 
-  /// An error for a field that the mapping has read, and that the line has twice.
+  /// The error to report if the mapping read a field that occurs twice with different values.
   package var ambiguity: LogError? {
     extras?.ambiguousName.map { error("the field occurs twice, with different values", path: $0) }
   }
@@ -188,7 +188,7 @@ public final class LogRecord {
     return (offset, start.line + bytes[start.offset..<offset].count { $0 == 10 })
   }
 
-  /// The line as a whole.
+  /// The top-level value of the line.
   public var root: LogValue { LogValue(record: self, token: 0) }
 
   /// The line as it appears in the log, truncated to `limit` characters. An object that spans several lines becomes one

@@ -29,7 +29,8 @@ extension LogValue {
     }
   }
 
-  /// Unlike `parsed`, this makes no `LogError` for invalid JSON. Finding the path for one scans the whole record.
+  /// Parses the JSON inside a string. Unlike `parsed`, this does not build a `LogError` for invalid JSON, which would
+  /// require a scan of the whole record.
   func parseString() throws(LogError) -> Result<LogValue, JSONText.Failure> {
     let part = LogRecord()
     var bytes = Array(try string.utf8)

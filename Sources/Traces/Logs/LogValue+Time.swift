@@ -18,8 +18,8 @@ extension LogValue {
   /// A date can be in RFC 3339, or in the default format of Redis, syslog, glog, log4j, Python or Go. If the format has
   /// no year or no day, the result is good only for comparing the lines with each other.
   ///
-  /// At most one of these units puts a number between the years 1973 and 2286, and that unit is chosen. A date without
-  /// a zone counts as UTC. The result is exact to a microsecond.
+  /// The unit of a number is inferred, by assuming that the time is between the years 1973 and 2286. A date without a
+  /// zone counts as UTC. The result is exact to a microsecond.
   ///
   /// - Throws: `LogError` if the value is missing, or is neither a date nor such a number.
   public var time: Double {

@@ -7,10 +7,11 @@ public struct LogValue {
   /// The index of the value's token; nil if the field is missing.
   let token: Int?
   let generation: Int
-  /// For a missing field, the token that lacks it, and the field's name or `[index]`.
+  /// If the value is missing, the token of its parent and the field name or `[index]` that was looked up.
   private var missing: Missing?
 
-  /// This is a struct because other modules would copy a tuple through the runtime.
+  /// The location of a missing value. It is a struct rather than a tuple, which other modules would copy with slow
+  /// runtime calls.
   private struct Missing {
     var owner: Int
     var step: String
@@ -42,12 +43,12 @@ public struct LogValue {
       "a LogValue was used after the next log line was read; convert it before storing it")
   }
 
-  /// State that the reader of the log attaches to it.
+  /// The object that the code which interprets the log has attached to this value's line.
   public var context: AnyObject? { record.context }
 
   // MARK: Fields and elements
 
-  /// The field of an object. O(fields).
+  /// Looks up a field of an object by name. O(fields).
   public subscript(name: String) -> LogValue {
     validate()
     guard let token else { return self }
@@ -81,7 +82,7 @@ public struct LogValue {
     }
   }
 
-  /// The element of an array, from 0. O(elements).
+  /// Looks up an element of an array by its zero-based index. O(elements).
   public subscript(index: Int) -> LogValue {
     validate()
     guard let token else { return self }
@@ -98,7 +99,7 @@ public struct LogValue {
     return LogValue(self, missing: index == 0 ? "[0]" : "[\(index)]")
   }
 
-  /// Whether there is such a field, and it is not `null`.
+  /// Whether the value exists and is not `null`.
   public var isPresent: Bool {
     validate()
     guard let token else { return false }
@@ -144,7 +145,8 @@ public struct LogValue {
     }
   }
 
-  /// The distinct names in an array, in order. Use it for a set that a configuration lists.
+  /// The distinct names in an array, in order. Use this to read a set, such as the list of nodes, from a configuration
+  /// file.
   ///
   /// - Throws: `LogError` if the value is not an array of strings and integers.
   public var names: [String] {
@@ -169,7 +171,7 @@ public struct LogValue {
     }
   }
 
-  /// The value as an integer. It may be written in a string, and may have a fraction of zeros.
+  /// The value as an integer. Forms such as `"3"` and `3.0` are accepted too.
   ///
   /// - Throws: `LogError` if the value is missing or is not a 64-bit integer.
   public var integer: Int {
@@ -178,7 +180,7 @@ public struct LogValue {
       if token.kind == .integer || token.kind == .string, let value = record.integer(token) { return value }
       if token.kind == .number || token.kind == .string {
         let parts = record.string(token).split(separator: ".")
-        // `1.000` may be a thousand.
+        // Accept `1.0` but not `1.000`, in which the dot could be a thousands separator.
         if parts.count == 2, parts[1].count != 3, parts[1].allSatisfy({ $0 == "0" }), let value = Int(parts[0]) {
           return value
         }
@@ -267,7 +269,7 @@ public struct LogValue {
     return token
   }
 
-  /// An error that names file, line and field.
+  /// Creates an error that includes this value's file, line and field path.
   public func error(_ reason: String) -> LogError {
     record.error(reason, path: path)
   }

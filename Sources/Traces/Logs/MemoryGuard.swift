@@ -1,11 +1,12 @@
 import DistCheckSystem
 
-/// Tells a search when it has used up its memory, by asking the system how much the process has grown.
+/// Enforces a search's memory limit, by monitoring the growth of the process's resident memory.
 package struct MemoryGuard {
   private let most: Int
   private var lastLook = ContinuousClock.now
 
-  /// A search stops at a third of the limit, since a table that doubles briefly needs three times its size.
+  /// Creates a guard that triggers at a third of `limit`, because doubling a hash table briefly takes three times its
+  /// size.
   package init(limit: Int?) { most = limit.map { Machine.residentMemory + $0 / 3 } ?? .max }
 
   /// Whether the limit is exceeded. It asks the system at most once a millisecond.
@@ -13,7 +14,7 @@ package struct MemoryGuard {
     guard most != .max, now - lastLook >= .milliseconds(1) else { return false }
     lastLook = now
     guard Machine.residentMemory > most else { return false }
-    // Memory that an earlier search has freed does not count.
+    // Return freed memory to the system before measuring again, so that earlier searches do not count against this one.
     Machine.trimMemory()
     return Machine.residentMemory > most
   }

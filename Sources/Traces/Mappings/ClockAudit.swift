@@ -1,8 +1,8 @@
-/// Finds the events that vector clocks count, but that have no line in the log.
+/// Uses vector clocks to detect events that are missing from the log.
 struct ClockAudit {
-  /// For each process, its own entries in the clocks of its lines.
+  /// For each process, the values of its own vector clock entry that appear in its log lines.
   private var logged: [String: RangeSet<Int>] = [:]
-  /// For each process, the highest entry that other lines have for it.
+  /// For each process, its highest vector clock entry in the lines of other processes.
   private var mentioned: [String: Int] = [:]
 
   mutating func noteLine(of process: String, clock: [String: Int]) {
@@ -12,10 +12,11 @@ struct ClockAudit {
 
   mutating func noteMention(of process: String, tick: Int) { mentioned[process] = max(mentioned[process] ?? 0, tick) }
 
-  /// Whether the clocks so far count the event with this clock.
+  /// Whether the vector clocks of earlier lines already include the event with this clock.
   func hasMentioned(_ clock: [String: Int]) -> Bool { clock.allSatisfy { $1 <= mentioned[$0] ?? -1 } }
 
-  /// Whether another line's clock counts an event after the last line of a process.
+  /// Whether the end of a process's log is missing, because another vector clock refers to a later event of that
+  /// process.
   func lacksEnd(of process: String) -> Bool {
     mentioned[process, default: 0] >= logged[process]?.ranges.last?.upperBound ?? .max
   }

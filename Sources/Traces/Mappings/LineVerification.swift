@@ -2,14 +2,14 @@ import DistCheckConformance
 import DistCheckLogs
 import DistCheckReporting
 
-/// Verifies a log whose lines are totally ordered. It tracks all states that fit, and switches to one behaviour at a
-/// time if the lines become expensive.
+/// Verifies a log whose lines are totally ordered. It tracks all matching states breadth-first, and switches to a
+/// depth-first search if that becomes too expensive.
 final class LineVerification {
   private struct Line {
     var observation: Observation
     var place: VerificationReport.Place
     var isUnfinished: Bool
-    /// Whether this is the substitute for an event that was lost before the line.
+    /// Whether this entry is a placeholder for an event that was lost in a damaged line.
     var isSubstitute: Bool
   }
 
@@ -18,18 +18,20 @@ final class LineVerification {
   private let tracker: LogTracker
   private let record: LogRecord
   private let event: UnsafeMutablePointer<RawEvent>
-  /// Whether the line in `record` is still to be followed.
+  /// Whether the line in `record` has been read but not yet checked.
   @exclusivity(unchecked) private var isPending = true
   @exclusivity(unchecked) private var locations = LineLocations()
   @exclusivity(unchecked) private var unused = UnusedOrder()
   /// The observation of the previous line. It is valid only if `hasPrevious` is true.
   @exclusivity(unchecked) private var previous = Observation()
   @exclusivity(unchecked) private var hasPrevious = false
-  /// The observation of the line in `record`, while the substitutes for lost events before it are followed.
+  /// The observation for the line in `record`. It is held here while placeholders for earlier lost events are checked.
   @exclusivity(unchecked) private var postponed: Observation?
 
   private static let mostFollowing = 20
 
+  /// Creates a verification that starts at the first line of the log.
+  ///
   /// - Parameter record: The first line, which the mapping has already interpreted.
   init(_ pass: LogVerification, _ record: LogRecord) {
     self.pass = pass
@@ -42,7 +44,7 @@ final class LineVerification {
   func run() throws -> VerificationReport {
     if pass.request.strategy == .depth { return try followDepthFirst([]) }
     let triesDepth = pass.request.strategy == .automatic && !pass.request.explains
-    // Local copies need not be retained for each line.
+    // Copy these properties to local variables, to avoid reference counting in the loop.
     let thresholds = pass.thresholds
     let tracker = self.tracker
     let source = self.source
@@ -83,7 +85,8 @@ final class LineVerification {
     return false
   }
 
-  /// Substitutes any step or none for each lost event, so that the lines after a damaged line are still checked.
+  /// Inserts a placeholder for each lost event, so that the rest of the log can still be checked. A placeholder matches
+  /// any one step, or no step.
   private func nextAfterLoss() -> Bool {
     if source.lostEvents > 0 {
       source.lostEvents -= 1
@@ -111,9 +114,9 @@ final class LineVerification {
     return following
   }
 
-  // MARK: Depth first
+  // MARK: Depth-first search
 
-  /// Follows the rest of the log one behaviour at a time. If that gives no verdict, it falls back to breadth-first.
+  /// Checks the rest of the log depth-first. If that gives no verdict, it falls back to breadth-first.
   private func followDepthFirst(_ first: [Line]) throws -> VerificationReport {
     tracker.lineWorkLimit = .max
     var lines = first
@@ -201,7 +204,7 @@ final class LineVerification {
       }
     }
     guard report.verdict != .inconclusive else { return report }
-    // The following lines can reveal that an earlier line was cut.
+    // Check for truncation last, because reading further lines can reveal that an earlier line was truncated.
     defer { doubtFailure(at: line) }
 
     if pass.request.wantsTimeline {
@@ -228,7 +231,7 @@ final class LineVerification {
     let position = source.position(file: line.place.file, line: line.place.line)
     pass.doubtFailure(
       after: (source.lostLines + source.possibleLosses).filter {
-        // A span is written when it ends, so a lost batch can hold the span that began first.
+        // Spans are exported when they end, so even the last batch can contain the span that started first.
         $0.isBatch && pass.request.mayBeTruncated || $0.position <= position && !($0.isBounded && trustsSubstitutes)
       })
   }
@@ -261,16 +264,16 @@ final class LineVerification {
   }
 }
 
-/// Maps the number of a followed line to its file and line. Consecutive lines are stored as one run, so a file without
-/// skipped lines needs only one entry.
+/// Maps the index of each checked event to its file and line number. Consecutive lines share one entry, so a file
+/// without skipped lines needs only one.
 private struct LineLocations {
   private var runs: [(first: Int, file: String, line: Int)] = []
 
-  /// The rotated file that contained the last line (`part`), and the offset from the number of a followed line to its
-  /// line number in that file (`lead`).
+  /// The index of the current rotated file (`part`), and the difference between line numbers and event indices in that
+  /// file (`lead`).
   private var last = (part: -1, lead: 0)
 
-  /// Records a location. The file name is not evaluated while the current run continues.
+  /// Records the location of an event. The file name is evaluated only if a new entry is needed.
   @inline(__always)
   mutating func note(_ number: Int, part: Int, file: @autoclosure () -> String, line: Int) {
     if last == (part, line - number) { return }
@@ -280,7 +283,7 @@ private struct LineLocations {
 
   mutating func note(_ number: Int, file: String, line: Int) {
     if let last = runs.last, line - last.line == number - last.first, last.file == file { return }
-    // A log with many skipped lines has many runs, and only the recent ones are needed.
+    // Each skipped line starts a new entry. Drop the old entries to limit memory, since reports need only recent ones.
     if runs.count > 100_000 { runs.removeFirst(50_000) }
     runs.append((number, file, line))
   }

@@ -12,9 +12,9 @@ package final class LogContext {
   private var numbers: [String: Int] = [:]
   /// Whether the tracker stores states in an encoded form (images), which must be decoded to get their Swift values.
   @usableFromInline @exclusivity(unchecked) var hasPooledStates: Bool = false
-  /// Whether some line has stood for several steps.
+  /// Whether the mapping has translated any line into a sequence of several steps.
   @exclusivity(unchecked) var hasSequences: Bool = false
-  /// The first mistake of the mapping that the current line has revealed.
+  /// The first error in the mapping itself, such as an unknown action name, that occurred on the current line.
   @exclusivity(unchecked) var flaw: String?
   @exclusivity(unchecked) private var layouts: [(type: ObjectIdentifier, layout: KnownLayout)] = []
   /// The step that the mapping is describing: its action (-1 if there is no such action) and its arguments so far.
@@ -91,7 +91,7 @@ package final class LogContext {
     if action >= 0 { arguments.append(argument(value, type, argumentKind(type), arguments.count, of: actions[action])) }
   }
 
-  /// Finishes the step, and returns it as the only alternative of a line.
+  /// Finishes the current step, and returns a list of alternatives that contains only that step.
   @usableFromInline
   func endStep() -> [[StepPattern]] {
     guard action >= 0 else { return [[StepPattern(action: nil)]] }
@@ -139,10 +139,12 @@ package final class LogContext {
 
   // MARK: Types of arguments
 
-  /// A mapping has few types, so this list and `layouts` are searched linearly.
+  /// Cached information about each argument type. A mapping uses few types, so this list and `layouts` are searched
+  /// linearly.
   @exclusivity(unchecked) private var argumentKinds: [(type: ObjectIdentifier, kind: ArgumentKind)] = []
 
-  /// Facts about a type. They are cached, since asking Swift's runtime would take longer than reading a line.
+  /// Cached information about an argument type. Querying the Swift runtime each time would take longer than parsing the
+  /// line.
   private final class ArgumentKind {
     let size: Int
     /// Reads the ordinal of a value. It is nil unless the type is finite.
@@ -177,7 +179,7 @@ package final class LogContext {
 
   // MARK: Values
 
-  /// Formats a value for a rejection. Identities appear under their names in the log.
+  /// Formats a value for the report on a rejected line, using the log's own names for identities.
   @usableFromInline
   func text<V>(of value: V) -> String { self.value(of: value).description }
 

@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckLogs
 
-// Decodes strings, Swift's collections and the other values that are kept in the pool.
+// Decodes strings, Swift collections and other interned values.
 extension LogDecoder {
   func decode(_ value: LogValue, _ type: PooledType, of layout: Layout, to target: Target) throws(LogError) {
     var tag: UInt64 = 0

@@ -91,7 +91,7 @@ struct LogDecoder {
       return (try? value.integer).flatMap { values.firstIndex(of: .integer($0)) }
     case .integer, .number:
       let integer = try value.integer
-      // A range has no gaps, so the ordinal is the distance from its first value.
+      // The values of a range are consecutive, so a value's index is its distance from the first value.
       if case .integer(let first)? = values.first {
         let (distance, overflows) = integer.subtractingReportingOverflow(first)
         if !overflows, values.indices.contains(distance), values[distance] == .integer(integer) { return distance }

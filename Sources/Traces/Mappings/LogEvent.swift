@@ -23,8 +23,8 @@ public struct LogEvent<Spec: ValueSpecification> {
 
   // MARK: Steps
 
-  /// The line stands for a step of this action. If you call it several times, the line stands for a step of one of
-  /// these actions.
+  /// Declares that the line corresponds to one step of the named action. Call this several times to allow any one of
+  /// several actions.
   ///
   /// The arguments are the first parameters of the action. A `nil` argument is unknown, and so are any further
   /// parameters.
@@ -37,14 +37,14 @@ public struct LogEvent<Spec: ValueSpecification> {
 
   // The compiler does not specialise the variadic function above, so the most common calls have their own overloads.
 
-  /// The line stands for a step of this action.
+  /// Declares that the line corresponds to one step of the named action.
   @inlinable
   public mutating func `is`(_ action: String) {
     context.beginStep(action)
     raw.add(context.endStep())
   }
 
-  /// The line stands for a step of this action, with this first parameter.
+  /// Declares that the line corresponds to one step of the named action, with the given first argument.
   @inlinable
   public mutating func `is`<P>(_ action: String, _ argument: P) {
     context.beginStep(action)
@@ -52,14 +52,14 @@ public struct LogEvent<Spec: ValueSpecification> {
     raw.add(context.endStep())
   }
 
-  /// The line stands for several steps, one after the other:
+  /// Declares that the line corresponds to a sequence of steps:
   /// `event.is(steps: event.step("UpdateTerm", i), event.step("Receive"))`.
   public mutating func `is`(steps: LogStep...) {
     if steps.count > 1 { context.hasSequences = true }
     raw.observation.alternatives.append(steps.map(\.pattern))
   }
 
-  /// A step, for ``is(steps:)``.
+  /// Creates a step to pass to ``is(steps:)``.
   @inlinable
   public func step<each P>(_ action: String, _ arguments: repeat each P) -> LogStep {
     context.beginStep(action)
@@ -67,16 +67,16 @@ public struct LogEvent<Spec: ValueSpecification> {
     return LogStep(pattern: context.endStep()[0][0])
   }
 
-  /// The line does not stand for a step: it only shows the state. If you also name steps, it may stand for one of them
-  /// or for none.
+  /// Declares that the line only reports the state, without taking a step. If you also name actions, the line matches
+  /// either one of them or no step.
   public mutating func isNoStep() { raw.observation.alternatives.append([]) }
 
-  /// The line does not matter, and is left out.
+  /// Ignores the line.
   public mutating func skip() { raw.isSkipped = true }
 
   // MARK: Observed values
 
-  /// The line reports a value of the state after the step.
+  /// Requires a logged value to match the specification's state after the step.
   ///
   /// - Parameters:
   ///   - name: The name of the value in a rejection, such as `commit`.
@@ -87,12 +87,14 @@ public struct LogEvent<Spec: ValueSpecification> {
     _ name: String, is value: V, _ read: @escaping (borrowing State) -> V
   ) { shows(name, value, isBefore: false, read) }
 
-  /// The line reports a value of the state before the step.
+  /// Requires a logged value to match the specification's state before the step.
   @inlinable
   public mutating func before<V: Equatable>(
     _ name: String, is value: V, _ read: @escaping (borrowing State) -> V
   ) { shows(name, value, isBefore: true, read) }
 
+  /// Adds a logged field to compare with the specification.
+  ///
   /// - Parameter answer: Answers queries about the field. It receives states as Swift values, not in encoded form.
   @inlinable @inline(__always)
   mutating func addField(_ name: String, isBefore: Bool, _ answer: @escaping (StateField.Question) -> StateField.Answer)
@@ -118,7 +120,7 @@ public struct LogEvent<Spec: ValueSpecification> {
     }
   }
 
-  /// The line shows that the step added an element to a set, and did not change the set otherwise. The element may have
+  /// Requires the step to add an element to a set, and to leave the rest of the set unchanged. The element may have
   /// been in the set already.
   @inlinable
   public mutating func adds<E: Finite>(
@@ -128,7 +130,7 @@ public struct LogEvent<Spec: ValueSpecification> {
     becomes(name, { "gains \(context.text(of: element))" }, { $0.insert(element) }, read)
   }
 
-  /// The line shows that the step removed an element from a set, and did not change the set otherwise.
+  /// Requires the step to remove an element from a set, and to leave the rest of the set unchanged.
   @inlinable
   public mutating func removes<E: Finite>(
     _ element: E, from name: String, _ read: @escaping (borrowing State) -> Subset<E>
@@ -137,14 +139,14 @@ public struct LogEvent<Spec: ValueSpecification> {
     becomes(name, { "loses \(context.text(of: element))" }, { $0.remove(element) }, read)
   }
 
-  /// The line shows that the step added an element to a `Set`, and did not change the set otherwise.
+  /// Requires the step to add an element to a `Set`, and to leave the rest of the set unchanged.
   @inlinable @_disfavoredOverload
   public mutating func adds<E>(_ element: E, to name: String, _ read: @escaping (borrowing State) -> Set<E>) {
     let context = context
     becomes(name, { "gains \(context.text(of: element))" }, { $0.insert(element) }, read)
   }
 
-  /// The line shows that the step removed an element from a `Set`, and did not change the set otherwise.
+  /// Requires the step to remove an element from a `Set`, and to leave the rest of the set unchanged.
   @inlinable @_disfavoredOverload
   public mutating func removes<E>(_ element: E, from name: String, _ read: @escaping (borrowing State) -> Set<E>) {
     let context = context
@@ -172,7 +174,7 @@ public struct LogEvent<Spec: ValueSpecification> {
     }
   }
 
-  /// The line shows something about both states, before and after the step.
+  /// Requires a condition to hold between the states before and after the step.
   @inlinable
   public mutating func change(
     _ name: String, _ holds: @escaping (_ before: borrowing State, _ after: borrowing State) -> Bool
@@ -189,7 +191,7 @@ public struct LogEvent<Spec: ValueSpecification> {
     }
   }
 
-  /// The line reports a value of the step's parameter of type `P`, such as the message that is received.
+  /// Requires a logged value to match the step's parameter of type `P`, such as the message that is received.
   @inlinable
   public mutating func parameter<P, V: Equatable>(
     _ name: String, is value: V, _ read: @escaping (P) -> V
@@ -217,7 +219,8 @@ public struct LogEvent<Spec: ValueSpecification> {
     set { raw.process = newValue }
   }
 
-  /// A vector clock: for each process, how many of its events the line knows of, its own included.
+  /// The event's vector clock: for each process, the number of its events that happened before this one, including this
+  /// event itself.
   public var clock: [String: Int]? {
     get { raw.clock }
     set { raw.clock = newValue }
@@ -229,14 +232,14 @@ public struct LogEvent<Spec: ValueSpecification> {
     set { raw.time = newValue }
   }
 
-  /// The line sends a message: whichever line receives it comes later.
+  /// Declares that the event sends the message with this id. Any event that receives the message is ordered after it.
   public mutating func sends(_ message: String) { raw.sent.append(message) }
 
-  /// The line receives a message that another line sends.
+  /// Declares that the event receives the message with this id, and so comes after the event that sends it.
   public mutating func receives(_ message: String) { raw.received.append(message) }
 }
 
-/// A step that a line may stand for, see ``LogEvent/step(_:_:)``.
+/// One step in a sequence of steps that a log line corresponds to. Create it with ``LogEvent/step(_:_:)``.
 public struct LogStep {
   @usableFromInline let pattern: StepPattern
 

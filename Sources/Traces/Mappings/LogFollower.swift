@@ -5,7 +5,7 @@ import DistCheckLogs
 import DistCheckReporting
 import DistCheckRuntime
 
-/// A reason other than a rejection why a log could not be followed to its end.
+/// An error that prevents a log from being checked, as opposed to a mismatch with the specification.
 package enum LogFailure: Error {
   /// A line cannot be read.
   case log(LogError)
@@ -17,8 +17,8 @@ package enum LogFailure: Error {
   case fault(EvaluationError, at: LogError)
 }
 
-/// Interprets lines with a mapping, and follows them through the specification. Both the command, for files, and a
-/// monitor, for the lines of a running program, use it.
+/// Interprets log lines with a mapping, and checks them against the specification. Both `distcheck verify` and
+/// `LogMonitor` use this class.
 package final class LogFollower {
   let system: TransitionSystem
   let interpreter: LogInterpreter
@@ -35,6 +35,8 @@ package final class LogFollower {
   /// The event of the line that was read last.
   let current: UnsafeMutablePointer<RawEvent>
 
+  /// Prepares to check a log with the given mapping.
+  ///
   /// - Throws: `LogFailure` if the mapping hides an action that does not exist.
   package init(
     _ system: TransitionSystem, _ interpreter: LogInterpreter, _ options: LogTracker.Options, watchedLines: Int = 1000
@@ -108,7 +110,7 @@ package final class LogFollower {
     }
   }
 
-  /// Whether any step that the line may stand for has a parameter of the field's type. If none has, the field would
+  /// Whether any step that the line may correspond to has a parameter of the field's type. If none has, the field would
   /// never be compared.
   private func hasParameter(for field: ParameterField) -> Bool {
     let alternatives = current.pointee.observation.alternatives
@@ -129,10 +131,10 @@ package final class LogFollower {
     }
   }
 
-  /// Advances the tracker by the event of the line that was read last.
+  /// Checks the most recently read event against the specification, and advances the tracker.
   package func advance(_ event: RawEvent) -> LogTracker.Outcome { tracker.advance(event.observation) }
 
-  /// Explains in a few lines of text why an event was rejected, for monitors and for driven runs.
+  /// Explains briefly why an event was rejected. This is used by `LogMonitor` and by model-based testing.
   package func explanation(of observation: Observation, number: Int, text: String) -> String {
     VerificationReport.Rejection(
       tracker.explain(observation), hints: tracker.hints(observation, before: nil, following: []),

@@ -8,7 +8,7 @@ package class LogInterpreter {
 
   @usableFromInline init() {}
 
-  /// The names of hidden actions, and how many such steps there can be.
+  /// The actions that can happen without being logged, and the maximum number of such steps between two lines.
   var hidden: HiddenActions { HiddenActions() }
   var order: LogOrder { .file }
   var identitiesComeFromLines: Bool { false }
@@ -40,7 +40,8 @@ package final class MappedLog<Mapping: ValueLogMapping>: LogInterpreter {
   @exclusivity(unchecked) private var event: LogEvent<Mapping.Spec>
   private let read: Read
 
-  /// Inlined where the mapping's type and its sizes are known, so that its code is compiled for them.
+  /// Creates an interpreter. This is inlined into the caller, so that the compiler can specialise it for the mapping's
+  /// type.
   @inlinable @inline(__always)
   package convenience init(_ mapping: Mapping) {
     self.init(mapping) { mapping, line, event in try mapping.read(line, &event) }

@@ -1,8 +1,9 @@
 import DistCheckLanguage
 import DistCheckLogs
 
-/// Says what the log of a real system means for a specification: which lines matter, which steps each line may stand
-/// for, and what it shows of the states before and after the step. Whatever the mapping does not say counts as unknown.
+/// Translates the log of a real system into steps of a specification, for trace validation. For each line, a mapping
+/// declares which steps it can correspond to, and which state values it reports. Anything that the mapping leaves out
+/// is unconstrained.
 ///
 /// It is a Swift file beside the specification, one for each system that implements it:
 /// ```swift
@@ -27,21 +28,22 @@ public protocol ValueLogMapping {
 
   init()
 
-  /// The values that the mapping's integer generic parameters need for a log, in their order. None by default, for a
-  /// mapping without such parameters.
+  /// Returns the values of the mapping's integer generic parameters for a log, such as its number of nodes, in
+  /// declaration order. The default is empty.
   static func sizes(_ log: LogPreview) throws -> [Int]
 
-  /// For logs of text: a regular expression whose named groups become the fields of a line. None by default: then each
-  /// line is JSON, logfmt or CSV. `--pattern` replaces it.
+  /// A regular expression for parsing a plain-text log. Its named groups become the fields of each line. The default is
+  /// nil, for logs in JSON, logfmt or CSV. `--pattern` overrides it.
   static var pattern: String? { get }
 
-  /// The specification with the constants that the system has. By default, these are the defaults of the constants.
+  /// The specification, with its constants set to match the real system. By default, all constants have their default
+  /// values.
   var specification: Spec { get }
 
   /// The states in which the log can begin. The default, nil, means the initial states of the specification.
   var initial: [Spec.State]? { get }
 
-  /// Steps that leave no line. None by default.
+  /// The actions that can happen without being logged. There are none by default.
   var hidden: HiddenActions { get }
 
   /// The order in which the lines of several processes happened. By default, that is their order in the file.
@@ -57,8 +59,8 @@ public protocol ValueLogMapping {
   /// Called before the first line, for example to read names and constants from a configuration.
   mutating func begin(_ log: LogPreview) throws
 
-  /// Says what a line means. A line about which nothing is said stands for one step of any action, and makes the
-  /// verdict of `distcheck verify` inconclusive.
+  /// Translates one log line, by describing it in `event`. If `event` is left empty, the line matches one step of any
+  /// action, and the verdict of `distcheck verify` is inconclusive.
   ///
   /// - Throws: `LogError` for a line that cannot be read. The accessors of `LogValue` throw it for you.
   mutating func read(_ line: LogValue, _ event: inout LogEvent<Spec>) throws
@@ -97,10 +99,10 @@ public struct HiddenActions: Sendable {
 
 /// The order in which the lines of a log happened.
 public enum LogOrder: Sendable, Equatable {
-  /// The lines happened in their order in the file.
+  /// The events happened in the order in which they appear in the file.
   case file
-  /// The lines of one process happened in their order. Lines of different processes can have happened in any order that
-  /// the clocks, messages and times of the events allow.
+  /// Each process's events happened in the order of its lines. Events of different processes can interleave in any
+  /// order that their vector clocks, messages and timestamps allow.
   ///
   /// - Parameter skew: How far apart the clocks of two processes can be, in the unit of ``LogEvent/time``. If it is
   ///   nil, times do not order the lines.
@@ -109,9 +111,10 @@ public enum LogOrder: Sendable, Equatable {
 
 /// The configuration and the lines of a log, for a mapping to look at before the verification begins.
 public struct LogPreview {
-  /// The fields of the files that `--config` names. If several lines have the same field, the first one counts.
+  /// The fields of the files passed with `--config`. If a field occurs more than once, its first value is used.
   public let configuration: LogConfiguration
-  /// Whether all lines can be read in advance. With `distcheck verify` they can, even from a pipe.
+  /// Whether the whole log can be read in advance. This is always true in `distcheck verify`, even if the log is a
+  /// pipe.
   public let isComplete: Bool
   let context: LogContext
   private let lines: (_ body: (LogValue) throws -> Bool) throws -> Void

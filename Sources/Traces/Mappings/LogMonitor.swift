@@ -11,7 +11,7 @@ import DistCheckLogs
 /// guard try monitor.observe(line).fits else { fatalError("\(monitor.explanation)") }
 /// ```
 /// If an event says exactly which step was taken, it takes one or a few evaluations of guard and effect. Otherwise the
-/// time grows with the number of states that fit, which is never more than `maxStates`. Memory does not grow with the
+/// time grows with the number of states that match, which is never more than `maxStates`. Memory does not grow with the
 /// number of events, except that each distinct string or Swift collection is kept. Use a monitor from one thread at a
 /// time.
 ///
@@ -20,13 +20,13 @@ import DistCheckLogs
 public final class LogMonitor<Mapping: ValueLogMapping> {
   /// The result of the events so far.
   public enum Verdict: Equatable {
-    /// This many states fit.
+    /// The events so far match the specification, which can now be in the given number of states.
     case fits(states: Int)
-    /// No behaviour of the specification fits.
+    /// No behaviour of the specification matches the events.
     case rejected
-    /// Every behaviour that fits breaks this property.
+    /// Every behaviour that matches the events violates the named property.
     case broken(property: String)
-    /// More states fit than `maxStates`, so nothing is known any more.
+    /// The monitor has given up, because more than `maxStates` states match the events.
     case tooManyStates
     /// The specification had an evaluation error.
     case failed(String)
@@ -72,7 +72,7 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
     verdict = Self.verdict(try follower.tracker.begin(), system)
   }
 
-  /// Observes a line as the program would log it.
+  /// Checks the next line of the program's log.
   ///
   /// - Throws: `LogError` for a line that cannot be read; it counts as not observed.
   @discardableResult
@@ -86,8 +86,8 @@ public final class LogMonitor<Mapping: ValueLogMapping> {
     return follow(event.observation, shown: record.text(limit: 600))
   }
 
-  /// Observes an event without a line. The closure says what the event means, as ``ValueLogMapping/read(_:_:)`` does
-  /// for a line.
+  /// Checks an event directly, without parsing a log line. The closure describes the event, as
+  /// ``ValueLogMapping/read(_:_:)`` does.
   @discardableResult
   public func observe(_ say: (inout LogEvent<Mapping.Spec>) throws -> Void) throws -> Verdict {
     guard case .fits = verdict else { return verdict }

@@ -16,7 +16,7 @@ package final class LogSource {
     var firstDismissal: LogFailure?
     /// The number of lines without fields: unrelated text and empty lines.
     var passedOver = 0
-    /// The file's reader, which knows whether some of the unrelated text may be an event.
+    /// The file's reader. It is kept to find out later whether any skipped lines may have been events.
     var reader: LogReader?
     /// The errors for the damaged lines.
     var damage: [LogError] = []
@@ -33,14 +33,16 @@ package final class LogSource {
   private let isStopped: () -> Bool
   @exclusivity(unchecked) private var reader: LogReader?
   @exclusivity(unchecked) private(set) var index = -1
-  /// If set, reading gives up at this moment rather than wait for a pipe.
+  /// The deadline for waiting on a pipe, or nil to wait indefinitely.
   var patience: ContinuousClock.Instant?
   var fieldsRead: () -> [String] = { [] }
   private var wasStopped = false
   private let context: LogFileContext
-  /// The number of events that damaged lines may have held, and for which no step has been substituted yet.
+  /// The number of events that may have been lost in damaged lines, and that still need a placeholder step.
   @exclusivity(unchecked) var lostEvents: Int = 0
 
+  /// Creates a source for each log in the request, grouping rotated files together.
+  ///
   /// - Parameter keepsPipes: Whether the log may have to be read a second time.
   package static func all(of log: Request.Log, pattern: String?, keepsPipes: Bool, isStopped: @escaping () -> Bool)
     -> [LogSource]
@@ -139,7 +141,7 @@ package final class LogSource {
     if error.lostEvents < .max { lostEvents += error.lostEvents }
   }
 
-  /// Leaves out a line of text that was read as a whole line, but has turned out to be cut.
+  /// Discards a line that parsed successfully, but turned out to be truncated.
   func noteCut(_ record: LogRecord, because reason: String) {
     let isLast = record.doubt == .unfinished
     let lead = isLast ? "the last line has no newline and may be cut off" : "the line seems to be cut off"
@@ -170,7 +172,7 @@ package final class LogSource {
     return true
   }
 
-  /// Advances to the next line with fields, and lets the follower interpret it.
+  /// Reads the next line that has fields, and runs the mapping on it.
   ///
   /// - Returns: False at the end of the log.
   func interpretNext(_ record: LogRecord, by follower: LogFollower) throws -> Bool {
@@ -189,7 +191,7 @@ package final class LogSource {
     return false
   }
 
-  /// Interprets a line that may turn out to be other text or cut, and returns whether it is a whole line of the log.
+  /// Runs the mapping on a line that may be truncated or unrelated text. Returns whether the line is a complete event.
   private func interpretTentatively(_ record: LogRecord, by follower: LogFollower) throws(LogFailure) -> Bool {
     let names = follower.interpreter.context.names
     let known = names.counts

@@ -26,7 +26,7 @@ extension LogValue {
     return known.hasPooledValues ? known.codec.load(from: target) : target.load(as: T.self)
   }
 
-  /// The identity that a name stands for.
+  /// Decodes a name in the log as an identity, such as a node.
   @inlinable
   public func `as`<Kind, let size: Int>(_ type: ID<Kind, size>.Type) throws(LogError) -> ID<Kind, size> {
     ID(uncheckedOrdinal: try number(of: Kind.self, count: size))
@@ -59,7 +59,7 @@ extension LogValue {
   }
 }
 
-// These operators are here because a mapping does not import the module of logs.
+// These operators are declared here, because mapping files do not import `DistCheckLogs`.
 extension LogValue {
   /// Whether the value is a string with this text. A `switch` compares in the same way.
   public static func == (value: LogValue, text: String) -> Bool { value.isString(text) }

@@ -4,7 +4,8 @@ import DistCheckReporting
 
 // Decides how the parts of a log that were not checked affect its verdict.
 extension LogVerification {
-  /// A log with a gap is accepted only if the user allows that gap, and is rejected only if the gap is not the cause.
+  /// Adjusts the verdict for the parts of the log that were not checked. Acceptance requires the user to allow those
+  /// gaps, and a rejection stands only if they cannot have caused it.
   func namingGaps(in given: VerificationReport) throws(LogFailure) -> VerificationReport {
     var report = given
     let isCutOff = report.files.contains { $0.cutOff != nil }
@@ -70,7 +71,7 @@ extension LogVerification {
 
     let lost = source.lostLines
     for line in lost where line.kind == .suspect { gaps.append((.missingLines, line.error.description)) }
-    // The report shows a cut last line with the counts of its file.
+    // Leave out a truncated last line here, because the report already mentions it next to the file's line counts.
     let damaged = lost.filter { $0.kind == .damaged && !$0.error.isCutOff }
     for line in damaged.prefix(3) { gaps.append((.cutOff, "a damaged line was left out: \(line.error)")) }
     if damaged.count > 3 { gaps.append((.cutOff, "\(source.name) has \(grouped(damaged.count)) damaged lines in all")) }
@@ -90,7 +91,7 @@ extension LogVerification {
     return report
   }
 
-  /// Records that a failure is not certain if any of these lines held an event.
+  /// Marks a failure as uncertain, because an event may have been lost in one of the given lines.
   func doubtFailure(after lines: [LostLine]) {
     let allowsSuspects = request.allowedGaps.contains(.missingLines)
     assumedComplete += lines.filter { $0.kind == .end || $0.kind == .barePrefix }

@@ -6,7 +6,8 @@ import DistCheckMessages
 import DistCheckReporting
 import DistCheckRuntime
 
-/// One pass over the files of a log, and its report. `LineVerification` or `ProcessVerification` follows the lines.
+/// Runs one pass over a log's files, and builds the report. `LineVerification` or `ProcessVerification` does the actual
+/// checking.
 package final class LogVerification {
   let follower: LogFollower
   let request: Request.Verification
@@ -14,10 +15,10 @@ package final class LogVerification {
   let sources: [LogSource]
   /// The report without its verdict. It is filled during the pass.
   var draft: VerificationReport
-  /// The number of lines about which the mapping has said nothing.
+  /// The number of lines for which the mapping declared neither a step nor a value.
   @exclusivity(unchecked) var blankLines = 0
   private(set) var firstBlankLine: String?
-  /// A gap that may be the cause of a rejection or a violation, with advice.
+  /// A message about missing or damaged lines that may have caused the failure, including what the user can do.
   var possibleCause: String?
   /// The places where the log is assumed to be complete. Undetected truncation there could explain a failure.
   var assumedComplete: [LostLine] = []
@@ -27,6 +28,8 @@ package final class LogVerification {
 
   var tracker: LogTracker { follower.tracker }
 
+  /// Verifies a log, and returns the report.
+  ///
   /// - Parameter interpreter: Makes a mapping that is ready for the first line. The log may have to be read twice.
   package static func report(
     of system: TransitionSystem, _ request: Request.Verification, specification: String, pattern: String?,
@@ -89,7 +92,9 @@ package final class LogVerification {
     for source in sources { source.fieldsRead = { [use = follower.use] in use.found } }
   }
 
-  /// - Parameter isWhole: Whether the events of several processes are all read before the first is followed.
+  /// Runs the verification.
+  ///
+  /// - Parameter isWhole: Whether to read all events of a multi-process log before checking any of them.
   private func run(isWhole: Bool) throws -> VerificationReport {
     do {
       if case .broken(let property) = try tracker.begin() { return broken(property, at: nil) }
@@ -116,7 +121,8 @@ package final class LogVerification {
     }
   }
 
-  /// Advances to the first line that shows whether the only log consists of spans.
+  /// Reads up to the first relevant line of a single log, which reveals whether the log consists of tracing spans.
+  /// Returns false if there is no such line.
   private func readFirstLine(into record: LogRecord) throws -> Bool {
     while try sources[0].interpretNext(record, by: follower) {
       let event = follower.current.pointee
@@ -125,7 +131,7 @@ package final class LogVerification {
     return false
   }
 
-  /// Counts the line that was interpreted last as one that is compared with the specification.
+  /// Counts the most recently interpreted line as checked against the specification.
   func noteChecked(_ record: LogRecord, in source: LogSource) {
     let event = follower.current
     if event.pointee.observation.saysSomething { source.file.counts.checked += 1 }
@@ -164,7 +170,7 @@ package final class LogVerification {
     report.notes += notesOnNames
 
     if request.countsCoverage {
-      // If a single behaviour was followed, its last state has already been counted with it.
+      // Record coverage for the final states. The strategies that find a single behaviour have already done so.
       if report.strategy == "breadth" && report.ordering.means == [.lines] { tracker.noteLastStates() }
       report.goals = tracker.coverage.goals.map {
         .init(property: $0.property, kind: $0.kind.rawValue, states: $0.states)
@@ -204,7 +210,9 @@ package final class LogVerification {
     return report
   }
 
-  /// - Parameter place: The offending line, or nil if an initial state breaks the property.
+  /// Builds the report for a log that violates a property.
+  ///
+  /// - Parameter place: The offending line, or nil if an initial state violates the property.
   func broken(_ property: Int, at place: VerificationReport.Place?) -> VerificationReport {
     var report = report(.violated)
     report.possiblyBroken = nil
@@ -220,7 +228,8 @@ package final class LogVerification {
 
   private var beginning: VerificationReport.Place { .init(file: request.log.names[0], line: 0, text: "") }
 
-  /// Notes an evaluation error. A step that fails ends its behaviour, which might have continued with a larger range.
+  /// Adds a note about an evaluation error. The behaviour with the failing step was abandoned, although it might have
+  /// matched the log in a larger model.
   func noteError(_ fault: EvaluationError, _ part: String, at place: (file: String, line: Int)) {
     draft.notes.append(
       "at \(place.file):\(place.line), \(part) fails: \(fault.message); "

@@ -5,17 +5,17 @@ struct LostLine {
   enum Kind {
     /// A line that was cut or is otherwise damaged.
     case damaged
-    /// A line in another format that has the mapping's fields.
+    /// A skipped line that is in an unexpected format, but contains fields that the mapping reads.
     case suspect
-    /// The end of a file that looks complete, but may have been cut between two lines.
+    /// The end of a file that looks complete, but may have been truncated between two lines.
     case end
-    /// A prefix without a message, which is either an empty line or a cut event.
+    /// A prefix without a message, which is either an empty line or a truncated event.
     case barePrefix
   }
 
   var kind: Kind
   var error: LogError
-  /// The lost events come after all lines before this position.
+  /// The earliest position in the log at which the lost events can have happened.
   var position: LogPosition
   /// Whether the number of lost events is known, so that arbitrary steps can take their place.
   var isBounded: Bool = false
@@ -23,7 +23,7 @@ struct LostLine {
   var isBatch: Bool = false
 }
 
-/// A line of a log that may consist of several rotated files.
+/// The position of a line in a log, which may consist of several rotated files.
 struct LogPosition: Comparable {
   var part: Int
   var line: Int
@@ -36,7 +36,7 @@ extension LogSource {
     LogPosition(part: files.firstIndex { $0.counts.name == file } ?? 0, line: line)
   }
 
-  /// The places where a cut would have left no trace.
+  /// The places where the log could have been truncated without any visible damage.
   var possibleLosses: [LostLine] {
     var all: [LostLine] = []
     for (part, file) in files.enumerated() {
@@ -56,14 +56,15 @@ extension LogSource {
     return all + [LostLine(kind: .end, error: LogError("", file: name), position: end, isBatch: batchLine != nil)]
   }
 
-  /// The losses in the lines that were read so far, in their order.
+  /// The damaged or suspicious lines that have been read so far, in file order.
   var lostLines: [LostLine] {
     var all: [LostLine] = []
     for (part, file) in files.enumerated() {
       guard let reader = file.reader else { continue }
       func lost(_ error: LogError, _ kind: LostLine.Kind, isBounded: Bool = false) -> LostLine {
         let batchLine = reader.firstLine(affectedByLossAt: error.line ?? 0)
-        // The states of an ITF trace have their own numbers, which may be higher than that of the file's last line.
+        // Place a truncated end after all events. Its line number would not do, because ITF traces number their events
+        // by state, not by line.
         let line = batchLine ?? (error.isCutOff ? .max : error.line ?? 0)
         return LostLine(
           kind: kind, error: error, position: LogPosition(part: part, line: line),

@@ -14,7 +14,7 @@ package final class NativeLog: LogInterpreter {
   /// For each finite parameter type, the ordinals of its values, keyed by their JSON text.
   private var ordinals: [ObjectIdentifier: [String: Int]] = [:]
   private var layouts: [ObjectIdentifier: Layout] = [:]
-  /// Paths of the parts of a state.
+  /// The valid field paths in a state, such as `phase[0]`.
   private let paths: Set<String>
   /// The path prefixes of the parts that are nil in the initial state.
   private let absent: [String]
@@ -112,7 +112,8 @@ package final class NativeLog: LogInterpreter {
 
   private func addChanges(_ value: LogValue, isBefore: Bool, _ event: inout RawEvent) throws {
     for (path, value) in try value.fields {
-      // An optional struct is one part while it is nil, and otherwise has one for each field.
+      // The fields of an optional struct have no paths while it is nil, so also accept any path inside a value that is
+      // initially nil.
       guard
         paths.contains(path) || paths.contains(where: { $0.hasPrefix(path + ".") })
           || absent.contains(where: path.hasPrefix)
@@ -141,7 +142,7 @@ extension Finite {
 }
 
 extension Value {
-  /// Whether JSON stands for exactly this value. Sets and dictionaries can be in any order, and 2 stands for 2.0.
+  /// Whether the JSON represents exactly this value. Sets and dictionaries can be in any order, and 2 equals 2.0.
   fileprivate func isWritten(as json: JSON) -> Bool {
     let own = JSON(self)
     if own == json { return true }

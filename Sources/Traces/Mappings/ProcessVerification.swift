@@ -3,15 +3,16 @@ import DistCheckKernel
 import DistCheckLogs
 import DistCheckReporting
 
-/// Verifies the events of several processes, in every order that they allow.
+/// Verifies the logs of several processes, by searching for an interleaving of their events that the specification
+/// allows.
 final class ProcessVerification {
   private let pass: LogVerification
   private let tracker: LogTracker
   private let skew: Double?
-  /// Whether lines that are read from now on may still be followed.
+  /// Whether the search is still running, so that newly read lines may still be checked.
   private var isFollowing = true
   private var hasSpans = false
-  /// Lines of text that end their files without a line feed.
+  /// The last lines of text files that do not end with a newline, and so may be truncated.
   private var unfinished: [(file: String, line: Int)] = []
   private var clocks: ClockAudit = ClockAudit()
   /// The names of the logs whose lines are not in order of time.
@@ -26,6 +27,8 @@ final class ProcessVerification {
     skew = if case .partial(let skew) = pass.follower.interpreter.order { skew } else { nil }
   }
 
+  /// Runs the verification, and returns its report.
+  ///
   /// - Parameter first: The first line of the only log, if it has been interpreted already.
   func run(isWhole: Bool, first: LogRecord?) throws -> VerificationReport {
     if let skew, !(skew >= 0) {
@@ -133,8 +136,8 @@ final class ProcessVerification {
 
   // MARK: Reports
 
-  /// Looks for a lost event that could have let the search continue. An event cannot help if no order gets past an
-  /// earlier event of its process.
+  /// Marks a failure as uncertain if a lost event could explain it. A lost event is irrelevant if the search got stuck
+  /// on an earlier event of the same process.
   private func doubtFailure(of events: ConcurrentEvents) {
     let frontier = events.frontier
     let lacksParents = !events.unsentMessages.isEmpty
@@ -147,7 +150,7 @@ final class ProcessVerification {
       let reachable = (source.lostLines + source.possibleLosses).filter { lost in
         let stopped = stops.count { $0.map { $0 < lost.position } ?? false }
         if stopped == 0 || events.firstMisplaced != nil { return true }
-        // A span is written when it ends, so a lost batch can hold the parents of earlier spans.
+        // Spans are exported when they end, so a lost batch can contain the parents of spans in earlier batches.
         if lost.isBatch { return pass.request.mayBeTruncated || lacksParents || skew == nil && stopped < stops.count }
         return !isSorted && stopped < stops.count
       }
@@ -170,7 +173,7 @@ final class ProcessVerification {
       return "the vector clocks count more events of \(name) than were logged"
     }
 
-    // A parent span is also missing if its service was not sampled or exported.
+    // A missing parent span is no evidence of truncation, because its service may not have been sampled or exported.
     guard !hasSpans, hasEmptyLog || !finished.isEmpty else { return nil }
     let reached = events.unsentMessages.first { message in
       !frontier.contains { $0.event?.file == message.file && $0.event?.line ?? .max < message.line }

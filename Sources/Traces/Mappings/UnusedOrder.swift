@@ -3,7 +3,8 @@ import DistCheckLogs
 /// Detects times, clocks and messages that have no effect, because the lines are taken in file order.
 struct UnusedOrder {
   private var kinds: Set<String> = []
-  /// The line that received each message before any line had sent it. `sent` has the hashes of the ids sent so far.
+  /// For each message that was received before it was sent, the receiving line. `sent` has the hashes of the message
+  /// ids sent so far.
   private var early: [String: Int] = [:]
   private var sent: Set<Int> = []
   private(set) var contradiction: String?
@@ -17,7 +18,7 @@ struct UnusedOrder {
     if let clock = event.clock { note(clock, of: event, line: record.line) }
     if let time = event.time, !event.isSkipped { note(time, line: record.line) }
 
-    // The ids of a long log would fill the memory, and one contradiction is enough.
+    // Stop after the first contradiction, or after a million message ids, to limit memory use.
     guard contradiction == nil, sent.count + early.count < 1_000_000 else { return }
     for id in event.sent {
       sent.insert(id.hashValue)

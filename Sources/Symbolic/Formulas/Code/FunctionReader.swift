@@ -90,6 +90,8 @@ struct FunctionReader {
     "swifttailcc", "coldcc", "dso_local", "nusw", "inrange",
   ]
 
+  /// Skips the attributes of an argument.
+  ///
   /// - Returns: Whether the attributes say that the argument is passed as `self`.
   @discardableResult
   private mutating func skipAttributes() -> Bool {
@@ -238,6 +240,8 @@ struct FunctionReader {
     return location
   }
 
+  /// Parses the operands of an instruction, given its opcode.
+  ///
   /// - Parameter isConstant: Whether the operation is a constant expression, which repeats the type before its second
   ///   operand.
   private mutating func kind(of operation: String, isConstant: Bool = false) throws(Untranslatable) -> Instruction.Kind

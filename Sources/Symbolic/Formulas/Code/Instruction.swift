@@ -71,7 +71,7 @@ final class CompiledFunction {
     }
   }
 
-  /// The registers that get the arguments.
+  /// The registers that receive the function's arguments.
   let parameters: [Int]
   let blocks: [Block]
   let registerCount: Int

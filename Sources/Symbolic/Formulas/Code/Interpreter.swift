@@ -57,6 +57,8 @@ package final class Interpreter {
 
   // MARK: Functions
 
+  /// Interprets a call to a compiled function.
+  ///
   /// - Parameter position: Where the specification called into the library. Nil while in the specification's own code.
   private func call(
     _ function: CompiledFunction, _ arguments: [NativeValue], _ position: SourcePosition?

@@ -1,8 +1,8 @@
 /// Converts between the values of registers and their bytes in memory.
 final class ByteCoding {
   private let terms: Terms
-  /// The stored numbers, keyed by their bytes. Concatenating the bytes again would give a larger term with a wider
-  /// range.
+  /// Maps the bytes of each stored value back to its original term. Concatenating the bytes instead would give a larger
+  /// term with looser bounds.
   private var wholes: [[Term]: Term] = [:]
 
   init(_ terms: Terms) { self.terms = terms }

@@ -45,7 +45,8 @@ struct Call {
   private static func isPure(_ name: String, _ arguments: [UInt64]) -> Bool {
     let runtime = [
       "__swift_instantiate", "swift_get", "swift_checkMetadataState", "swift_once", "swift_stdlib_isStack",
-      // Called only if two types collide in the library's table, which differs from run to run.
+      // This function is called only on a hash collision in the runtime's type table, so it is needed in some runs but
+      // not in others.
       "ce_find_displaced_type",
     ]
     guard name.hasPrefix("$s") else { return runtime.contains(where: name.hasPrefix) }

@@ -4,6 +4,8 @@ struct CheckedArithmetic {
   /// The current path condition, whose ranges show that most operations cannot overflow.
   let condition: PathCondition
 
+  /// Builds the result of an arithmetic operation, and the condition under which it overflows.
+  ///
   /// - Parameter operation: The name of the LLVM intrinsic, such as `sadd` or `umul`.
   func calculate(_ operation: String, _ a: Term, _ b: Term) -> (value: Term, overflows: Term) {
     let width = terms.width(a)

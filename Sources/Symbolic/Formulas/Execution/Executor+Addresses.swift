@@ -113,7 +113,7 @@ extension Executor {
 
   private typealias Alternative = (isMeant: Term, address: Term)
 
-  /// A pointer as a choice between addresses, each of which is in one object.
+  /// Splits a symbolic pointer into cases, each of which points into a single object.
   private func alternatives(
     of pointer: Term, _ known: inout [Term: [Alternative]]
   ) throws(Untranslatable) -> [Alternative] {

@@ -29,7 +29,8 @@ extension Executor {
 
     if name.hasPrefix("__swift_instantiateConcreteTypeFromMangledName") || name.hasSuffix("Wl") || name.hasSuffix("Ma")
     {
-      // These functions look up and cache type metadata or a protocol conformance.
+      // These Swift runtime functions only look up type metadata or a protocol conformance, so they can be run
+      // directly.
       if let type = call.runNatively(symbols, terms) { return type }
     }
     if let known = try callHeap(call, &path.memory) { return known }
@@ -62,7 +63,7 @@ extension Executor {
     return symbol
   }
 
-  /// The message of a function that reports an evaluation error; nil for all others.
+  /// If the call reports an evaluation error, returns the error message. Returns nil for any other call.
   private func failure(_ call: Call, _ memory: Memory) throws(Untranslatable) -> String? {
     if call.name == "ce_query_network" { return Layout.NetworkSite.brokenSeal.description }
 

@@ -41,14 +41,14 @@ package final class Executor {
   /// Whether to ask the solver about loop bounds early. It is set when an array is allocated, and cleared by
   /// ``begin()`` or by a query that gets no answer.
   var hasArrays = false
-  /// For each loop head, an iteration that the solver could not rule out.
+  /// For each loop, an iteration count that the solver could not prove unreachable.
   private var knownIterations: [Branch: Int] = [:]
   /// For each function, a recursion depth that some run can reach.
   private var knownDepths: [ObjectIdentifier: Int] = [:]
   /// How many instructions may still be executed.
   private var budget = Executor.allowance
   private static let allowance = 20_000_000
-  /// The limit in processor seconds for one part of the specification, which leaves time for the others.
+  /// The maximum CPU time, in seconds, for translating one action instance or property.
   package var patience = Double.infinity
   private var start = clock()
   let solver: Satisfiability
@@ -62,6 +62,8 @@ package final class Executor {
     var target: Int
   }
 
+  /// Creates a symbolic executor for a compiled specification.
+  ///
   /// - Parameter isStopped: Polled regularly to find out whether to stop.
   init(_ program: ProgramCode, _ terms: Terms, isStopped: @escaping () -> Bool) {
     code = program.code
@@ -72,7 +74,7 @@ package final class Executor {
     solver = Satisfiability(terms, isStopped: isStopped)
   }
 
-  /// Begins to translate a part of the specification.
+  /// Resets the executor before it translates another action or property.
   func begin() {
     failures = []
     strays = []
@@ -168,7 +170,8 @@ package final class Executor {
     // An array's length is loaded from memory, where interval analysis loses track of it.
     if hasArrays, isExcluded(terms.isTrue, milliseconds: 1_000) { return true }
     let loop = Branch(function: ObjectIdentifier(function), source: path.block, target: path.block)
-    // A loop may be shared by paths of different lengths, so always ask again beyond 64 iterations.
+    // The same loop may have a different bound on each path, so beyond 64 iterations, query the solver even if another
+    // path got further.
     if path.iteration.nonzeroBitCount == 1, path.iteration > min(knownIterations[loop] ?? 8, 64) {
       if isExcluded(terms.isTrue, milliseconds: path.iteration < 64 ? 1_000 : 10_000) { return true }
       knownIterations[loop] = path.iteration
@@ -285,7 +288,8 @@ package final class Executor {
     newRegion(Array(repeating: terms.constant(0, 8), count: count), in: &memory)
   }
 
-  /// Runs code on two inputs at the same addresses, so that only the inputs can make the terms differ.
+  /// Executes code twice with identical memory addresses, so that any difference between the resulting terms comes from
+  /// the inputs.
   package func comparing<Result>(
     _ first: [Term], _ second: [Term], _ run: ([Term]) throws(Untranslatable) -> Result
   ) throws(Untranslatable) -> (Result, Result) {

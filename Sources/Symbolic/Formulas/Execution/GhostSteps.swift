@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Extends the steps of a specification with those that fail only because of a ghost field.
+/// Adds the steps that would succeed if ghost fields, which exist only for properties, were ignored.
 ///
 /// A search erases a ghost that no property reads, and then takes steps in which that ghost would overflow or trap. A
 /// proof has to cover those steps too. So a step that can fail is translated again, from a state in which a free
@@ -10,7 +10,7 @@ package struct GhostSteps {
   private struct Ghost {
     /// The byte range of each copy of the field. The last byte is a marker, which is non-zero if the ghost is erased.
     var sites: [Range<Int>]
-    /// The value of each copy while the ghost is erased, without the marker.
+    /// For each copy of the ghost field, the bytes that it holds while it is erased, excluding the marker byte.
     var blanks: [[Term]]
     var mark: UInt64
     var isErased: Term
@@ -20,8 +20,8 @@ package struct GhostSteps {
   private let ghosts: [Ghost]
   private var terms: Terms { formulas.terms }
 
-  /// Creates new variables. One `GhostSteps` serves all alternatives for a step, but each further step of a run needs
-  /// its own.
+  /// Creates fresh solver variables for the ghost fields. All actions can share them within one step, but each step of
+  /// a run needs its own.
   package init(_ formulas: SystemFormulas) {
     self.formulas = formulas
     let sites = formulas.system.layout.sites { $0 == .ghost }
@@ -50,7 +50,7 @@ package struct GhostSteps {
     }
   }
 
-  /// The formulas of an action instance, extended so that no ghost can disable it.
+  /// The formulas of an action instance, extended so that an error in a ghost field cannot disable it.
   package func step(_ action: ActionTable, _ ordinal: Int, from state: [Term]? = nil) throws(Untranslatable)
     -> SystemFormulas.Step
   {
@@ -58,6 +58,8 @@ package struct GhostSteps {
     return try extending(exact, action, ordinal, from: state ?? formulas.state.bytes) ?? exact
   }
 
+  /// Extends a step with the cases in which it succeeds only if ghost fields are erased.
+  ///
   /// - Parameter exact: The step with all ghosts stored.
   /// - Returns: Nil if no ghost can make that step fail.
   func extending(_ exact: SystemFormulas.Step, _ action: ActionTable, _ ordinal: Int, from state: [Term])
@@ -94,7 +96,8 @@ package struct GhostSteps {
     return step
   }
 
-  /// The state in which each of the chosen ghosts is erased if its variable says so.
+  /// Returns a symbolic state in which a solver variable decides, for each chosen ghost field, whether that field is
+  /// erased.
   private func erasing(_ chosen: [Ghost], in state: [Term]) -> [Term] {
     var bytes = state
     for ghost in chosen {

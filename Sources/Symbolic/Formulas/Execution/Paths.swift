@@ -65,7 +65,7 @@ struct Paths {
     return result + [order.positions[target]]
   }
 
-  /// The joined outcome of all paths; nil if none returns.
+  /// The merged result of all paths through the function, or nil if no path returns.
   mutating func finish() -> Executor.Outcome? {
     for region in frame { outcome?.memory[region] = nil }
     return outcome
@@ -103,7 +103,7 @@ struct Paths {
       result.registers[index] = value
       if case (.scalar(let left), .scalar(let right), .scalar(let both)) = (left, right, value), terms.width(both) >= 16
       {
-        // Each of the two numbers has a narrower range on its own path.
+        // Bound each value under its own path condition, which gives a tighter range for the merged value.
         let facts = first.condition.facts(of: left, terms).union(second.condition.facts(of: right, terms))
         result.condition.ranges.note(both, facts, terms)
       }

@@ -13,7 +13,7 @@ struct Ranges {
   /// The known ranges, sorted by term.
   private var known: [Range] = []
 
-  /// The ranges that hold on both of two paths.
+  /// Merges the ranges of two paths, keeping only the bounds that are valid on both.
   func union(_ other: Ranges) -> Ranges {
     var result = Ranges()
     var first = known[...]
@@ -48,7 +48,7 @@ struct Ranges {
     }
   }
 
-  // MARK: Asking
+  // MARK: Querying ranges
 
   func facts(of term: Term, _ all: Terms, depth: Int = 8) -> Facts {
     let found = all.facts(of: term)
@@ -95,7 +95,7 @@ struct Ranges {
     }
 
     if let range = self[term] {
-      // Round the new lower bound up, since steps are counted from the previous lowest value.
+      // Round the new lower bound up, so that it stays a multiple of the stride away from the old one.
       if result.step > 1, range.low > result.low {
         let rest = (range.low - result.low) % result.step
         let (low, isBeyond) = range.low.addingReportingOverflow(rest == 0 ? 0 : result.step - rest)
@@ -133,7 +133,7 @@ struct Ranges {
     }
   }
 
-  // MARK: Learning
+  // MARK: Narrowing ranges
 
   /// Narrows the ranges, given that `term` has the value `value`. Returns false if that is impossible.
   ///
@@ -169,7 +169,7 @@ struct Ranges {
       let second = facts(of: node.b, all)
       let highest = Facts.mask(all.width(node.a) - 1)
       if first.high <= highest && second.high <= highest { return compare(node.a, node.b, value, all, choices) }
-      // A number with a lower bound of 0 or more is not negative.
+      // A value that is greater than a non-negative value is also non-negative, so unsigned bounds apply.
       if value && first.high <= highest { return restrict(node.b, first.low + 1, highest, all, choices: choices) }
       if !value && second.high <= highest { return restrict(node.a, second.low, highest, all, choices: choices) }
       return true
@@ -178,7 +178,7 @@ struct Ranges {
     }
   }
 
-  /// Learns what holds in both of two alternative cases. Returns false if neither case is possible.
+  /// Narrows the ranges, given that at least one of two cases holds. Returns false if neither case is possible.
   private mutating func either(_ first: (inout Ranges) -> Bool, _ second: (inout Ranges) -> Bool) -> Bool {
     var left = self
     var right = self
@@ -200,7 +200,8 @@ struct Ranges {
       && restrict(b, first.low + 1, .max, all, choices: choices)
   }
 
-  /// Learns that a term differs from a value. This narrows its range only if the value is one of the bounds.
+  /// Narrows the range of a term, given that it differs from a value. This helps only if the value is one of the
+  /// range's bounds.
   private mutating func exclude(_ value: Facts, from term: Term, _ own: Facts, _ all: Terms, _ choices: Int) -> Bool {
     guard value.isConstant else { return true }
     if own.isConstant { return own.low != value.low }
@@ -238,7 +239,7 @@ struct Ranges {
       guard let factor = all.value(node.b), factor > 0, facts(of: node.a, all).high <= mask / factor else { break }
       return restrict(node.a, low / factor + (low % factor == 0 ? 0 : 1), high / factor, all, choices: choices)
     case .choose where choices > 0:
-      // One of the two branches is in the range, and the condition has the value that selects that branch.
+      // The term is an if-then-else, so consider each branch: the condition selects it, and its value is in the range.
       func restrict(_ ranges: inout Ranges, _ isFirst: Bool) -> Bool {
         ranges.learn(node.a, is: isFirst, all, choices: choices - 1)
           && ranges.restrict(isFirst ? node.b : node.c, low, high, all, choices: choices - 1)

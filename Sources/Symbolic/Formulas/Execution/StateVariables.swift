@@ -1,15 +1,17 @@
 import DistCheckKernel
 
-/// An arbitrary state. It has a variable for each of its parts, which ranges over the values of that part's type.
+/// A symbolic state. Each field is represented by solver variables that range over all values of its type.
 package struct StateVariables {
   /// The state, byte by byte.
   package var bytes: [Term] { part.bytes }
   /// The condition that unordered lists are sorted, and that sets have no duplicates.
   package let isOrdered: Term
   private let part: Part
-  /// The numbers of the state's variables.
+  /// The indices of the solver variables that make up this state.
   package let variables: Range<Int>
 
+  /// Creates solver variables for a state with the given layout.
+  ///
   /// - Parameter example: Any state. Each network gets the transport that it has in this state.
   init(_ layout: Layout, named name: String, like example: [UInt64], _ terms: Terms) {
     let first = terms.variables.count
@@ -39,7 +41,7 @@ package struct StateVariables {
   }
 }
 
-/// A part of a state.
+/// The symbolic form of one value within a state, such as a field or an element.
 private struct Part {
   var bytes: [Term]
   /// The condition that some bytes represent the same value as the variables. Padding and unused payload bytes can have
@@ -47,7 +49,8 @@ private struct Part {
   var matches: ([Term]) -> Term
   /// Reads the values of the part's variables from the concrete value at an address.
   var read: (UnsafeRawPointer, inout [UInt64]) -> Void
-  /// The condition that some bytes have the same hidden values as this part. Nil if the part has no hidden values.
+  /// The condition that the given bytes have the same fixed settings as this part, such as a network's transport. Nil
+  /// if the part has no such settings.
   var fits: (([Term]) -> Term)?
   /// The fields or elements of the part, or the part itself if it has none.
   var pieces: [Piece] { inner.isEmpty ? [Piece(offsets: bytes.indices, matches: matches)] : inner }
@@ -195,7 +198,7 @@ private final class StateBuilder {
     let tagNumber = terms.variables.count
     let tag = terms.variable("\(name) case", width: 8, 0...UInt64(enumeration.cases.count - 1))
     let tags = CaseTag.all(of: enumeration, size: size)
-    // Hidden values inside payloads are taken from an example that is all zeros.
+    // The example state has no payload for the other enum cases, so use an all-zero example for payloads.
     let zeros = [UInt64](repeating: 0, count: size / 8 + 3)
 
     var own: [Term]?

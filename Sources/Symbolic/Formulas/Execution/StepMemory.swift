@@ -11,7 +11,7 @@ package final class StepMemory {
   let ordinals: UnsafeMutablePointer<UInt32>
   /// The size of a state in bytes.
   package let size: Int
-  /// How many successors there is room for.
+  /// The capacity of the successor buffer, in states.
   let room: Int
 
   package init(_ system: TransitionSystem, room: Int = 1) {

@@ -6,12 +6,12 @@ struct SymbolTable {
   private var addresses: [String: UInt64] = [:]
   private var names: [UInt64: String] = [:]
 
-  /// Fails if the process cannot read its own executable.
+  /// Returns nil if the process cannot read its own executable.
   init?() {
     guard let file = WholeFile.read(OwnExecutable.path), let headers = OwnExecutable.headers,
       let symbols = ExecutableSymbols(file, headers: headers)
     else { return nil }
-    // The same name can occur twice, once in the specification's code and once in the library.
+    // A symbol name can occur twice, once in the specification's code and once in the library.
     for (name, address) in symbols.all {
       addresses[name] = address
       names[address] = name

@@ -57,6 +57,8 @@ package final class SystemFormulas {
     state + Array(repeating: terms.constant(0, 8), count: system.layout.words * 8 - state.count)
   }
 
+  /// Translates one action instance into formulas.
+  ///
   /// - Parameter state: The bytes of the source state, or nil for the default symbolic state that all formulas refer
   ///   to.
   package func step(_ action: ActionTable, _ ordinal: Int, from state: [Term]? = nil) throws(Untranslatable) -> Step {
@@ -81,6 +83,8 @@ package final class SystemFormulas {
     return terms.all([outcome.condition.term(terms), terms.equal(next, terms.constant(.max, 64)), staysInMemory])
   }
 
+  /// Symbolically executes one action instance.
+  ///
   /// - Returns: The outcome, and the addresses of the `SuccessorBuffer` and of the successor.
   private func expand(
     _ action: ActionTable, _ ordinal: Int, from state: [Term], room: UInt64
@@ -134,7 +138,8 @@ package final class SystemFormulas {
 
   // MARK: Mappings
 
-  /// The image of a state under a mapping, byte by byte, and whether the mapping returns.
+  /// Applies a refinement mapping symbolically. Returns the bytes of the abstract state, and the condition that the
+  /// mapping does not fail.
   package func image(
     of bytes: [Term], by mapping: @escaping (UnsafeRawPointer, UnsafeMutableRawPointer) -> Void, _ layout: Layout
   ) throws(Untranslatable) -> (isDefined: Term, bytes: [Term]) {
@@ -176,7 +181,7 @@ package final class SystemFormulas {
 
   // MARK: States
 
-  /// Variables for another state of the system.
+  /// Creates another symbolic state, with fresh solver variables.
   package func newState(named name: String) -> StateVariables {
     StateVariables(system.layout, named: name, like: system.initialStates[0], terms)
   }
@@ -188,7 +193,7 @@ package final class SystemFormulas {
     return values
   }
 
-  /// The state for which the variables have these values.
+  /// Builds the concrete state that an assignment of the solver variables describes.
   package func words(of values: [UInt64]) -> [UInt64] {
     stateEvaluation.run(values)
     var words = [UInt64](repeating: 0, count: system.layout.words)

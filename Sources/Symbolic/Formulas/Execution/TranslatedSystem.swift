@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// A whole specification as formulas, as far as it can be translated.
 package struct TranslatedSystem {
-  /// Parts are identified by number, since users choose their names and these need not be unique.
+  /// Identifies an action or a property by its index, because user-chosen names need not be unique.
   package typealias Part = SpecificationPart
 
   package struct Instance {
@@ -40,6 +40,8 @@ package struct TranslatedSystem {
   package var system: TransitionSystem { formulas.system }
   package var terms: Terms { formulas.terms }
 
+  /// Translates the actions and properties of a specification.
+  ///
   /// - Parameters:
   ///   - instancesPerAction: If an action has more instances than this, only an evenly spaced sample is translated.
   ///   - maxInstances: An action is not translated if it would take the total number of instances above this limit.
@@ -80,7 +82,8 @@ package struct TranslatedSystem {
     }
   }
 
-  /// The gap for a translation error. If the error has no line, the line of the part's declaration is used.
+  /// Describes why a part of the specification could not be translated. If the error has no line number, the part's
+  /// declaration is used.
   package func gap(_ part: Part, _ error: Untranslatable) -> Gap {
     var line = formulas.line(of: error.location)
     if case .action(let index) = part { line = line ?? system.actions[index].location.line }
@@ -137,6 +140,8 @@ package struct TranslatedSystem {
     }
   }
 
+  /// Translates one action or property, and records the error if that fails.
+  ///
   /// - Parameter body: Translates the part, and returns the conditions that validation should cover in addition to its
   ///   branches.
   private mutating func translate(_ part: Part, _ body: (inout TranslatedSystem) throws(Untranslatable) -> [Term]) {

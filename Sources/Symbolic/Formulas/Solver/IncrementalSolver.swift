@@ -11,6 +11,8 @@ package final class IncrementalSolver {
   /// Set once Z3 has rejected an option or an assertion. All further answers are unknown then.
   package private(set) var error: SolverError?
 
+  /// Creates a solver. Returns nil if Z3 is not available, or is interrupted while it starts.
+  ///
   /// - Parameter axioms: A condition that is assumed in all queries.
   package init?(_ terms: Terms, axioms: Term, isStopped: @escaping () -> Bool) {
     guard let solver = Z3(isStopped: isStopped) else { return nil }
@@ -28,7 +30,7 @@ package final class IncrementalSolver {
   /// Assumes a condition in all later queries.
   package func assume(_ term: Term) { send(text.claim(term)) }
 
-  /// Sends commands that have no answer.
+  /// Sends SMT-LIB commands that produce no output.
   private func send(_ commands: String) {
     let output = solver.evaluate(commands)
     guard output.contains("error"), error == nil else { return }

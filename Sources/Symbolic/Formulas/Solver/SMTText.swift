@@ -1,7 +1,7 @@
 /// Writes terms in SMT-LIB 2.6, using the theory of bit vectors.
 struct SMTText {
   let terms: Terms
-  /// Declared variables, and terms that have a definition.
+  /// The ids of the variables and terms that have already been declared or defined.
   private var isDefined: Set<Int32> = []
 
   init(_ terms: Terms) { self.terms = terms }

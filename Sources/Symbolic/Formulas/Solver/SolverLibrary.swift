@@ -95,7 +95,7 @@ public enum SolverLibrary {
     return versions.sorted { $1.version.lexicographicallyPrecedes($0.version) }.map(\.path)
   }
 
-  /// The paths in a folder that can be the library.
+  /// The files in a folder that may be the Z3 library.
   private static func files(in folder: String) -> [String] {
     names(inFolder: folder).filter { $0.hasPrefix("libz3") }.map { "\(folder)/\($0)" }
   }

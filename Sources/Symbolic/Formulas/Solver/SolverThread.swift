@@ -27,6 +27,8 @@ final class SolverThread {
   private let evaluate: (String) -> String
   private let interrupt: () -> Void
 
+  /// Starts the solver's thread.
+  ///
   /// - Parameters:
   ///   - evaluate: Runs on the solver's thread, one call at a time.
   ///   - interrupt: Runs on the thread that waits for the answer.

@@ -9,6 +9,8 @@ package final class Solving {
   package private(set) var queryCount = 0
   private var hasSolverError = false
 
+  /// Prepares a solver for the queries of one proof.
+  ///
   /// - Parameter milliseconds: The time limit of one query.
   package init(_ terms: Terms, _ solver: Z3, milliseconds: Int, keepsTranscript: Bool) {
     self.terms = terms

@@ -12,7 +12,7 @@ package final class Z3 {
   let isStopped: () -> Bool
   private let thread: SolverThread
 
-  /// Fails if the library is missing, or lacks a required function.
+  /// Returns nil if the library is missing, or lacks a required function.
   ///
   /// - Parameter isStopped: Polled continually. The current query is abandoned when it returns true.
   package init?(isStopped: @escaping () -> Bool) {
@@ -59,6 +59,8 @@ package final class Z3 {
     throw SolverError("rejected an option: \(complaint)")
   }
 
+  /// Runs an SMT query, and parses the result.
+  ///
   /// - Parameter commands: Commands that end with exactly one satisfiability check.
   func answer(to commands: String, _ text: SMTText) -> SolverAnswer {
     switch evaluate(commands) {

@@ -91,6 +91,8 @@ package final class ColumnEvaluation {
   /// How many bytes a value takes.
   private static func bytes(_ width: Int) -> Int { width <= 8 ? 1 : width <= 16 ? 2 : width <= 32 ? 4 : 8 }
 
+  /// Loads one state into a row of the input columns.
+  ///
   /// - Parameter assignment: The value of each variable in this row's state, indexed by variable number.
   func set(_ assignment: [UInt64], row: Int) {
     for (number, column, width) in variables { store(assignment[number], column, width, row) }

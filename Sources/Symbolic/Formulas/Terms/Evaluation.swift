@@ -34,6 +34,8 @@ package struct Evaluation {
     }
   }
 
+  /// Evaluates all terms for one assignment of the variables.
+  ///
   /// - Parameter assignment: The value of each variable, indexed by variable number.
   package mutating func run(_ assignment: [UInt64]) {
     values.withUnsafeMutableBufferPointer { [variables, steps] values in
@@ -45,7 +47,7 @@ package struct Evaluation {
     }
   }
 
-  /// The value of one of the terms, or of a part of one, after the last run.
+  /// The value of a term or subterm in the most recent call to `run`.
   package subscript(term: Term) -> UInt64 { values[Int(slots[term.number]!)] }
 
   private static func result(

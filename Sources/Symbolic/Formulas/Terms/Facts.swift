@@ -8,7 +8,7 @@ package struct Facts: Equatable {
   package var low: UInt64
   package var high: UInt64
   var step: UInt64
-  /// The bits that are set in some value.
+  /// A mask of the bits that can be 1.
   package var bits: UInt64
   /// The maximum number of bits that are set in any one value.
   var ones: Int
@@ -33,7 +33,7 @@ package struct Facts: Equatable {
     value >= low && value <= high && (step == 0 || (value - low) % step == 0) && value & ~bits == 0
   }
 
-  /// Bounds that cover the values of both.
+  /// Returns bounds that include all values of `self` and of `other`.
   func union(_ other: Facts) -> Facts {
     let low = min(low, other.low)
     let distance = max(self.low, other.low) - low

@@ -189,7 +189,7 @@ extension Terms {
         return equal(node.b, constant(UInt64(firstBit), whole))
       }
     case .add:
-      // The lowest bits do not depend on those above.
+      // The low bits of a sum depend only on the low bits of its operands.
       if firstBit == 0 { return add(extract(node.a, from: 0, width: width), extract(node.b, from: 0, width: width)) }
     default: break
     }

@@ -43,7 +43,7 @@ extension Terms {
     var found = Facts.range(0, min(first.high, second.high))
     found.bits = first.bits & second.bits
     found.ones = min(first.ones, second.ones)
-    // x & (x - 1) has one bit fewer than x. This is what shows that a loop over a set ends.
+    // `x & (x - 1)` clears the lowest set bit of `x`. Tracking that proves that a loop over a bit set terminates.
     for (x, y) in [(a, b), (b, a)] where node(y).operation == .add {
       let sum = node(y)
       if sum.a == x && value(sum.b) == Facts.mask(width) || sum.b == x && value(sum.a) == Facts.mask(width) {

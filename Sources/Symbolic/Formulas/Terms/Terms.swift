@@ -1,4 +1,5 @@
-/// A formula or a number of up to 64 bits: a node of a graph that ``Terms`` holds. Equal terms have equal numbers.
+/// A handle to a symbolic expression, which is a Boolean or a bit vector of up to 64 bits. ``Terms`` stores each
+/// expression only once, so identical expressions have equal handles.
 @usableFromInline
 package struct Term: Hashable, Comparable {
   @usableFromInline package let number: Int32
@@ -65,7 +66,7 @@ package final class Terms {
   @usableFromInline let nodeFacts = ChunkedArray<Facts>()
   /// An open-addressing hash table of node numbers, with -1 in empty slots.
   private var table: [Int32] = Array(repeating: -1, count: 1 << 12)
-  /// Names of variables, for solvers.
+  /// The variables, with the names that they have in SMT queries.
   package private(set) var variables: [(name: String, term: Term)] = []
 
   /// A cache for recursive rewrites. Terms share subterms, so rewriting would take exponential time without it.
@@ -100,7 +101,7 @@ package final class Terms {
   @inlinable package func node(_ term: Term) -> Node { nodes[Int(term.number)] }
   @inlinable package func facts(of term: Term) -> Facts { nodeFacts[Int(term.number)] }
 
-  /// The value of a constant.
+  /// The value of a term if it is a constant, and otherwise nil.
   @inlinable package func value(_ term: Term) -> UInt64? {
     let node = nodes[Int(term.number)]
     return node.operation == .constant ? node.value : nil
@@ -157,7 +158,7 @@ package final class Terms {
     return keep(Node(operation: operation, width: UInt8(width), a: a, b: b, c: c, value: value), found)
   }
 
-  /// The constant that an operation gives for constant operands.
+  /// Evaluates an operation on constant operands (constant folding).
   func folded(_ operation: Operation, _ a: UInt64, _ b: UInt64 = 0, width: Int) -> Term {
     constant(Self.result(of: operation, width: width, inner: width, a, b), width)
   }

@@ -8,13 +8,15 @@ public struct Agreement {
   public var comparisons = 0
   /// The number of states that the solver chose so that every branch is taken. They are not counted in `comparisons`.
   package var chosenStates = 0
-  /// The parts that have a branch for which the solver gave no answer.
+  /// The actions and properties for which the solver timed out while looking for a state that reaches some branch.
   package var incompleteParts: [String] = []
   /// The first differences that were found.
   public var differences: [String] = []
   /// The parts of the specification that could not be translated.
   public var gaps: [(part: String, reason: String, line: Int?)] = []
 
+  /// Translates a specification, and tests the formulas against its compiled code.
+  ///
   /// - Parameters:
   ///   - reachedStates: The maximum number of reachable states to compare, taken from the start of a search.
   ///   - randomStates: The number of random states to compare. They need not be reachable.

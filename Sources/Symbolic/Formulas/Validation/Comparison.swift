@@ -21,12 +21,12 @@ struct Comparison {
   private var groups: [Group] = []
   private let translation: TranslatedSystem
   private let predicates: [(formula: TranslatedSystem.Predicate, truth: UnsafePointer<UInt8>)]
-  /// Whether lists are in the order that a proof assumes of every state.
+  /// For each state, whether its containers are sorted, as proofs assume.
   private let isOrdered: UnsafePointer<UInt8>
   private var values: [UInt64]
   /// How many results of formulas and code were compared.
   private(set) var count = 0
-  /// The first answers that differ.
+  /// Descriptions of the first few mismatches between the formulas and the compiled code.
   private(set) var differences: [String] = []
 
   init(_ translation: TranslatedSystem) {
@@ -57,7 +57,7 @@ struct Comparison {
     code = NativeCode(system, room: groups.map(\.instances.count).max() ?? 1)
   }
 
-  /// - Returns: The number of states that were compared.
+  /// Compares the formulas with the compiled code in the given states, and returns the number of states compared.
   mutating func run(_ states: [[UInt64]], isStopped: () -> Bool) -> Int {
     for start in stride(from: 0, to: states.count, by: ColumnEvaluation.height) {
       if isStopped() { return start }

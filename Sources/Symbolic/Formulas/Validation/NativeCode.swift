@@ -9,6 +9,8 @@ package final class NativeCode {
   /// jump.
   private let result: UnsafeMutablePointer<Int> = .allocate(capacity: 1)
 
+  /// Allocates the buffers for running a system's actions.
+  ///
   /// - Parameter room: The number of successors that one run can store.
   package init(_ system: TransitionSystem, room: Int = 64) {
     self.system = system
@@ -20,7 +22,7 @@ package final class NativeCode {
   /// An evaluation error. Many states here are unreachable, so nothing is printed about it.
   package struct Failure: Error {}
 
-  /// - Parameter body: Sets the result.
+  /// Runs `body`, and throws if the specification's code has an evaluation error.
   private func attempt(_ body: @escaping () -> Void) throws(Failure) {
     result.pointee = .min
     ignoringTraps(body)

@@ -9,6 +9,8 @@ extension TranslatedSystem {
     case stopped
   }
 
+  /// Tests the formulas against the compiled code, and throws if they disagree.
+  ///
   /// - Returns: The names of the parts whose branches could not all be compared with the compiled code.
   package func validate(isStopped: () -> Bool) throws(Flaw) -> [String] {
     var gap = gaps.first { if case .action = $0.part { true } else { false } }?.gap
@@ -20,7 +22,8 @@ extension TranslatedSystem {
     let agreement = Agreement(self, sample, randomStates: 100, isStopped: isStopped)
     if isStopped() { throw .stopped }
     if let difference = agreement.differences.first {
-      // The formulas do not model an out-of-bounds access, so if one is possible, it is the better explanation.
+      // If an out-of-bounds access is possible, report that as the cause of the mismatch, since the formulas do not
+      // model such accesses.
       throw strayAccess(where: terms.isTrue).map { .gap($0) } ?? .disagreement(difference)
     }
     return agreement.incompleteParts

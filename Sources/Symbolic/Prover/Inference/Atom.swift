@@ -5,7 +5,8 @@ struct Atom {
   /// The kind of an atom. Inference tries the simpler kinds first.
   enum Kind {
     case plain
-    /// A majority satisfies a condition. The negation often only says "at most one of three".
+    /// States that a majority of nodes satisfies a condition. In a three-node model, its negation often just means "at
+    /// most one".
     case majority
     /// A majority satisfies one of two conditions.
     case pair
@@ -13,20 +14,20 @@ struct Atom {
     case arithmetic
   }
 
-  /// The sort of each hole.
+  /// The type of each placeholder, as an index into the list of sorts.
   var holes: [Int]
   /// A measure of how hard the atom is to read, and how unlikely it is to be intended.
   var cost = 1
   var kind = Kind.plain
-  /// The atom as Swift source, given the names of the variables in its holes. Any `||` is inside brackets.
+  /// Formats the atom as Swift source, given a variable name for each placeholder. Any `||` is inside brackets.
   var text: ([String]) -> String
   var negation: ([String]) -> String
-  /// The atom as a formula, given the values in its holes and the bytes of a state.
+  /// Builds the atom's formula, given a value for each placeholder and the bytes of a state.
   var term: ([Int], [Term]) -> Term
   /// Whether the atom is independent of the state.
   var isStatic = false
-  /// The hole for the element in a membership test. It is not quantified by itself, because atoms such as `isEmpty`
-  /// already express that.
+  /// In a membership test, the index of the placeholder for the element. It gets no quantifier of its own, because
+  /// `isEmpty` already expresses that.
   var elementHole: Int?
 
   func of(_ kind: Kind) -> Atom {

@@ -1,7 +1,7 @@
-/// Restricts inference to lemmas that can hold at every size. Such a lemma mentions no specific index. From a range
-/// whose size is symbolic, it may mention only the first number.
+/// Restricts inference to lemmas that can hold for every model size. Such a lemma cannot mention a specific index, or
+/// any value but the first of a range whose size varies.
 package struct Generality {
-  /// Texts of lemmas that fail at another size.
+  /// The source text of lemmas that turned out to be false for another model size.
   var rejected: Set<String>
   var hasRing: Bool
   /// Whether to infer lemmas without proving anything. With a network, a proof at one size takes much longer than a

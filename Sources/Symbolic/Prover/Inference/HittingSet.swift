@@ -22,7 +22,7 @@ final class HittingSet {
   let target: [UInt64]
   private let rows: Rows
   private let costs: [Int]
-  /// The positions that cost 1. All others cost 2.
+  /// A mask of the bit positions that cost 1 to choose. All other positions cost 2.
   private let cheap: [UInt64]
   /// The positions that may be chosen.
   private let all: [UInt64]

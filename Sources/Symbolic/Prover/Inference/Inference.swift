@@ -10,12 +10,12 @@ import DistCheckFormulas
 final class Inference {
   enum Outcome {
     case found([Lemma])
-    /// No lemmas in any of the languages make the goal with this number inductive.
+    /// Inference failed: no lemmas that it can express make the given goal inductive.
     case stuck(goal: Int)
     case stopped
   }
 
-  /// The languages of lemmas, in the order in which they are tried.
+  /// The limits on the form of lemmas, in the order in which inference tries them.
   private static let languages = [
     Separation.Language(variables: 3, cost: 3, kinds: [.plain, .majority]),
     Separation.Language(variables: 4, cost: 4, kinds: [.plain, .majority]),
@@ -40,6 +40,8 @@ final class Inference {
     vocabulary = Vocabulary(phrases)
   }
 
+  /// Searches for lemmas that make the goals inductive.
+  ///
   /// - Parameter known: The source text of lemmas to start from.
   func run(from known: [String]) -> Outcome {
     lemmas = known.compactMap { Lemma($0, vocabulary, relation) }

@@ -4,7 +4,7 @@ import DistCheckFormulas
 struct Lemma {
   struct Literal {
     var atom: Int
-    /// The variable in each of the atom's holes.
+    /// The variable that fills each of the atom's placeholders.
     var variables: [Int]
     var isPositive: Bool
   }
@@ -16,6 +16,8 @@ struct Lemma {
   let value: Term
   let next: Term
 
+  /// Creates a lemma that is the disjunction of the given literals.
+  ///
   /// - Parameter variables: The sort of each variable, in order. Variables that occur in no literal are left out.
   init(_ variables: [Int], _ literals: [Literal], _ vocabulary: Vocabulary, _ relation: TransitionRelation) {
     let used = Set(literals.flatMap(\.variables)).sorted()

@@ -1,7 +1,8 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// The messages of one enum case. In a network, they form a relation over their fields: `.vote(_, _)`.
+/// One case of a message enum. Lemmas treat the messages of this case in a network as a relation over their fields,
+/// such as `.vote(_, _)`.
 struct MessageKind {
   /// Extracts the bytes of a field from the bytes of a message.
   private typealias Reader = ([Term]) -> [Term]
@@ -18,6 +19,8 @@ struct MessageKind {
   private static let maxHoles: Int = 5
   private static let maxKinds: Int = 32
 
+  /// Lists the kinds of messages that a message type can represent.
+  ///
   /// - Parameter sort: The sort of a field, if lemmas can quantify over it.
   static func all(of message: Layout, hiding hidden: Set<Substring>, _ terms: Terms, sort: (Layout) -> Int?)
     -> [MessageKind]
@@ -102,7 +105,8 @@ struct MessageKind {
     }
   }
 
-  /// The two atoms for this kind of message: that a list contains at least one, and that it contains at least two.
+  /// Builds two atomic conditions: that a list contains at least one message of this kind, and that it contains at
+  /// least two.
   func atoms(in phrase: Phrase, _ terms: Terms) -> [Atom] {
     guard case .list(let list) = phrase.layout.kind else { return [] }
     let first = phrase.holes.count

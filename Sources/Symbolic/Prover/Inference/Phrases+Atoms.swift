@@ -1,16 +1,16 @@
 import DistCheckFormulas
 import DistCheckKernel
 
-/// The atoms without quantifiers: tests on a single phrase, and comparisons between two phrases.
+/// Generates the quantifier-free conditions for lemmas: tests of one state expression, and comparisons between two.
 extension Phrases {
   func basicAtoms() -> [Atom] {
     var atoms = all.flatMap(tests) + all.flatMap(thresholds) + relations.flatMap { $1.atoms(in: $0, terms) }
     let scalars = (all + all.compactMap(length)).filter(\.isScalar)
     for (index, first) in scalars.enumerated() {
-      // A phrase with holes is also compared with itself.
+      // An expression with placeholders is also compared with itself, as in `s.term[a] == s.term[b]`.
       for second in scalars[(first.holes.isEmpty ? index + 1 : index)...]
       where first.holes.count + second.holes.count <= 4 {
-        // A variable reads better on the right.
+        // Put a quantified variable on the right of the comparison, where it is easier to read.
         atoms += first.isStatic ? comparisons(second, first) : comparisons(first, second)
       }
     }
@@ -38,7 +38,7 @@ extension Phrases {
     }
   }
 
-  /// An atom for a Boolean member of a phrase, such as `isEmpty`.
+  /// Builds an atomic condition from a Boolean member of an expression, such as `isEmpty`.
   private func test(
     _ phrase: Phrase, element: Int? = nil, _ member: @escaping ([String]) -> String,
     _ holds: @escaping ([Int], [Term]) -> Term
@@ -85,8 +85,8 @@ extension Phrases {
       let qualifier = { (name: String) in phrase.isOptional && name == ".none" ? ".some(.none)" : name }
       return cases.enumerated().map { equality(phrase, qualifier($1), UInt64($0)) }
     }
-    // Constants other than the first value usually fit only one size of the model, unless the protocol is about those
-    // values.
+    // Comparisons with constants other than the type's first value rarely generalise to other model sizes, so use them
+    // only for small, fixed types.
     return values.prefix(values.count <= 4 && phrase.layout.identity == nil && !isOpen(phrase.layout) ? 4 : 1)
       .enumerated().map {
         ordinal, value in
@@ -190,6 +190,8 @@ extension Phrases {
 
   // MARK: Two phrases
 
+  /// Builds an atomic condition that relates two expressions.
+  ///
   /// - Parameter texts: Builds the source text of the atom and of its negation from the texts of the two phrases.
   private func relation(
     _ first: Phrase, _ second: Phrase, cost: Int, _ texts: @escaping (String, String) -> (String, String),
@@ -337,7 +339,7 @@ extension Phrase {
 
   fileprivate var isCounter: Bool { layout.feature?.isCounter ?? false }
 
-  /// Whether every value of the phrase fits in an `Int`.
+  /// Whether every value of the expression fits in an `Int`.
   fileprivate var isNumber: Bool {
     switch layout.kind {
     case .integer(let isSigned): isSigned || layout.size < 8

@@ -12,13 +12,14 @@ struct Sort {
   var values: [[Term]]
 }
 
-/// An expression for a part of a state, or for a variable: `s.vote[_]`. Each hole stands for a variable of some sort.
+/// A Swift expression for a part of the state or for a variable, such as `s.vote[_]`. Each `_` is a *hole*: a
+/// placeholder for a quantified variable.
 struct Phrase {
   var layout: Layout
   var holes: [Int] = []
   var text: ([String]) -> String
-  /// The phrase's value, given the values in its holes and the bytes of a state. The value is absent if it is inside an
-  /// optional that is nil.
+  /// Evaluates the expression, given a value for each placeholder and the bytes of a state. `isPresent` is false if
+  /// optional chaining gives nil.
   var value: ([Int], [Term]) -> (isPresent: Term, bytes: [Term])
   var isOptional = false
   /// The optional chaining operator `?` if accessing a member of this phrase needs it, and otherwise empty.
@@ -39,7 +40,8 @@ struct Phrase {
   }
 }
 
-/// The sorts of a state, and a phrase for each of its parts that is not a record or a map.
+/// The building blocks for lemmas: the types to quantify over, and an expression for each part of the state other than
+/// structs and maps.
 struct Phrases {
   let terms: Terms
   private(set) var sorts: [Sort] = []
@@ -155,7 +157,8 @@ struct Phrases {
     return entry
   }
 
-  /// `Links` keeps a set of cut links for each node, but shows only whether two nodes are connected.
+  /// Builds an expression for whether two nodes are connected. Lemmas cannot access the sets of cut links that `Links`
+  /// stores.
   private func connections(of links: Phrase, _ sort: Int) -> Phrase {
     var phrase = links
     let truths = Layout(typeName: "Bool", size: 1, stride: 1, kind: .ordinal([.boolean(false), .boolean(true)]))
@@ -215,7 +218,7 @@ struct Phrases {
   private mutating func addSort(_ layout: Layout, _ values: [[UInt8]]) {
     guard sort(of: layout) == nil else { return }
     let name = source.name(of: layout.typeName)
-    // The state is `s`, and `x` and `y` are bound within atoms.
+    // Avoid the reserved names: `s` is the state, and `x` and `y` are used by nested quantifiers.
     let taken = sorts.map(\.stem) + ["s", "x", "y"]
     let word = name.lowercased().filter { $0.isASCII && $0.isLetter }
     let isKeyword = ["self", "static", "struct", "subscript", "super", "switch"].contains(word)

@@ -153,7 +153,8 @@ final class Reachability {
     relation.solver.assume(terms.not(terms.all([frames[frame].isOn] + cube.map(\.value))))
   }
 
-  /// Moves clauses to later frames. If a frame keeps none, returns the cubes that an inductive invariant excludes.
+  /// Pushes clauses forward to later frames. If a frame becomes empty, an inductive invariant has been found, and its
+  /// blocked cubes are returned.
   private func propagate() throws(Stopped) -> [Cube]? {
     for frame in frames.indices.dropFirst().dropLast() {
       for cube in frames[frame].cubes where try predecessor(of: cube, in: frame) == nil { add(cube, to: frame + 1) }

@@ -5,8 +5,8 @@ import DistCheckFormulas
 final class Samples {
   private let all: [[UInt64]]
   private let terms: Terms
-  /// The few states that lemmas are fitted to. The other states only test lemmas, and are added here when they refute
-  /// one.
+  /// The small subset of states from which candidate lemmas are generated. Any other state is added here when it
+  /// refutes a candidate.
   private(set) var chosen: [[UInt64]]
 
   init(_ states: [[UInt64]], _ terms: Terms) {

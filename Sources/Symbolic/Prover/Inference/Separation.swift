@@ -7,14 +7,14 @@ import DistCheckFormulas
 /// the clause is a hitting set. (Separation: Koenig et al., "First-Order Quantified Separators", 2020. Rows of samples:
 /// Yao et al., "DistAI", 2021.)
 final class Separation {
-  /// The limits on a lemma.
+  /// Limits on the size and form of the lemmas to search for.
   struct Language {
     var variables: Int
     var cost: Int
     var kinds: [Atom.Kind]
   }
 
-  /// A list of variables, with the atoms whose holes these variables can fill.
+  /// A list of quantified variables, together with the atomic conditions that can be built from them.
   private final class Template {
     let variables: [Int]
     var atoms: [(atom: Int, variables: [Int])] = []
@@ -22,8 +22,8 @@ final class Separation {
     var majorities: [Int] = []
     /// The number of each ground atom, indexed by assignment and then by atom.
     var ground: [[Int32]] = []
-    /// The assignments that have to be tried for a state that is to be excluded. The other assignments only permute
-    /// variables.
+    /// One variable assignment from each group that differs only by a permutation. Only these need to be tried to
+    /// exclude a state.
     var representatives: [Int] = []
     var rows = Rows(width: 0)
     /// The number of allowed states whose rows have been added to `rows`.
@@ -49,7 +49,7 @@ final class Separation {
   /// For each state that lemmas must allow, the truth value of each ground atom.
   private var allowed: [[UInt8]] = []
 
-  /// Fails if it is stopped, or if there are too many atoms.
+  /// Returns nil if it is stopped, or if there are too many atoms.
   init?(_ vocabulary: Vocabulary, _ relation: TransitionRelation, _ language: Language) {
     self.vocabulary = vocabulary
     self.relation = relation
@@ -144,9 +144,9 @@ final class Separation {
   /// is stopped.
   func lemma(excluding state: [UInt64]) -> Lemma? {
     let truths = truths(in: [state])[0]
-    // For each template, a hitting set problem for each row of the state that no allowed state has.
+    // For each template, one hitting set problem per truth-table row that occurs in this state but in no allowed state.
     var problems: [[HittingSet]?] = templates.map { _ in nil }
-    // A variable counts as half an atom.
+    // Try lemmas in order of increasing size, where a variable costs half as much as an atomic condition.
     for size in 2...2 * language.cost + (templates.last?.variables.count ?? 0) {
       for (number, template) in templates.enumerated() {
         let rest = size - template.variables.count

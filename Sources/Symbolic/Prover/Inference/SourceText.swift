@@ -12,6 +12,8 @@ struct SourceText {
   /// The names of private properties, which a lemma cannot use.
   let privateNames: Set<Substring>
 
+  /// Extracts the type names and numbers from a specification's source.
+  ///
   /// - Parameters:
   ///   - sizes: The integer generic parameters of the model.
   ///   - specification: The name of the type into which lemmas are pasted.
@@ -90,7 +92,7 @@ struct SourceText {
   /// The name of a type as the source spells it. If the source never spells the type, the name contains this model's
   /// sizes.
   func name(of type: String) -> String {
-    // Swift would read `<-` as an operator.
+    // Put a space before a negative generic argument, because Swift would parse `<-` as an operator.
     aliases.reduce(type) { $0.replacing($1.type, with: $1.name) }.replacing("<-", with: "< -")
   }
 }

@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// A solver that knows all steps of a model, as a relation between two states.
+/// A solver that is loaded with a model's transition relation.
 struct TransitionRelation {
   let terms: Terms
   let state: StateVariables

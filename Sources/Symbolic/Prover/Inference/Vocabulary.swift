@@ -23,7 +23,7 @@ struct Vocabulary {
     var some = simple.flatMap { atom in
       atom.holes.indices.filter { $0 != atom.elementHole }.map { exists($0, atom, as: "x") }
     }
-    // `isEmpty` contains an implicit quantifier too.
+    // Treat `!isEmpty` as a quantified condition too, since it means that some element exists.
     let notEmpty = simple.filter { $0.text($0.holes.map { _ in "" }).hasSuffix(".isEmpty") }.map { $0.negated(terms) }
     some += notEmpty.flatMap { atom in atom.holes.indices.map { exists($0, atom, as: "x") } }
     let twice = some.flatMap { atom in atom.holes.indices.map { exists($0, atom, as: "y") } }
@@ -36,8 +36,8 @@ struct Vocabulary {
     if !rejected.isEmpty { addJoins(of: simple.filter { $0.holes.count == 2 && $0.elementHole != nil }) }
   }
 
-  /// Adds atoms that say that some element links two relations. At a single size, lemmas can manage without these by
-  /// listing every possible link.
+  /// Adds conditions that join two relations on an existentially quantified element. Proofs for one model size do not
+  /// need them, because they can enumerate the elements.
   private mutating func addJoins(of relations: [Atom]) {
     for (index, first) in relations.enumerated() {
       for second in relations[(index + 1)...] {
@@ -92,6 +92,8 @@ struct Vocabulary {
     bind(hole, atom, as: "x", { "Subset<\($0)>(where: \($1)).isMajority" }, terms.isMajority).of(.majority)
   }
 
+  /// Builds a new atom by quantifying over one placeholder of an existing atom.
+  ///
   /// - Parameter text: Builds the source text from the name of the sort and the text of the closure.
   private func bind(
     _ hole: Int, _ atom: Atom, as name: String, _ text: @escaping (String, String) -> String,

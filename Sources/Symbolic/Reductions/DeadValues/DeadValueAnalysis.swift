@@ -4,10 +4,12 @@ import DistCheckKernel
 /// Finds the dead fields and dead messages of a model, and keeps those that occur in a sample of reachable states.
 struct DeadValueAnalysis {
   private(set) var values = DeadValues()
-  /// A sentence for the report on each part of the analysis that was given up.
+  /// Notes for the report, one for each part of the analysis that was abandoned.
   private(set) var shortfalls: [String] = []
   private static let stepsForNetwork: Int = 50_000_000
 
+  /// Runs the analysis.
+  ///
   /// - Parameter translation: A validated translation that covers everything that reads a state.
   init(_ translation: TranslatedSystem, isStopped: @escaping () -> Bool) throws(StepAnalysis.Obstacle) {
     do { try find(translation, isStopped) } catch { shortfalls.append("dead values are not removed: \(error.reason)") }

@@ -26,7 +26,8 @@ struct DeadValueTrial {
   private static let statesPerLevel = 300
   private static let maxStates = 20_000
 
-  /// The dead values that change some state of the sample. The others would only cost time.
+  /// Keeps only the dead values that occur in the sampled states. Checking for the others would slow the search without
+  /// reducing it.
   func occurring(_ values: DeadValues) -> DeadValues {
     func changes(_ values: DeadValues) -> Bool { values.images(of: sample, in: system) != sample }
     return DeadValues(
@@ -34,8 +35,8 @@ struct DeadValueTrial {
       messages: values.messages.filter { changes(DeadValues(messages: [$0])) })
   }
 
-  /// Describes a difference in behaviour between a state and the state that is stored for it, if there is one. The
-  /// search tests this too.
+  /// Checks that resetting dead values does not change how any sampled state behaves. Returns a description of the
+  /// first difference, or nil.
   func flaw(of values: DeadValues) -> String? {
     let check = DeadValueCheck(values, in: system)
     let changed = zip(sample, values.images(of: sample, in: system)).filter { $0 != $1 }.map(\.0)

@@ -12,7 +12,7 @@ final class DecisionDiagrams {
     var high: Diagram
   }
 
-  /// A set of variables. Results are cached under its number.
+  /// A set of BDD variables, with an id that serves as a cache key.
   struct Variables {
     fileprivate let number: Int32
     fileprivate let members: Set<Int32>
@@ -35,7 +35,7 @@ final class DecisionDiagrams {
   private let table = UnsafeMutablePointer<Diagram>.allocate(capacity: 2 * maxNodes)
   private let cache = UnsafeMutablePointer<Result>.allocate(capacity: cacheSize)
   @exclusivity(unchecked) private var allowance = 0
-  /// The steps of all operations so far.
+  /// The total work done by all BDD operations so far, in steps.
   private(set) var steps = 0
   private var setCount: Int32 = 0
 

@@ -11,7 +11,7 @@ final class GateBounds {
   /// For each node, the inputs under which it can be true, and those under which it can be false.
   private var bounds: [(Diagram, Diagram)?] = [(DecisionDiagrams.never, DecisionDiagrams.always)]
 
-  /// How many steps an operation may take.
+  /// The work limit for one BDD operation, in steps.
   enum Effort: Int {
     case gate = 300
     case result = 20_000
@@ -27,7 +27,7 @@ final class GateBounds {
     }
   }
 
-  /// These bounds, or fresh ones if half of the nodes are used up. Diagrams are never freed.
+  /// Returns `self`, or a fresh instance if the BDD node table is half full, since nodes are never freed.
   var withRoom: GateBounds { diagrams.isHalfFull ? GateBounds(circuit, preferring: preferredInputs) : self }
 
   func both(_ first: Diagram, _ second: Diagram, effort: Effort = .gate) -> Diagram {
@@ -96,6 +96,8 @@ final class GateBounds {
 
     func reaches(_ node: Int) -> Bool { isDependent[node] }
 
+    /// The inputs under which a literal can be affected by the chosen inputs.
+    ///
     /// - Parameter literal: A literal that already existed when this value was created.
     mutating func change(of literal: Circuit.Literal) -> Diagram {
       if let known = changes[literal.node] { return known }

@@ -8,11 +8,13 @@ struct NetworkFormulas {
   let network: Layout.NetworkSite
   /// The variables for the bytes of the message.
   let variables: [Int]
-  /// Whether the message can be received, and every step that involves it changes nothing else.
+  /// The condition that the message is a no-op: it can be received, and no step that handles it changes anything else.
   let isIdle: Term
 
-  /// - Parameter translation: A translation without gaps.
-  /// - Throws: The reason why the network keeps its messages.
+  /// Translates the steps that handle one message in a network.
+  ///
+  /// - Parameter translation: A complete translation of the specification.
+  /// - Throws: The reason why dead messages cannot be removed from this network.
   init(_ network: Layout.NetworkSite, _ translation: TranslatedSystem) throws(Untranslatable) {
     let formulas = translation.formulas
     let terms = translation.terms
@@ -56,6 +58,8 @@ struct NetworkFormulas {
     let executor = formulas.executor
     let open = formulas.state.bytes
     let next = formulas.newState(named: "next \(network.transport)")
+    /// Whether the code that `translate` translates inspects the network's contents.
+    ///
     /// - Parameter translate: Receives the state, and a next state.
     func looks(_ translate: ([Term], [Term]) throws(Untranslatable) -> [Term]) throws(Untranslatable) -> Bool {
       let (first, second) = try executor.comparing(open, sealing(open)) { state throws(Untranslatable) in
@@ -120,8 +124,8 @@ struct NetworkFormulas {
       conditions.append(terms.not(terms.any((step.failures + step.strays).map(\.condition))))
       conditions.append(terms.any([terms.not(step.isEnabled), takes, areSame(successor, single)]))
 
-      // A step that replaces the network would drop the other messages, which are not modelled here. Such a step is
-      // detected because it also drops the seal.
+      // A step that overwrites the whole network would drop other messages, which are not modelled here. Detect that by
+      // marking the network as sealed, and checking that the mark survives.
       let marked = try formulas.step(action, ordinal, from: sealed)
       let replaces = terms.difference(
         of: marked.successor[network.transport], to: sealed[network.transport], under: seal)

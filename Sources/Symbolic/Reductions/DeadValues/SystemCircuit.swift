@@ -7,7 +7,7 @@ struct SystemCircuit {
   typealias Diagram = DecisionDiagrams.Diagram
 
   struct Step {
-    /// Whether the guard is true, or fails.
+    /// The condition that the guard is true or has an evaluation error.
     var isEnabled: Literal
     var fails: Literal
     /// The new value of each byte that the step can change, keyed by offset.
@@ -34,13 +34,15 @@ struct SystemCircuit {
   /// The maximum size of a condition that a search evaluates for each successor.
   static let maxTests = 5_000
 
-  /// - Parameter translation: A translation without gaps.
+  /// Builds the circuit for a specification.
+  ///
+  /// - Parameter translation: A complete translation of the specification.
   init(_ translation: TranslatedSystem, _ networks: [NetworkFormulas], isStopped: () -> Bool) throws(Untranslatable) {
     let formulas = translation.formulas
     let terms = translation.terms
     let system = translation.system
     var observed = translation.predicates.flatMap { [$0.term, terms.any($0.failures.map(\.condition))] }
-    // A step property reads a state as the one before a step, and as the one after it.
+    // A step property reads each state twice: as the source of a step, and as the target of a step.
     let other = formulas.newState(named: "other")
     for case .step(let holds) in system.properties.map(\.predicate) {
       for (before, after) in [(formulas.state, other), (other, formulas.state)] {
@@ -78,7 +80,7 @@ struct SystemCircuit {
         if bits != source[offset] { successor[offset] = bits }
       }
       let fails = terms.any((step.failures + step.strays).map(\.condition))
-      // The guard alone is much smaller than the condition under which the effect completes.
+      // Use only the guard, because its formula is much smaller than the condition that the whole step succeeds.
       let isDisabled = try formulas.isDisabled(
         system.actions[instance.action], instance.ordinal, in: formulas.state.bytes)
       steps.append(Step(isEnabled: try !literal(isDisabled), fails: try literal(fails), successor: successor))
@@ -149,7 +151,7 @@ struct SystemCircuit {
         places[next] = offsets[variable]?[bit / 8].map { 8 * $0 + bit % 8 }
         next += 1
       }
-      // The terms say nothing about values that are out of range, so those are treated as 0.
+      // The formulas are undefined for out-of-range values, so replace those values with 0.
       let isOutOfRange = blaster.less(BitBlaster.constant(terms.facts(of: term).high, bits.count), bits)
       for input in inputs[variable] ?? [] { isInRange[input] = !isOutOfRange }
       blaster.define(term, as: bits.map { circuit.and($0, !isOutOfRange) })
@@ -165,7 +167,7 @@ struct SystemCircuit {
   func closure(of goal: Diagram, by isTaken: [Diagram], _ bounds: GateBounds, givesUp: () -> Bool) -> Diagram {
     let diagrams = bounds.diagrams
     let ranges = Set(diagrams.support(of: goal).compactMap { isInRange[$0] }).sorted()
-    // A failing step can write a value that is out of range. No state has such a value.
+    // Exclude out-of-range values. A failing step can write them, but they never occur in a real state.
     let isState = ranges.reduce(DecisionDiagrams.always) { bounds.both($0, bounds.truth(of: $1), effort: .result) }
     let support = diagrams.support(of: goal).union(diagrams.support(of: isState)).filter { places[$0] != nil }
     let control = diagrams.variables(support)

@@ -1,6 +1,6 @@
 import DistCheckFormulas
 
-/// Which bits of which variables decide the value of some terms.
+/// Computes which bits of which variables can affect the value of some terms.
 ///
 /// The analysis goes from a term to its operands, tracking which bits are needed. Compilers call this demanded bits
 /// (Warren, "Hacker's Delight", 2002).
@@ -56,7 +56,7 @@ struct BitUses {
   }
 }
 
-/// Where the bits of a term come from, if they are copied.
+/// Traces each bit of a term back to a constant, or to the variable bit that it was copied from.
 struct BitOrigins {
   enum Origin: Equatable {
     case constant(Bool)

@@ -15,7 +15,7 @@ struct KnownTruths {
     self.truths = Set(truths)
   }
 
-  /// The value of a condition, or nil if the known truths do not decide it.
+  /// The value of a condition under the current assumptions, or nil if they do not determine it.
   mutating func value(of term: Term, depth: Int = 0) -> Bool? {
     if let value = terms.value(term) { return value == 1 }
     if truths.contains(term) { return true }
@@ -46,7 +46,7 @@ struct KnownTruths {
     return found
   }
 
-  /// An equivalent term under the known truths, without the choices that they decide.
+  /// Simplifies a term under the current assumptions, removing if-then-else branches that cannot be taken.
   mutating func simplify(_ term: Term, depth: Int = 0) -> Term {
     if let known = simplified[term] { return known }
     let node = terms.node(term)

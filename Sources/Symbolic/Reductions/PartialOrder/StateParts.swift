@@ -8,7 +8,7 @@ import DistCheckKernel
 struct StateParts {
   struct Part {
     var variables: [Int] = []
-    /// The offsets of its bytes in the state.
+    /// The offsets of this part's bytes in the state.
     var bytes: [Int] = []
     /// Whether the part is a single variable whose bits are exactly the bits of its bytes.
     var isNumber = false
@@ -21,7 +21,7 @@ struct StateParts {
   }
 
   private(set) var parts: [Part] = []
-  /// The part of each variable, indexed from the state's first variable.
+  /// For each variable, the index of the state part that contains it. Index 0 is the state's first variable.
   private(set) var partOfVariable: [Int]
   private let formulas: SystemFormulas
 
@@ -102,7 +102,7 @@ struct StateParts {
       var images: [Image] = []
       var value: UInt64 = 0
       repeat {
-        // Masking never makes a number larger, so no value in range is missed.
+        // Masking can only make a number smaller, so values above the variable's maximum can be skipped.
         if value <= highest(part.variables[0]) {
           images.append(Image(bytes: part.bytes.indices.map { UInt8(value >> UInt64(8 * $0) & 0xFF) }, values: [value]))
           if images.count > limit { return nil }

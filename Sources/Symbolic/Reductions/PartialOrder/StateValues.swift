@@ -15,7 +15,7 @@ struct StateValues {
     /// For each byte of the part, the bits that belong to the atom.
     var masks: [UInt8]
     var isTracked: Bool
-    /// All values as a set.
+    /// A bit set that contains all possible values.
     var all: UInt64 { images.count >= 64 ? .max : 1 << UInt64(images.count) - 1 }
   }
 
@@ -31,6 +31,8 @@ struct StateValues {
 
   static let maxValues = 64
 
+  /// Splits the state into the groups of bits whose values are tracked.
+  ///
   /// - Parameter uses: The sets of bits that are read or written together.
   init(_ parts: StateParts, _ uses: [PartBits]) {
     self.parts = parts
@@ -114,7 +116,7 @@ struct StateValues {
     write(atoms[atom].images[value], of: atom, to: state)
   }
 
-  /// Writes the bits of an atom and leaves the others of its part as they are.
+  /// Writes one group of bits into a state, leaving all other bits unchanged.
   func write(_ image: [UInt8], of atom: Int, to state: UnsafeMutableRawPointer) {
     let content = atoms[atom]
     for (index, offset) in parts.parts[content.part].bytes.enumerated() {
@@ -136,7 +138,7 @@ struct StateValues {
       if position == chosen.count { return body(values) }
       var rest = atoms[chosen[position]].all
       for earlier in 0..<position { rest &= self.values(of: chosen[position], with: chosen[earlier], values[earlier]) }
-      // A value that occurs at all occurs with itself.
+      // The table pairs each reachable value with itself, so its diagonal shows which values can occur at all.
       while rest != 0 {
         let value = rest.trailingZeroBitCount
         rest &= rest - 1

@@ -28,15 +28,18 @@ public struct StepAnalysis {
   private var steps: [StepUses] = []
   /// A sample of the first states that a search reaches.
   private var sample: [[UInt64]] = []
-  /// Nil unless the search can erase part of a state.
+  /// The parts of the state that steps access. Nil unless the search can erase part of a state.
   private var accesses: StateAccesses?
   private var relation = StepRelation(actions: [], count: 0)
   private lazy var queries = StepQueries(formulas, isStopped: isStopped)
   /// Maps the term of a condition to its number, or to nil if it has no lookup table.
   private var known: [Term: Int?] = [:]
-  /// How often there were too many states to try, and no solver could be asked.
+  /// The number of dependencies that had to be assumed, because there were too many states to try and no solver was
+  /// available.
   private var undecided = 0
 
+  /// Computes the dependency relation between the steps of a system.
+  ///
   /// - Parameters:
   ///   - system: A system without a fault budget.
   ///   - isStopped: Called periodically to ask whether to give up.
@@ -76,7 +79,7 @@ public struct StepAnalysis {
     return relation
   }
 
-  /// A sentence for the report on each part of the analysis that was given up.
+  /// Notes for the report, one for each part of the analysis that was abandoned.
   var shortfalls: [String] {
     mutating get {
       var sentences: [String] = []
@@ -113,6 +116,8 @@ public struct StepAnalysis {
 
   private var stepSet: StepRelation.Steps { StepRelation.Steps(of: steps.count) }
 
+  /// Tests the formulas against the compiled code.
+  ///
   /// - Returns: The parts whose branches could not all be compared with the compiled code.
   private func validate() throws(Obstacle) -> [String] {
     let unvalidated: [String]
@@ -145,7 +150,7 @@ public struct StepAnalysis {
           if accesses != nil { note(uses) }
         }
         if case .bytes = action.identity, steps.count > first {
-          // An ordinal refers to different instances in different states, so all instances count as one step.
+          // This action's instances are numbered differently in each state, so treat them all as a single step.
           let all = steps[first...].dropFirst().reduce(steps[first]) { $0.union($1) }
           steps.removeSubrange(first...)
           steps.append(all.union(all))
@@ -212,7 +217,7 @@ public struct StepAnalysis {
     if found?.secondEnablesFirst ?? other.writes.intersects(one.guardBits) { relation.enablers[first].insert(second) }
   }
 
-  /// The bytes of the parts that some bits belong to.
+  /// The byte offsets of all state parts that contain any of the given bits.
   private func offsets(of uses: [PartBits]) -> Set<Int> {
     let parts = finder.parts.parts
     return Set(parts.indices.filter { part in uses.contains { $0.bits[part] != 0 } }.flatMap { parts[$0].bytes })
@@ -237,7 +242,7 @@ public struct StepAnalysis {
 
   // MARK: Conditions
 
-  /// The number of a condition, or nil if it cannot be turned into a lookup table.
+  /// The index of a condition's lookup table, or nil if no table can be built for it.
   private mutating func number(of term: Term) -> Int? {
     if let number = known[term] { return number }
     known[term] = .some(nil)
@@ -253,7 +258,7 @@ public struct StepAnalysis {
     return relation.conditions.count - 1
   }
 
-  /// The value of a term for all values of the bits that it depends on.
+  /// Builds a truth table for a term, over the state bits that it depends on.
   private func table(of term: Term, _ bits: PartBits) -> StepRelation.Condition? {
     var runs: [StepRelation.Condition.Bits] = []
     var choices: [(part: Int, images: [StateParts.Image])] = []
@@ -307,13 +312,13 @@ public struct StepAnalysis {
 
   // MARK: Properties
 
-  /// The bits that decide a predicate.
+  /// The state bits that a predicate depends on.
   private func bits(of part: TranslatedSystem.Part) -> PartBits {
     translation.predicate(part).map { finder.bits(of: [$0.term]) } ?? PartBits(finder.parts, all: true)
   }
 
-  /// Keeps the order of the steps that decide whether a predicate fails. The formula is simply false in that case, but
-  /// a search has to report the evaluation error.
+  /// Prevents reordering of the steps that affect whether a predicate has an evaluation error, so that a reduced search
+  /// still finds the error.
   private mutating func keepFailures(of part: TranslatedSystem.Part) {
     var bits = PartBits(finder.parts, all: true)
     if let predicate = translation.predicate(part) {
@@ -326,7 +331,8 @@ public struct StepAnalysis {
     for step in steps.indices where writers.contains(step) { relation.conflicts[step].formUnion(writers) }
   }
 
-  /// A step that leaves the state constraint is the last of its run, so it disables all others.
+  /// Adds dependencies for the state constraint. A step that violates the constraint ends its run, and so disables all
+  /// other steps.
   private mutating func addConstraint() {
     let holds = system.isWithinConstraint
     let bits = bits(of: .constraint)

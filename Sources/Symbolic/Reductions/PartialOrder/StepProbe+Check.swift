@@ -1,9 +1,10 @@
 import DistCheckKernel
 
-/// A relation is tested on reachable states before it is used, because a wrong formula would make a reduced search
-/// silently miss states.
+/// Tests the dependency relation on reachable states before it is used, because a mistake in it would make a reduced
+/// search silently miss states.
 extension StepProbe {
-  /// Describes how one of some reached states contradicts a relation; nil if none does.
+  /// Tests a dependency relation on the given states. Returns a description of the first contradiction, or nil if there
+  /// is none.
   ///
   /// - Parameter steps: The steps of the relation, with nil for each group of instances.
   func flaw(of relation: StepRelation, _ steps: [Step?], in states: [[UInt64]], isStopped: () -> Bool) -> String? {

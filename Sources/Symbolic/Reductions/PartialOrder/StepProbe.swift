@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Runs steps in all states that differ in the bits that the steps read.
+/// Finds dependencies between steps by running them on every combination of the state bits that they read.
 ///
 /// Formulas tell which bits a step reads and writes, and the rest of the state does not matter. A few bits have few
 /// values, so the compiled code can be run on all of them.
@@ -30,6 +30,8 @@ final class StepProbe {
   /// The maximum number of states to try for one query.
   static let maxStates = 1 << 15
 
+  /// Creates a probe for the steps of a system.
+  ///
   /// - Parameter uses: The sets of bits that are read or written together.
   init(_ system: TransitionSystem, _ parts: StateParts, _ uses: [PartBits]) {
     self.system = system
@@ -274,7 +276,7 @@ final class StepProbe {
     var firstEnablesSecond = false
     var secondEnablesFirst = false
 
-    /// Whether there is nothing left to find out.
+    /// Whether every kind of dependency has already been found, so that testing can stop.
     var isFull: Bool { conflicts && firstEnablesSecond && secondEnablesFirst }
   }
 
@@ -298,7 +300,7 @@ final class StepProbe {
     return relation
   }
 
-  /// Takes both steps in both orders.
+  /// Executes two steps in both orders, and records any dependency between them.
   private func note(_ first: Step, _ second: Step, _ relation: inout Relation) {
     let flags = flags
     do {

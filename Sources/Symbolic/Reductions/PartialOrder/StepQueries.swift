@@ -15,7 +15,7 @@ final class StepQueries {
   private var answers: [TermShape: Bool] = [:]
   /// The number of queries that may still be asked.
   private var budget: Int
-  /// The number of queries that may still go unanswered.
+  /// The number of further inconclusive queries to tolerate before giving up on the solver.
   private var remainingFailures = 3
   private var isExhausted: Bool { budget < 0 || remainingFailures <= 0 || isStopped() }
   /// The number of queries that were assumed to be satisfiable because they had no answer.
@@ -23,7 +23,7 @@ final class StepQueries {
   /// The reason for the first unanswered query.
   private(set) var obstacle: String?
   private let maxQueries: Int
-  /// The largest query to ask. This is many times the size of the queries that a solver has answered in time.
+  /// The maximum size of an SMT query. In practice, even much smaller queries time out.
   private static let largestShape = 1 << 17
 
   private struct StepKey: Hashable {
@@ -33,7 +33,7 @@ final class StepQueries {
     var origin: Range<Int>
   }
 
-  /// A step from one of the states, with the condition under which it fails.
+  /// The formulas for a step from one symbolic state, including the condition under which the step fails.
   private struct Step {
     var isTaken: Term
     var fails: Term
@@ -45,8 +45,8 @@ final class StepQueries {
     guard formulas.solver.isAvailable else { return nil }
     self.formulas = formulas
     self.isStopped = isStopped
-    // All steps that receive from a network depend on each other, so more answers would seldom allow a step to be
-    // postponed.
+    // Allow fewer queries if the model has a network. All its receive steps depend on each other, so further queries
+    // would rarely improve the reduction.
     maxQueries = formulas.system.layout.networks.isEmpty ? 1_000 : 50
     budget = maxQueries
     afterFirst = formulas.newState(named: "first")
@@ -115,7 +115,7 @@ final class StepQueries {
       makesFalse: canBe(terms.and(leads, terms.and(before, terms.not(after)))))
   }
 
-  /// A predicate before and after a step; nil if it has no translation.
+  /// The formulas for a predicate before and after a step, or nil if the predicate cannot be translated.
   private func claim(_ predicate: Predicate) -> (before: Term, after: Term)? {
     if let known = claims[predicate.number] { return known }
     var found: (Term, Term)?

@@ -15,7 +15,7 @@ struct StepUses {
   /// Terms that are true whenever the step is enabled or fails.
   var conditions: [Term]
 
-  /// The group that combines both steps.
+  /// Combines the reads and writes of two steps, so that they can be treated as one.
   func union(_ other: StepUses) -> StepUses {
     var result = self
     result.guardBits = guardBits.union(other.guardBits)
@@ -60,6 +60,8 @@ struct UseFinder {
     return bits
   }
 
+  /// Computes the state bits that a step reads and writes.
+  ///
   /// - Throws: If the step changes a byte that is assumed to be constant.
   mutating func uses(
     of step: SystemFormulas.Step, _ action: Int, _ ordinal: Int
@@ -115,7 +117,7 @@ struct UseFinder {
     return []
   }
 
-  /// Whether a byte that is the same in all states has a meaning, unlike padding.
+  /// Whether a byte that is constant across all states holds real data, rather than padding.
   private func isMeaningful(_ offset: Int) -> Bool {
     var state = formulas.system.initialStates[0]
     let change = UInt64(0xFF) << UInt64(offset % 8 * 8)

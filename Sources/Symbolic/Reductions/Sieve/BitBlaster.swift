@@ -18,6 +18,8 @@ struct BitBlaster {
 
   mutating func define(_ variable: Term, as bits: Bits) { known[variable] = bits }
 
+  /// Converts a term to gates, and returns one literal for each bit.
+  ///
   /// - Parameter maxGates: Gives up when the circuit has more gates than this.
   mutating func bits(of root: Term, maxGates: Int = .max) throws(Untranslatable) -> Bits {
     var stack = [root]

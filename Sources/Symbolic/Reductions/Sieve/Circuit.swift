@@ -48,7 +48,7 @@ final class Circuit {
     if low == .off || low == !high { return .off }
     if low == .on || low == high { return high }
 
-    // A gate is created after its inputs, so only the later literal can contain the other.
+    // Gates are created after their inputs, so only the newer of the two literals can depend on the other.
     let gate = gates[high.node]
     if isGate(high.node), gate.no == .off {
       for (one, other) in [(gate.test, gate.yes), (gate.yes, gate.test)] {

@@ -27,6 +27,8 @@ package struct SieveBuilder {
   private var system: TransitionSystem { formulas.system }
   private var terms: Terms { formulas.terms }
 
+  /// Builds the guard filter for a system.
+  ///
   /// - Parameter system: A system without a fault budget.
   package static func sieve(of system: TransitionSystem, _ program: ProgramCode) -> Sieve {
     var sieve = Sieve(inputWords: system.packing.width)
@@ -86,7 +88,7 @@ package struct SieveBuilder {
     try blaster.bits(of: term, maxGates: Self.maxGates)[0]
   }
 
-  /// Marks the gates of some outputs as used. Throws if that takes more new gates than the outputs are worth.
+  /// Adds the gates that the outputs need to the filter. Throws if the number of new gates exceeds the budget `gates`.
   private mutating func afford(_ outputs: [Literal], gates: Double) throws(Untranslatable) {
     let new = circuit.cone(of: outputs, without: used.contains)
     guard Double(new.count) <= gates else { throw Untranslatable(Reason.tooLarge, kind: .limit) }
@@ -110,7 +112,8 @@ package struct SieveBuilder {
 
   // MARK: Successors outside the constraint
 
-  /// Whether an instance is enabled, and a search would do nothing with its successor but count it.
+  /// The condition that an action instance is enabled, but that the search only needs to count its successor, and not
+  /// to compute it.
   private mutating func skip(_ index: Int, _ ordinal: Int) throws(Untranslatable) -> Literal {
     let share = sample.exclusions(of: index, ordinal)
     guard share >= 0.005, let exclusion else { return .off }
@@ -135,8 +138,8 @@ package struct SieveBuilder {
   /// The conditions on a source and its successor under which the successor is skipped.
   private struct Exclusion {
     var conditions: [Literal] = []
-    /// For each condition, the literal that it reduces to if the step writes nothing that it reads. In that case the
-    /// condition is known to be true.
+    /// Each condition as evaluated on the source state. If a step leaves a condition equal to this literal, the
+    /// condition is known to hold.
     var inSource: [Literal] = []
     var cone: [Int] = []
   }

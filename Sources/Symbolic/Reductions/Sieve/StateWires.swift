@@ -8,9 +8,11 @@ import DistCheckKernel
 /// can read their bytes directly.
 struct StateWires {
   let bytes: [Term]
-  /// Whether the inputs are within the ranges that the terms assume. The terms say nothing about other states.
+  /// The condition that all inputs are in their valid ranges. The circuit's outputs are meaningless otherwise.
   let isCovered: Circuit.Literal
 
+  /// Creates a symbolic state, and connects its bits to the circuit's inputs.
+  ///
   /// - Parameters:
   ///   - first: The input of the lowest bit.
   ///   - constraint: A condition that the state is known to satisfy. Values that it rules out need no gates.

@@ -10,6 +10,8 @@ struct WireAssignment {
   /// Gates are reordered within windows of this length, so that the processor need not wait for the previous gate.
   private static let window = 96
 
+  /// Schedules the gates that the outputs need, and assigns their wires.
+  ///
   /// - Parameters:
   ///   - outputs: The literals that get the wires from `firstOutput` on.
   ///   - firstOutput: A wire after all used inputs, whose wires are the numbers of their nodes.

@@ -3,28 +3,29 @@ import DistCheckSystem
 
 /// Tests whether an event can be taken before all events that are concurrent with it.
 ///
-/// An event that is a left mover (Lipton 1975) loses nothing by coming first. The guards of a specification and the
-/// closures of a mapping are compiled code, so this is tested rather than proved. A trial runs the concurrent events
-/// with and without the event, both for each process alone and for all processes together.
+/// If the event is a left mover (Lipton 1975), the search can take it first without missing any behaviour. The guards
+/// of a specification and the closures of a mapping are compiled code, so this is tested rather than proved. A trial
+/// runs the concurrent events with and without the event, both for each process alone and for all processes together.
 final class CommutationTrials {
   private let tracker: LogTracker
   private let events: ConcurrentEvents
   private let thresholds: VerificationThresholds
   private let words: Int
-  /// With more states than this, a trial fails.
+  /// The maximum number of states in a commutation test. Beyond this limit, the events are assumed not to commute.
   private static let mostStates = 64
 
-  /// Whether any event was assumed to commute without being tried against all concurrent events.
+  /// Whether any event was assumed to commute without being tested against all concurrent events.
   @exclusivity(unchecked) private(set) var wasCutShort = false
 
   private var kinds: [Int: Int] = [:]
   private static let mostKinds = 1024
-  /// For each pair of event kinds, how often they have commuted, or `UInt8.max` if they have ever failed to.
+  /// For each pair of event kinds, the number of commutation tests that it has passed, or `UInt8.max` if it has failed
+  /// one.
   private let record = calloc(mostKinds * mostKinds, 1).assumingMemoryBound(to: UInt8.self)
 
   /// For each process, the bits of the state that its events have changed.
   @exclusivity(unchecked) private var changes: [UInt64]
-  /// The states before and after the first change of each bit.
+  /// Sample states from just before and just after each state bit first changed.
   private var samples: [[UInt64]] = []
 
   private let sets: [StateSet]
@@ -58,7 +59,7 @@ final class CommutationTrials {
 
   // MARK: Trials
 
-  /// Whether the event fits and can safely be taken first. Every state that is reachable by taking it after the
+  /// Whether the event matches and can safely be taken first. Every state that is reachable by taking it after the
   /// concurrent events must also be reachable by taking it before them.
   func commutes(_ event: LoggedEvent, in state: UnsafePointer<UInt64>, at cut: Cut, evenIfBroken: Bool) -> Bool {
     let others = events.next(at: cut).map(\.process).filter { $0 != event.process }
@@ -72,12 +73,13 @@ final class CommutationTrials {
     return true
   }
 
-  /// The maximum number of events of each process in a trial. A short log can afford long trials.
+  /// The maximum number of events per process in a commutation test. Shorter logs get longer tests.
   private var length: Int {
     thresholds.trialLength * min(32, max(1, 4 * thresholds.lookahead / (events.count * events.processes.count)))
   }
 
-  /// Runs one trial. On entry, `sets[0]` holds the state, and `sets[1]` holds the states after the event.
+  /// Runs one commutation test. On entry, `sets[0]` holds the starting state, and `sets[1]` holds the states after the
+  /// event.
   ///
   /// - Parameter only: The process whose events are run, or nil for all processes.
   private func commutes(
@@ -122,8 +124,8 @@ final class CommutationTrials {
 
   // MARK: Kinds that always commute
 
-  /// Whether the event can be assumed to commute without a trial. Its kind must have passed many trials, and failed
-  /// none, against the kind of each event that can precede it.
+  /// Whether the event can be assumed to commute without a test. Events of its kind must have passed many tests, and
+  /// failed none, against each kind of event that can precede it.
   func isTrusted(_ event: LoggedEvent, at cut: Cut) -> Bool {
     var isCutShort = false
     let length = length
@@ -165,7 +167,7 @@ final class CommutationTrials {
       }
     }
     for field in event.observation.fields { hasher.combine(field.name) }
-    // A logged field of a parameter chooses the instance, as an argument does.
+    // Hash the logged parameter fields too, because they help to determine which action instance the event matches.
     for field in event.observation.parameters { hasher.combine(field.logged()) }
     let hash = hasher.finalize()
     let next = kinds.count

@@ -1,10 +1,10 @@
-/// A consistent cut (Mattern 1989), which counts the preceding events of each process.
+/// A consistent cut (Mattern 1989): for each process, the number of its events that have already happened.
 typealias Cut = UnsafePointer<UInt32>
 
 // Decides which events can come next, using vector clocks (Fidge 1988, Mattern 1989), messages, and times up to a skew.
 // Each test looks only at the next event of each process, so its cost does not depend on the length of the log.
 extension ConcurrentEvents {
-  /// The earliest time of any event after a cut.
+  /// The earliest timestamp among the events that have not happened yet at `cut`.
   func earliestTime(at cut: Cut) -> Double {
     guard skew != nil, !ignoresTimes else { return .infinity }
     var earliest = Double.infinity
@@ -14,6 +14,8 @@ extension ConcurrentEvents {
     return earliest
   }
 
+  /// Whether the clocks, messages and timestamps allow `event` to happen directly after `cut`.
+  ///
   /// - Parameter event: The next event of its process.
   func canComeNext(_ event: LoggedEvent, at cut: Cut, earliest: Double) -> Bool {
     if let skew, let time = event.time, time - skew > earliest { return false }
@@ -66,7 +68,7 @@ extension ConcurrentEvents {
     return false
   }
 
-  /// The next event of another process that keeps an event from coming next.
+  /// The pending event of another process that must happen before `event`, if there is one.
   func obstacle(to event: LoggedEvent, at cut: Cut) -> LoggedEvent? {
     processes.indices.lazy.filter { $0 != event.process }.compactMap { self.processes[$0][Int(cut[$0])] }
       .filter { self.isAfter(event, $0) }.min { $0.rank < $1.rank }
@@ -83,7 +85,7 @@ extension ConcurrentEvents {
       for event in list { cut[event.process] += 1 }
     } while !list.isEmpty
 
-    // Each remaining event waits for another, so following the obstacles leads into a cycle.
+    // Every remaining event is blocked by another event, so following the chain of blockers must lead to a cycle.
     guard var event = processes.indices.lazy.compactMap({ self.processes[$0][Int(cut[$0])] }).first else { return }
     var seen: Set<Int> = []
     while seen.insert(event.process).inserted, let cause = obstacle(to: event, at: cut) { event = cause }
@@ -93,11 +95,11 @@ extension ConcurrentEvents {
 
   package var processCount: Int { processes.count }
   package var activeProcessCount: Int { processes.count(where: \.hasSteps) }
-  /// For each process, the number of its log, and its first event that no order has explained.
+  /// For each process, the index of its log and the first event that the search could not match in any order.
   package var frontier: [(source: Int, event: LoggedEvent?)] { processes.map { ($0.source, $0[$0.explained]) } }
-  /// The processes whose last event some order has explained.
+  /// The names of the processes whose events the search has matched all the way to the end.
   package var finishedProcesses: [String] { processes.filter { $0.explained == $0.count }.map(\.name) }
-  /// The highest entry for each process in the clocks of the others.
+  /// For each process, its highest vector clock entry in the events of other processes.
   package var mentionedTicks: [(process: String, tick: Int)] {
     names.compactMap { name in name.mention.map { (name.text, $0.tick) } }
   }

@@ -1,8 +1,8 @@
-/// The window of events of several processes that a search currently needs.
+/// A sliding window over the logged events of several processes.
 ///
-/// Files are read some way ahead of the search, and events that every behaviour has passed are dropped. This assumes
-/// that an unread line comes after all lines that were followed. Each new line is checked against that assumption, and
-/// `NeedsWholeLog` is thrown if it fails.
+/// The files are read ahead of the search, and events that the search no longer needs are dropped. This assumes that
+/// every unread line happened after all lines that were already matched. A line that breaks this assumption throws
+/// `NeedsWholeLog`.
 package final class ConcurrentEvents {
   final class Process {
     let name: String
@@ -10,10 +10,10 @@ package final class ConcurrentEvents {
     /// The events in memory, starting with the event at index `first`.
     @exclusivity(unchecked) var events: [LoggedEvent] = []
     @exclusivity(unchecked) var first = 0
-    /// The number of events read. `followed` counts those that some behaviour has passed.
+    /// The number of events read so far. `followed` is the number that the search has matched.
     @exclusivity(unchecked) var count = 0
     @exclusivity(unchecked) var followed = 0
-    /// The number of events that some behaviour has passed without breaking a property.
+    /// The number of events that the search has matched without violating a property.
     @exclusivity(unchecked) var explained: Int = 0
     /// Whether the mapping has kept at least one of the process's lines.
     @exclusivity(unchecked) var hasSteps: Bool = false
@@ -21,7 +21,7 @@ package final class ConcurrentEvents {
     @exclusivity(unchecked) var lastClock: [String: Int]?
     /// The process's own entry in the last clock that was read, including the clocks of skipped lines.
     @exclusivity(unchecked) var lastTick = Int.min
-    /// The last followed event that comes right after a gap in the process's own clock.
+    /// The most recently matched event at which the process's own vector clock entry skips a value.
     var lastGap: LoggedEvent?
 
     init(name: String, source: Int) {
@@ -29,7 +29,7 @@ package final class ConcurrentEvents {
       self.source = source
     }
 
-    /// The `earliest` time of an event. Returning the event itself would cost reference counting.
+    /// The `earliest` time of the event at `index`. Unlike the subscript, this avoids retaining the event.
     func earliest(at index: Int) -> Double { index - first < events.count ? events[index - first].earliest : .infinity }
 
     /// The event at an index, or nil if it has not been read.
@@ -41,7 +41,7 @@ package final class ConcurrentEvents {
     var text: String
     /// The number of the process, or nil while the name has appeared only in clocks.
     var process: Int?
-    /// The highest entry for this name in the clock of any followed event.
+    /// The highest vector clock entry for this process in any event that the search has matched.
     var followedTick = Int.min
     /// The highest entry for this name in another process's clock, and the first line with that entry.
     var mention: (tick: Int, file: String, line: Int)?
@@ -57,7 +57,8 @@ package final class ConcurrentEvents {
   }
 
   let skew: Double?
-  /// Set temporarily, to find out whether the skew is too small.
+  /// Whether to ignore timestamps. This is set temporarily, to test whether a larger clock skew would make the log
+  /// valid.
   @exclusivity(unchecked) var ignoresTimes = false
   @exclusivity(unchecked) private(set) var processes: [Process] = []
   @exclusivity(unchecked) private(set) var names: [Name] = []
@@ -71,7 +72,7 @@ package final class ConcurrentEvents {
   @exclusivity(unchecked) package private(set) var count = 0
   /// Whether all files were read to their ends.
   @exclusivity(unchecked) package private(set) var isComplete = false
-  /// The number of processes that a cut has room for.
+  /// The maximum number of processes that the search has allocated space for.
   @exclusivity(unchecked) private(set) var capacity = Int.max
   @exclusivity(unchecked) private var followedTime = -Double.infinity
   @exclusivity(unchecked) private var isInterleaved = false
@@ -84,6 +85,8 @@ package final class ConcurrentEvents {
   /// The first line that appears in its file after a later event of its process.
   package private(set) var firstMisplaced: LoggedEvent?
 
+  /// Creates a window over the events of the given logs.
+  ///
   /// - Parameters:
   ///   - sources: For each log, a function that reads its next event.
   ///   - lookahead: The number of events to read ahead in all logs together, or nil to read everything.
@@ -224,7 +227,7 @@ package final class ConcurrentEvents {
       if tick < process.lastTick { throw NeedsWholeLog() }
       process.lastTick = tick
     }
-    // The next clock of the process includes everything in the clock of a skipped line.
+    // A skipped line's vector clock can be ignored, because the next clock of the same process supersedes it.
     if event.isSkipped { return }
     if event.given.clock == nil { firstWithoutClock = firstWithoutClock ?? event } else { hasClocks = true }
     if hasClocks, let firstWithoutClock {
@@ -262,7 +265,7 @@ package final class ConcurrentEvents {
 
   // MARK: The search's progress
 
-  /// Records that some behaviour has passed an event, and reads further ahead.
+  /// Records that the search has matched an event, and reads further ahead in the log.
   func noteFollowed(_ event: LoggedEvent) throws {
     let process = processes[event.process]
     guard event.index == process.followed else { return }

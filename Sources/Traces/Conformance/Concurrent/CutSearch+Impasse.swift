@@ -1,17 +1,18 @@
 import DistCheckKernel
 
-/// Describes where the best order of the events ends, and which event is to blame.
+/// Describes the furthest point that any order of the events reached, and the event that most likely caused the
+/// rejection.
 package struct Impasse {
   package enum Cause {
     case doesNotFit
     case fails(EvaluationError, part: String)
-    /// The event is nil for an initial state.
+    /// A property is violated at the given event, or in an initial state if the event is nil.
     case breaks(property: Int, at: LoggedEvent?)
   }
 
   package enum Standing {
     case finished
-    /// The process's next event could come next, but does not fit.
+    /// The process's next event is ready to happen, but matches no step of the specification.
     case stuck(LoggedEvent)
     /// The process's next event has to wait for another event.
     case waits(LoggedEvent, for: LoggedEvent?)
@@ -21,18 +22,18 @@ package struct Impasse {
   /// The event that is most likely wrong.
   package var blamed: LoggedEvent
   package var hints: [Hint]
-  /// Whether the events would fit if their times did not order them.
+  /// Whether the specification would accept the events if their timestamps were ignored.
   package var fitsWithoutTimes = false
   package var processes: [(name: String, standing: Standing)]
-  /// The number of events in the best order.
+  /// The number of events in the longest order that matches the specification.
   package var followed: Int
-  /// Whether the search has ruled out every order, except for those that it skipped because events commuted in trials.
+  /// Whether the search has ruled out every event order, apart from reorderings of events that appeared to commute.
   package var isConclusive: Bool
 }
 
 extension CutSearch {
   /// Explains why the search is stuck. The tracker is left in the states before the blamed event, or after the event
-  /// that breaks a property.
+  /// that violates a property.
   package func impasse() throws -> Impasse? {
     let last = level(deepest).nodes
     guard let node = (0..<last.count).first(where: { last.note($0).broken < 0 }) else { return nil }
@@ -42,7 +43,7 @@ extension CutSearch {
       (0..<tracker.current.count).contains { trials.fits(event, in: tracker.current[$0], evenIfBroken: evenIfBroken) }
     }
     let stuck = events.next(at: cut).filter { !fits($0, evenIfBroken: false) }
-    // A search that gave up early may have nodes that are not stuck.
+    // If the search gave up early, some events may still match here, and then no event can be blamed.
     guard let first = stuck.first, stuck.count == events.next(at: cut).count else { return nil }
 
     let others = (max(lowest, deepest - 500)...deepest).map { Array(level($0).nodes.state(0).prefix(stateWords)) }
@@ -62,7 +63,7 @@ extension CutSearch {
       return impasse
     }
 
-    // Prefer to blame an event that does not fit at all over one that fits only by breaking a property.
+    // Prefer to blame an event that matches no step, rather than an event whose step violates a property.
     let misfits = stuck.filter { !fits($0, evenIfBroken: true) }
     blame(among: misfits.isEmpty ? stuck : misfits, preferring: hopeless, at: cut, goal: goal, &impasse)
     return impasse
@@ -72,8 +73,8 @@ extension CutSearch {
     among suspects: [LoggedEvent], preferring hopeless: [LoggedEvent], at cut: [UInt32], goal: [UInt32],
     _ impasse: inout Impasse
   ) {
-    // Other processes are often stuck only because they wait for the faulty line. Changing their lines then does not
-    // help.
+    // Other processes are often stuck only because they depend on the faulty line, so rank the stuck lines by how much
+    // a repair helps.
     let sorted =
       suspects.filter { event in hopeless.contains { $0 === event } }
       + suspects.filter { event in !hopeless.contains { $0 === event } }
@@ -86,7 +87,7 @@ extension CutSearch {
       let hints = hints(for: event, at: cut, goal: goal)
       var after = cut
       after[event.process] += 1
-      // Whatever is wrong with the line, the correct line would have been one step or no step.
+      // Try two repairs, and see how far each gets: replace the line with an arbitrary step, or remove the line.
       for lines in [[Observation()], []] {
         let reached = advance(toward: goal, from: tracker.current, following: lines, at: after) ?? cut
         let score = (
@@ -117,15 +118,16 @@ extension CutSearch {
     }
   }
 
-  /// Leaves the tracker in the state in which the log was accepted, or in the furthest states.
+  /// Moves the tracker to the state in which the log was accepted or, failing that, to the furthest states that the
+  /// search reached.
   package func adoptBest() {
     let last = level(deepest).nodes
     guard let node = found?.node ?? (0..<last.count).first(where: { last.note($0).broken < 0 }) else { return }
     adopt(node, at: deepest)
   }
 
-  /// Puts the tracker into the state of a node, and into the states of the other nodes with the same cut that have
-  /// broken no property.
+  /// Moves the tracker to a search node's state. It also gets the other states at the same position in the log that
+  /// violate no property.
   @discardableResult
   private func adopt(_ node: Int, at number: Int) -> [UInt32] {
     let nodes = level(number).nodes
@@ -142,7 +144,7 @@ extension CutSearch {
     return own
   }
 
-  /// Truncates the tracker's behaviour at a level.
+  /// Discards the tracker's steps after the first `number` events.
   private func rewind(to number: Int) {
     for (level, event) in lastEvents() where level > number {
       bestCut[event.process] = min(bestCut[event.process], UInt32(event.index))
@@ -160,8 +162,8 @@ extension CutSearch {
 
   // MARK: Hints
 
-  /// The cut about twenty events after `start`. A change to the log counts as a hint only if the events then fit up to
-  /// this cut.
+  /// Returns a cut about twenty events after `start`. A correction to the log is suggested only if it lets the search
+  /// reach this cut.
   private func further(than start: [UInt32], atLeast goal: [UInt32]) -> [UInt32] {
     var cut = start
     for _ in 0...20 { if let event = events.next(at: cut).first { cut[event.process] += 1 } }
@@ -193,8 +195,8 @@ extension CutSearch {
       ?? false
   }
 
-  /// Follows `lines`, and then greedily takes the first event that fits. Returns the cut that this reaches, or nil if
-  /// the lines do not fit.
+  /// Follows `lines`, and then greedily takes the first event that matches. Returns the cut that this reaches, or nil
+  /// if the lines do not match.
   private func advance(
     toward goal: [UInt32], from states: StateSet, following lines: [Observation], at start: [UInt32]
   ) -> [UInt32]? {
@@ -208,7 +210,7 @@ extension CutSearch {
     }
     guard lines.allSatisfy(follow) else { return nil }
     for _ in 0..<200 where zip(cut, goal).contains(where: { $0 < $1 }) {
-      // Events within the goal come first, so that a process that can run forever does not use up the steps.
+      // Prefer events that come before the goal. Otherwise, one process that never blocks could use up the step limit.
       let next = events.next(at: cut)
       let sorted = next.filter { $0.index < goal[$0.process] } + next.filter { $0.index >= goal[$0.process] }
       guard let event = sorted.first(where: { $0.isSkipped || follow($0.observation) }) else { break }

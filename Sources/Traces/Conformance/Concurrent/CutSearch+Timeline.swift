@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-// The events that correspond to the steps of the best behaviour, for reports.
+// Finds the logged events that a report shows alongside the longest matching behaviour.
 extension CutSearch {
   /// The events that are still in memory, keyed by their numbers.
   private var keptEvents: [Int: LoggedEvent] {
@@ -21,7 +21,7 @@ extension CutSearch {
     return found
   }
 
-  /// Draws the behaviours that fit the last events, in the format of `LogTracker.drawing(_:)`.
+  /// Draws the behaviours that match the last events, in the format of `LogTracker.drawing(_:)`.
   package func drawing() -> [String] {
     let kept = keptEvents
     return tracker.drawing { (step: BehaviourHistory.Node) in
@@ -29,14 +29,13 @@ extension CutSearch {
     }
   }
 
-  /// Whether the best behaviour has passed an event.
+  /// Whether the longest matching behaviour includes an event.
   private func isPassed(_ event: LoggedEvent) -> Bool { event.index < bestCut[event.process] }
 
-  /// The events in memory that the best behaviour has not passed.
+  /// The buffered events that the longest matching behaviour does not include.
   package var eventsLeft: [LoggedEvent] { events.processes.flatMap(\.events).filter { !isPassed($0) } }
 
-  /// The last events of each process that the best behaviour has passed, in that behaviour's order, followed by the
-  /// next event of each process.
+  /// For each process, its last few events in the longest matching behaviour, followed by its first unmatched event.
   ///
   /// - Returns: Each event with its level, and the indices of the events whose messages or clocks it has received.
   package func timeline(eventsPerProcess count: Int) -> [(

@@ -3,28 +3,29 @@ import DistCheckKernel
 /// Looks for an order of the events of several processes that is a behaviour of the specification.
 ///
 /// A node is a cut and a state, and a level holds the nodes whose cuts have the same number of events. The search takes
-/// the first event that fits, and backtracks to the other events only when it is stuck. It *settles* the levels that it
-/// has left far behind, by expanding their open nodes and freeing them. So memory depends on the window of concurrency,
-/// not on the length of the log.
+/// the first event that matches, and backtracks to the other events only when it is stuck. It *settles* the levels that
+/// it has left far behind, by expanding their open nodes and freeing them. So memory depends on the window of
+/// concurrency, not on the length of the log.
 ///
 /// If an event commutes with all events that can come before it, one order is enough (see `CommutationTrials`). Before
 /// the search gives up, it spends a budget on the orders that it has left out for that reason.
 package final class CutSearch {
   package enum Outcome: Equatable {
     case accepted
-    /// No node is left. See `impasse()`.
+    /// The search ran out of nodes before it reached the end of the log. `impasse()` explains why.
     case stuck
     case tooMany
     case stopped
   }
 
   final class Level {
-    /// Each node consists of the words of its state, followed by its cut.
+    /// The search nodes of this level. Each is stored as a state followed by a cut.
     let nodes: StateSet
     @exclusivity(unchecked) var open: [Task] = []
-    /// The nodes at which commutation trials have left out events.
+    /// The nodes at which some event orders were skipped, because the events appeared to commute.
     @exclusivity(unchecked) var deferred: [Int32] = []
-    /// For each node that has broken a property, the event that broke it and the level after that event.
+    /// For each node whose behaviour violates a property, the event that caused the violation and the search level
+    /// after that event.
     @exclusivity(unchecked) var breaks: [Int: (event: LoggedEvent?, level: Int)] = [:]
 
     init(_ nodes: StateSet) { self.nodes = nodes }
@@ -46,39 +47,41 @@ package final class CutSearch {
   private let cutWords: Int
   private let limit: Int
 
-  /// Level number `lowest` is at index `offset`.
+  /// The search levels that are still in memory. `levels[offset]` is the level with the number `lowest`.
   @exclusivity(unchecked) private var levels: [Level] = []
   @exclusivity(unchecked) private var offset = 0
   @exclusivity(unchecked) private(set) var lowest = 0
   @exclusivity(unchecked) private var spareLevels: [Level] = []
-  /// The highest level with a node that has broken no property.
+  /// The deepest search level that was reached without violating a property.
   @exclusivity(unchecked) private(set) var deepest = 0
   /// No level above `topOpen` has an open node, and no level above `topDeferred` has a deferred node.
   @exclusivity(unchecked) private var topOpen = 0
   @exclusivity(unchecked) private var topDeferred = 0
-  /// No level below this has an open node.
+  /// A lower bound on the levels that still have unexpanded nodes.
   @exclusivity(unchecked) private var bottomOpen = 0
   @exclusivity(unchecked) private var openCount = 0
   @exclusivity(unchecked) private var nodeCount = 0
-  /// The number of nodes added: in total, while settling, and when `deepest` last grew.
+  /// Counts of the search nodes created: in total, by `settle()`, and up to the last increase of `deepest`.
   @exclusivity(unchecked) private var added = (all: 0, settling: 0, atProgress: 0)
-  /// While the search explores the orders that trials have left out, this is the value of `added.all` at which it gives
-  /// up.
+  /// The node count (`added.all`) at which to stop retrying the event orders that were skipped. Nil until that phase
+  /// begins.
   @exclusivity(unchecked) private var confirmationEnd: Int?
 
-  /// Whether orders were left out because events commuted in trials.
+  /// Whether some event orders were skipped, because the events commuted when they were tested.
   @exclusivity(unchecked) package private(set) var isReduced = false
-  /// Whether nodes were dropped for lack of room or time, so that no rejection can be claimed.
+  /// Whether the search dropped nodes to save memory or time. If so, it can no longer prove that the log is invalid.
   @exclusivity(unchecked) package private(set) var isTruncated = false
-  /// The first event at which any behaviour broke a property. `firstError` is the first at which a step failed.
+  /// The first event at which any behaviour violated a property. `firstError` is the first event with an evaluation
+  /// error.
   package private(set) var firstBroken: (property: Int, event: LoggedEvent)?
   package private(set) var firstError: (fault: EvaluationError, part: String, event: LoggedEvent)?
-  /// The cut that a behaviour has to reach. It is set once the search follows behaviours that have broken a property.
+  /// The position in the log that a behaviour must reach. It is set only while the search continues behaviours that
+  /// violate a property.
   @exclusivity(unchecked) private var goal: [UInt32]?
   /// The node that has reached the end of the log, or the goal.
   @exclusivity(unchecked) private(set) var found: (level: Int, node: Int)?
   @exclusivity(unchecked) private(set) var halt: Outcome?
-  /// The cut of the node that the tracker was put into.
+  /// The number of events of each process that precede the tracker's current state.
   var bestCut: [UInt32] = []
 
   private let source: StateSet
@@ -86,6 +89,8 @@ package final class CutSearch {
   private let scratch: UnsafeMutablePointer<UInt64>
   @exclusivity(unchecked) private var candidates: [LoggedEvent] = []
 
+  /// Creates a search for a valid order of the events.
+  ///
   /// - Parameter tracker: A tracker that holds the states in which the log begins.
   package init(
     _ tracker: LogTracker, _ events: ConcurrentEvents, _ thresholds: VerificationThresholds, isBreadthFirst: Bool,
@@ -156,12 +161,14 @@ package final class CutSearch {
     return .accepted
   }
 
-  /// Expands one open node of the lowest level, or frees that level.
+  /// Does one unit of work on the oldest search level: expands one of its remaining nodes, or frees the level if none
+  /// is left.
   private func settle() throws {
     let first = level(lowest)
     if !first.open.isEmpty {
       if isBreadthFirst && nodeCount > limit { return halt = .tooMany }
-      // Limit the work spent on settling. Only a rejection needs it, so it must not hold up a valid log indefinitely.
+      // Limit the work spent on old levels. Expanding them is needed only to prove a rejection, and should not delay a
+      // valid log.
       if isBreadthFirst || !isTruncated && nodeCount <= limit && added.settling <= 2 * limit + 16 * deepest {
         let before = added.all
         try expand(at: lowest, isSettling: true)
@@ -174,7 +181,7 @@ package final class CutSearch {
     if !first.deferred.isEmpty { isReduced = true }
     if lowest % 256 == 0 || thresholds.window < 256 { releaseEvents(before: first) }
     nodeCount -= first.nodes.count
-    // Recycle only small levels, so that a wide level gives its memory back.
+    // Reuse only small levels, so that the memory of large levels is released.
     if first.nodes.count <= 16 { spareLevels.append(first) } else { levels[offset] = Level(source) }
 
     lowest += 1
@@ -195,7 +202,7 @@ package final class CutSearch {
     }
   }
 
-  /// Takes all events at the deepest node where trials have left some out. Returns false if there is no such node.
+  /// Tries the skipped event orders at the deepest node that has any. Returns false if no such node is left.
   private func confirm() throws -> Bool {
     while topDeferred > lowest, level(topDeferred).deferred.isEmpty { topDeferred -= 1 }
     guard let node = level(topDeferred).deferred.popLast() else { return false }
@@ -223,14 +230,14 @@ package final class CutSearch {
     }
 
     events.next(at: cut, into: &candidates)
-    // Events that wait for each other are reported once the whole log is known.
+    // The remaining events all block each other. Read the whole log before reporting that as an error.
     if candidates.isEmpty, number < events.count { throw NeedsWholeLog() }
     guard task.first >= 0 else { return try takeFirst(from: node, at: number) }
 
     let others = candidates.filter { $0.process != task.first }
     let isBroken = level.nodes.note(node).broken >= 0
     if usesTrials, confirmationEnd == nil {
-      // If no other event fits here, there is no other order.
+      // If no other event matches in this state, there is no alternative order to try.
       guard others.contains(where: { trials.fits($0, in: state, evenIfBroken: true) }) else { return }
       let all = candidates.filter { $0.process == task.first } + others
       if let chosen = all.first(where: { trials.commutes($0, in: state, at: cut, evenIfBroken: isBroken) }) {
@@ -245,7 +252,7 @@ package final class CutSearch {
     for index in candidates.indices {
       let event = candidates[index]
       guard try take(event, from: node, at: number) else { continue }
-      // A skipped line changes no state, so no order is lost by taking it at once.
+      // A skipped line does not change the state, so it can be taken immediately without trying other orders.
       if index + 1 < candidates.count, !event.isSkipped {
         open(Task(node: Int32(node), first: Int32(event.process)), at: number)
       }
@@ -267,7 +274,8 @@ package final class CutSearch {
 
   /// Adds the nodes that an event leads to.
   ///
-  /// - Returns: Whether the event fits without breaking a property. Once `goal` is set, breaking a property is allowed.
+  /// - Returns: Whether the event matches without violating a property. Once `goal` is set, violating a property is
+  ///   allowed.
   @discardableResult
   private func take(_ event: LoggedEvent, from node: Int, at number: Int) throws -> Bool {
     let level = level(number)
@@ -303,7 +311,7 @@ package final class CutSearch {
     return fits
   }
 
-  /// Adds the node in `scratch`.
+  /// Adds the node that is stored in `scratch` to the level `number`.
   private func add(_ note: StateSet.Note, to number: Int, brokenBy cause: @autoclosure () -> (LoggedEvent?, Int)?) {
     if number > highest { levels.append(newLevel()) }
     let level = level(number)
@@ -345,9 +353,9 @@ package final class CutSearch {
     return level
   }
 
-  // MARK: Behaviours that break a property
+  // MARK: Behaviours that violate a property
 
-  /// Follows the behaviours that have broken a property, after all others have got stuck.
+  /// Follows the behaviours that have violated a property, after all others have got stuck.
   ///
   /// - Returns: Whether one of them reaches `cut`. Its node is then stored in `found`.
   func followBroken(to cut: [UInt32]) throws -> Bool {

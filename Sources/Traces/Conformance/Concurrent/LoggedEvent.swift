@@ -1,7 +1,8 @@
 /// A line of a process's log, with its meaning and the information that orders it relative to other lines.
 package final class LoggedEvent {
   package let observation: Observation
-  /// Whether the mapping has skipped the line, which then only passes on the order of its messages.
+  /// Whether the mapping skipped the line. A skipped line is not a step, but its messages still constrain the event
+  /// order.
   package let isSkipped: Bool
   package let processName: String
   package let file: String
@@ -21,7 +22,8 @@ package final class LoggedEvent {
   @exclusivity(unchecked) var number = 0
   /// The event's index among the events of its log.
   @exclusivity(unchecked) var position = 0
-  /// The earliest time of this event and the later ones of its process, since times can step back.
+  /// The earliest timestamp among this event and all later events of its process. It can differ from `time` if the
+  /// clock ran backwards.
   @exclusivity(unchecked) var earliest = Double.infinity
   /// The process's own entry in this event's clock, or in the clock of the next event that has one.
   @exclusivity(unchecked) var tick = Int.max
@@ -49,7 +51,7 @@ package final class LoggedEvent {
     self.text = text
   }
 
-  /// Events of a lower rank are tried first.
+  /// The event's search priority. Events with lower values are tried first.
   var rank: Double { isSkipped ? -.infinity : time ?? Double(position) }
 
   var followsGap: Bool { tick > previousTick && tick - 1 > previousTick }
@@ -57,7 +59,7 @@ package final class LoggedEvent {
   func error(_ reason: String) -> ImpossibleOrder { ImpossibleOrder(reason: reason, file: file, line: line) }
 }
 
-/// Clocks, times or messages that contradict each other.
+/// An error for a log whose vector clocks, timestamps or messages contradict each other.
 package struct ImpossibleOrder: Error {
   package var reason: String
   package var file: String

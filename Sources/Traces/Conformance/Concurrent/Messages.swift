@@ -6,8 +6,8 @@ final class Message {
   var receiver: (process: Int, file: String, line: Int)?
   /// The processes that received the message before its sending line was read.
   var earlyReceivers: [Int] = []
-  /// Whether the search assumed that the unknown sender was still to come. `wasTakenAsUnsent` means that it assumed
-  /// there was no sender.
+  /// Whether the search assumed that an unread line would send this message. `wasTakenAsUnsent` records the opposite
+  /// assumption.
   var wasWaitedFor = false
   var wasTakenAsUnsent = false
 }
@@ -15,8 +15,8 @@ final class Message {
 /// Matches the lines that receive messages with those that send them.
 struct MessageTable {
   private var open: [String: Message] = [:]
-  /// The messages whose send events every behaviour has already followed. Maps the hash of each message id to whether
-  /// the message was received.
+  /// Old messages, whose send events the search no longer needs. Maps the hash of each message id to whether the
+  /// message was received.
   private var passed: [Int: Bool] = [:]
   /// The first thousand messages that had not been received when they were moved to `passed`.
   private var passedUnreceived: [(id: String, file: String, line: Int)] = []
@@ -48,7 +48,7 @@ struct MessageTable {
     }
   }
 
-  /// Finds or creates the message with an id. It returns nil if the message has already been passed.
+  /// Finds or creates the message with an id. Returns nil if the message has already been moved to `passed`.
   private mutating func message(_ id: String) -> Message? {
     if let known = open[id] { return known }
     guard passed.isEmpty || passed[id.hashValue] == nil else { return nil }

@@ -1,4 +1,4 @@
-/// A bank's accounts, between which money is transferred, as one object.
+/// The sequential specification of a bank, which treats all accounts as a single object.
 ///
 /// Unless the user gives the initial balances, the first read of an account determines its balance. Until then the
 /// account has no balance, and transfers to or from it are ignored.
@@ -17,7 +17,7 @@ struct BankObject: SequentialSpecification {
       initial: history.initialBalances?.map { Int128($0) } ?? Array(repeating: Self.unread, count: history.keys.count))
   }
 
-  /// O(accounts).
+  /// Applies a transfer or a read of the balances, in O(accounts) time.
   mutating func state(after operation: Int, in state: Int) -> Int {
     var balances = states[state]
     for (kind, account, amount) in transactions[operation] {

@@ -1,4 +1,4 @@
-/// Checks the models in which causes precede their effects, given the write that each read is from.
+/// Checks the causal consistency models, assuming that the write which each read observed is known.
 struct CausalCheck {
   /// The causal order, which starts as program order. Checking adds edges, so a `CausalCheck` can be used only once.
   var order: CausalOrder

@@ -1,4 +1,4 @@
-/// A partial order of reads and writes that contains the order of each process.
+/// A partial order of reads and writes that includes each process's program order.
 ///
 /// Each operation has a vector clock, which counts the operations of each process up to and including it. So comparing
 /// two operations takes constant time, and memory is proportional to operations times processes.
@@ -7,20 +7,22 @@ struct CausalOrder {
   enum Reason {
     case process
     case reads
-    /// The read came after the first write, and yet returned the second one's value.
+    /// The second write must have overwritten the first, because `read` follows the first write but returned the second
+    /// one's value.
     case overwritten(read: Int32)
-    /// The read did not see the write.
+    /// The read must precede the write, because it returned an older value.
     case missed
     /// Another process saw the writes in this order.
     case agreed
   }
 
-  /// Whether the clocks take at most two gigabytes.
+  /// Whether the vector clocks for these operations fit in two gigabytes of memory.
   static func fits(_ accesses: RegisterAccesses) -> Bool { accesses.count * accesses.processCount <= 500_000_000 }
 
   let accesses: RegisterAccesses
   let sources: [Int32]
-  /// Whether each operation is a write that did not happen. It is empty if all happened.
+  /// For each operation, whether it is a write that is assumed not to have taken effect. Empty if there are no such
+  /// writes.
   let isAbsent: [Bool]
   private(set) var edges: [PrecedenceGraph.Edge] = []
   private(set) var clocks: [Int32]
@@ -103,7 +105,8 @@ struct CausalOrder {
     guard low > line.writes.lowerBound else { return nil }
     let write = accesses.lineWrites[low - 1]
     if !isAbsent.isEmpty, isAbsent[Int(write)] {
-      // Only the last write of a process can be absent.
+      // This write did not take effect, so use the previous one. Only the last write of a process can have an unknown
+      // outcome.
       return low - 1 > line.writes.lowerBound ? accesses.lineWrites[low - 2] : nil
     }
     return write

@@ -1,16 +1,16 @@
-/// A check that can refute a model without its exponential search.
+/// A fast, incomplete check that can find a consistency violation without the exponential search.
 ///
-/// A cheap check relies on one fact: every history that it refutes is also refuted by the search. Whenever it finds a
-/// violation, that fact is tested on small samples of the history, for which the search is quick.
+/// Every history that this check rejects must also be rejected by the full search. Whenever the check finds a
+/// violation, that assumption is tested on small samples of the history.
 struct CheapCheck {
   static let bug: String =
     "a quick check and the full search disagree about a part of this history; this is a bug in distcheck, please report it"
 
   private static let sampleSizes: [Int] = [4, 10]
-  /// The search of a sample gives up after it has polled this many times.
+  /// The number of `isStopped` calls after which the full search of a sample gives up.
   private static let patience: Int = 50
 
-  /// Runs the cheap check.
+  /// Runs the fast check, and returns the violation that it finds, if any.
   var violation: (ObjectHistory, _ isStopped: () -> Bool) -> Violation?
   /// Whether the search shows that the model holds. By default, the model is sequential consistency.
   var holds: (ObjectHistory, _ isStopped: () -> Bool) -> Bool = {
@@ -36,7 +36,8 @@ struct CheapCheck {
     return .violated(found)
   }
 
-  /// Small histories made of a violation's last operations, and of the operations most likely to explain their results.
+  /// Builds small histories for cross-checking a violation. Each has the last operations of the violation, and the
+  /// operations most likely to explain their results.
   private static func samples(of objects: ObjectHistory, around core: [Int]) -> [ObjectHistory] {
     guard let last = core.last else { return [] }
     let operations = objects.operations
@@ -52,7 +53,7 @@ struct CheapCheck {
       return key == operations[last].key ? 2 : 3
     }
     let ranked = operations.indices.map { (rank($0), abs($0 - last), $0) }.sorted { $0 < $1 }.map(\.2)
-    // The check of single keys needs a second key.
+    // Include an operation on a second key, because the per-key check runs only on histories with several keys.
     let otherKey = ranked.first { operations[$0].key != operations[last].key }
 
     return sampleSizes.compactMap { size in

@@ -35,7 +35,8 @@ struct StackObject: SequentialSpecification {
   }
 }
 
-/// A set that is also read as a whole. In a set that is not, each element is a separate ``ElementObject``.
+/// A set whose entire contents can be read. If a history has no such reads, each element is checked separately as an
+/// ``ElementObject``.
 struct SetObject: SequentialSpecification {
   let effects: [Effect]
   let initial = 0

@@ -3,14 +3,15 @@ struct CycleExplainer {
   let history: RecordedHistory
   let order: CausalOrder
 
-  /// Reports a shortest cycle in the order, with all operations that it follows from.
+  /// Reports a shortest cycle, together with all operations that are needed to justify its edges.
   func violation() -> Violation {
     let accesses = order.accesses
     guard let cycle = PrecedenceGraph(count: accesses.count, edges: order.edges).shortCycle() else {
       return Violation(core: [], summary: "the operations cannot be ordered")
     }
 
-    // An edge that follows from others is explained by a path that was known before it.
+    // Each inferred edge was derived from a path of earlier edges. Add the operations on those paths to the
+    // counterexample.
     var core = Set(cycle.flatMap { [$0.from, $0.to] })
     var open = cycle
     var isExplained: Set<UInt64> = []

@@ -18,8 +18,8 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   private struct State: Hashable {
     var revision: Int = 1
     var compacted: Int = -1
-    /// These three properties are maps in `maps`: the entry of each key, the leases that exist, and the entries at each
-    /// revision that a request reads.
+    /// The ids of three persistent maps in `maps`: the current entry of each key, the existing leases, and snapshots of
+    /// the revisions that requests read.
     var entries: Int = 0
     var leases: Int = 0
     var snapshots: Int = 0
@@ -38,8 +38,8 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   let name: String = "etcd"
   private let file: String
   private var operations: [(request: JSON, reply: JSON?)] = []
-  /// For each operation, a quick filter that rules out most states: the revision of its reply, or else the values that
-  /// it may put.
+  /// For each operation, data that lets the search reject most states quickly: the revision in its reply, or else the
+  /// values that it may write.
   private var hints: [(revision: Int, values: [String]?)] = []
   private var states: NumberedStates<State> = .init(initial: State())
   /// The revisions created by requests with a known outcome. `seen` has, for each revision, a value that was read.
@@ -53,7 +53,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
   private var keysOfLeases: [Int: Set<String>] = [:]
   private var leaseNumbers: [Int: Int] = [:]
   private var snapshotNumbers: [Int: Int] = [:]
-  /// Older records have no versions.
+  /// Whether the history includes the version of each key. Files from older etcd releases do not.
   private var hasVersions: Bool = false
 
   init(file: String) { self.file = file }
@@ -133,11 +133,11 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
       guard fits else { return nil }
       return state == before ? number : states.number(of: state)
     }
-    // An unanswered request that changes nothing is the same as one that did not happen.
+    // Skip an unanswered request if it would change nothing, since that is equivalent to the request never running.
     return state == before ? nil : states.number(of: state)
   }
 
-  /// - Returns: Whether the reply is the right one.
+  /// Applies a request to the state, and returns whether etcd would have given the recorded reply.
   private func apply(_ request: JSON, to state: inout State, _ reply: JSON) -> Bool {
     func isRefused(_ refusal: Refusal) -> Bool { reply.error.contains(refusal.rawValue) }
     var fits = true
@@ -187,7 +187,7 @@ final class EtcdStore: ExternalObject, @unchecked Sendable {
     leaseNumbers[lease].map { maps.value(of: $0, in: state.leases) } == 1
   }
 
-  /// The number of keys that sort before a text.
+  /// The number of keys that sort before `text`.
   private func rank(_ text: String) -> Int { keys.partitionIndex { !$0.lexicographicallyPrecedes(text.utf8) } }
 
   private func entry(_ key: String, in state: State) -> Entry? {
@@ -273,7 +273,7 @@ extension JSON {
   fileprivate var whole: Int { integer ?? 0 }
   fileprivate var text: String { string ?? "" }
   fileprivate var error: String { self["ClientError"].text + self["Error"].text + self["error"].text }
-  /// A long value is recorded as its hash.
+  /// The stored value, or its hash if etcd's tests recorded only the hash of a long value.
   fileprivate var stored: String { self["Hash"].whole == 0 ? string ?? self["Value"].text : "hash \(self["Hash"])" }
 }
 

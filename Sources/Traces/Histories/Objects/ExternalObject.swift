@@ -1,7 +1,7 @@
 import DistCheckJSON
 import DistCheckLogs
 
-/// A sequential data type that a user has written, and that another library runs.
+/// A user-defined sequential data type, whose code is in a separate library.
 ///
 /// Operations and states are identified by numbers. The library stores what the numbers stand for, so only one thread
 /// may use it at a time.
@@ -9,7 +9,7 @@ public protocol ExternalObject: AnyObject, Sendable {
   /// The name of the type in reports.
   var name: String { get }
 
-  /// Decodes an operation, which gets the next number from 0.
+  /// Decodes and registers an operation. Operations are numbered from 0, in the order in which they are added.
   ///
   /// - Parameter json: An object with `f`, `key` and `value`, and with `result` if the outcome is known.
   /// - Returns: The key of the independent part of the state that the operation uses, and whether the operation never
@@ -24,7 +24,7 @@ public protocol ExternalObject: AnyObject, Sendable {
 }
 
 extension RecordedHistory {
-  /// Lets a user's type decode the operations. Identical calls with identical results get the same number.
+  /// Decodes the operations with a user-defined data type. Identical calls with identical results share one id.
   public mutating func use(_ object: any ExternalObject) throws(LogError) {
     guard workload == .object, case .operations(var operations) = content else { return }
     var known: [WrittenCall: (number: Int32, key: Int32, isReadOnly: Bool)] = [:]
@@ -37,7 +37,8 @@ extension RecordedHistory {
         known[call] = (Int32(known.count), keys.number(of: key), isReadOnly)
       }
       let (number, key, isReadOnly) = known[call]!
-      // The searches identify a read by its result, and every other operation by its argument.
+      // Store the operation's id as both argument and result, because the searches look at the result of a read and at
+      // the argument of a write.
       operations[index] = Operation(
         span: operations[index].span, key: key, call: isReadOnly ? .read : .write(number), result: number)
     }
@@ -64,7 +65,7 @@ extension WrittenCall {
   }
 }
 
-/// The operations of one search on a user's type.
+/// Adapts a user-defined data type to the interface that the searches use.
 struct UserObject: SequentialSpecification {
   let effects: [Effect]
   let object: any ExternalObject

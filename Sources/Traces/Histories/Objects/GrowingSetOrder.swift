@@ -7,7 +7,7 @@ struct GrowingSetOrder {
   let history: RecordedHistory
   let operations: [RecordedHistory.Operation]
 
-  /// The verdict, or nil if an element is added twice or removed.
+  /// Checks the history. Returns nil if this method does not apply, because an element is removed or is added twice.
   func verdict(isStopped: () -> Bool) -> Verdict? {
     var adds: [KeyedValue: Int] = [:]
     var reads: [Int32: [Int]] = [:]
@@ -24,7 +24,8 @@ struct GrowingSetOrder {
       .violated(Violation(core: Set(core).sorted(), summary: SequentialCheck.summary))
     }
 
-    // Each link of a chain gets an extra node, which means "all reads up to this size have happened".
+    // For each set size that was read, the graph gets an extra node that means "all reads up to this size have
+    // happened".
     let readCount = reads.values.reduce(0) { $0 + $1.count }
     var graph = CommitGraph(count: operations.count + readCount)
     var nodes = operations.count
@@ -39,7 +40,8 @@ struct GrowingSetOrder {
       for (position, set) in sets.enumerated() {
         guard smaller.elements.isSubset(of: set.elements) else { return violated([smaller.read, set.read]) }
         if position == 0 || set.elements.count > smaller.elements.count {
-          // The new adds follow the smaller reads, and precede the reads of this size.
+          // Elements that first appear at this set size were added after all smaller reads, and before the reads of
+          // this size.
           lower = link.map { [$0] } ?? []
           for value in history.elements(operations[set.read].result)
           where placed.insert(KeyedValue(key, value)).inserted {
@@ -94,7 +96,7 @@ struct GrowingSetOrder {
   }
 }
 
-/// An element of one set or queue among several.
+/// A value paired with the key of the object, such as a set or a queue, that it belongs to.
 struct KeyedValue: Hashable {
   var key: Int32
   var value: Int32

@@ -19,11 +19,11 @@ struct SessionGuarantees: OptionSet, Hashable {
   var names: [String] { Self.names.indices.filter { rawValue >> $0 & 1 == 1 }.map { Self.names[$0] } }
 }
 
-/// Finds the sets of session guarantees that can have held together.
+/// Finds the combinations of session guarantees that a history satisfies simultaneously.
 struct GuaranteeSearch {
   let accesses: RegisterAccesses
 
-  /// Histories with more operations are not checked, because memory grows with the square of their number.
+  /// The maximum number of operations to check, because memory use is quadratic.
   static let mostOperations = 20_000
 
   /// The maximal sets of guarantees, or nil if there was not enough time.
@@ -45,7 +45,7 @@ struct GuaranteeSearch {
   }
 
   private func hold(_ some: SessionGuarantees, _ sources: [Int32], _ isAbsent: [Bool]) -> Bool {
-    // The node of a read stands for everything that its process had read by then.
+    // In this graph, the node for a read represents everything that its process has read up to that point.
     var edges: [PrecedenceGraph.Edge] = []
     func link(_ from: Int32, _ to: Int32) {
       if from >= 0 { edges.append(PrecedenceGraph.Edge(from: from, to: to, reason: 0)) }

@@ -1,15 +1,17 @@
-/// Shrinks a set of elements that are impossible together to a minimal one.
+/// Shrinks a set of conflicting elements to a minimal subset that still conflicts (an unsatisfiable core).
 ///
-/// An impossible set must stay impossible when elements are added. Large chunks are removed first, then single
-/// elements, so this takes about |core| · log n tests. Every element of the result is needed.
+/// Adding elements must never resolve a conflict. Large chunks are removed first, and then single elements, so this
+/// takes about |core| · log n tests.
 struct LeastCore {
-  /// Whether every element was tried, and every test had an answer.
+  /// Whether the result is known to be minimal. This is false if shrinking was stopped, or if a test was inconclusive.
   private(set) var isLeast = true
   private(set) var core: [Int]
 
   /// Text to append to a summary if the core may not be minimal.
   var caveat: String { isLeast ? "" : "; there was no time to reduce this example further" }
 
+  /// Finds a minimal conflicting subset of `elements`.
+  ///
   /// - Parameters:
   ///   - elements: The impossible set. Earlier elements are removed in preference to later ones.
   ///   - isSmall: Whether to remove only single elements, rather than chunks.

@@ -1,4 +1,5 @@
-/// Checks whether the operations can be ordered, each at a moment within its interval, so that all results are right.
+/// Checks linearizability: each operation must appear to take effect at one instant between its invocation and its
+/// response.
 ///
 /// The model is from Herlihy and Wing 1990. If values are written only once, registers
 /// (``ValueZones``) and queues (``QueueOrder``) take O(n log n). Stacks use ``StackOrder``, and sets use ``SetOrder``.
@@ -6,14 +7,16 @@
 struct LinearizabilityCheck {
   let objects: ObjectHistory
 
-  /// - Parameter explains: Whether a violation needs its core.
+  /// Checks whether the history is linearizable.
+  ///
+  /// - Parameter explains: Whether to reduce a violation to a small set of conflicting operations for the report.
   func verdict(explains: Bool = true, isStopped: () -> Bool) -> Verdict {
     var first: (part: ObjectPart, end: Int64)?
-    // One hard key must not hide a violation in another, so the keys take turns, with a growing budget.
+    // Search the keys round-robin with a growing budget, so that one slow key cannot hide a violation on another key.
     var open = objects.parts()
     var effort = 1
 
-    // The search explains a violation best, so the cheap check runs only once the search has turned out to be hard.
+    // The full search gives better explanations, so fall back on the fast check only if the search is taking long.
     var patience = 100 + objects.operations.count / 10
     var easy: Verdict?
     func givesUp() -> Bool {
@@ -25,7 +28,8 @@ struct LinearizabilityCheck {
     while !open.isEmpty, first == nil, effort == 1 || !givesUp() {
       let isAlone = open.count == 1
       open = open.filter { part in
-        // Only a violation that is earlier than the known one is of interest.
+        // Once a violation is known, check only the operations before it, since the earliest violation is the one to
+        // report.
         let part = first.map { part.beginning(until: $0.end - 1) } ?? part
         let most = isAlone ? .max : effort * (Self.firstBudget + 5 * part.effects.count)
         switch breaking(part, most: most, isStopped: givesUp) {
@@ -49,12 +53,12 @@ struct LinearizabilityCheck {
     return .violated(explainer.violation(first.part, end: first.end, isFirst: open.isEmpty, isStopped: isStopped))
   }
 
-  /// The number of configurations of one key to visit before the other keys get their turn.
+  /// The initial number of search states to visit for one key before moving on to the next key.
   private static let firstBudget = 1000
 
   private enum Outcome {
     case holds, stopped
-    /// The first moment by which the operations that have ended cannot be ordered.
+    /// The history is not linearizable. The payload is the time at which the violation first becomes visible.
     case violated(Int64)
   }
 
@@ -68,20 +72,20 @@ struct LinearizabilityCheck {
     case .impossible(let blocked, _):
       let end = part.intervals[blocked].end
       guard objects.type == .kv || objects.hasWholeSets else { return .violated(end) }
-      // These searches look ahead, so they may fail before the moment at which the history actually breaks.
+      // The searches for strings and sets look ahead, so they can fail too early. Find the exact time of the violation.
       return .violated(firstEnd(of: part, from: end) { search($0, isStopped: isStopped).isImpossible == true })
     }
   }
 
-  /// The earliest end of an operation by which the operations cannot be ordered, or the last end if the search cannot
-  /// tell.
+  /// Finds the shortest prefix of the history that is not linearizable, by binary search, and returns the time at which
+  /// it ends. If the tests are inconclusive, returns the last completion time.
   private func firstEnd(of part: ObjectPart, from least: Int64 = .min, isImpossible: (ObjectPart) -> Bool) -> Int64 {
     let ends = part.intervals.map(\.end).filter { $0 != .max && $0 >= least }.sorted()
     return ends[(0..<ends.count - 1).bisect { isImpossible(part.beginning(until: ends[$0])) }]
   }
 
-  /// Decides a part without a search, if possible. It returns some operations that cannot be ordered, an empty list if
-  /// all can, or nil if a search is needed.
+  /// Checks linearizability with a fast algorithm for the data type. Returns the conflicting operations, an empty list
+  /// if there are none, or nil if the general search is needed.
   func quickConflict(_ part: ObjectPart) -> [Int]? {
     switch objects.type {
     case .register where objects.history.object == nil && !objects.hasAnswers:
@@ -96,7 +100,9 @@ struct LinearizabilityCheck {
     }
   }
 
-  /// - Parameter most: The maximum number of configurations to visit.
+  /// Searches for a linearization of the operations in `part`.
+  ///
+  /// - Parameter most: The maximum number of search states to visit.
   func search(
     _ part: ObjectPart, most: Int = .max, keepsOrders: Bool = false, isStopped: () -> Bool
   ) -> LinearizationAnswer {

@@ -1,15 +1,17 @@
-/// Shrinks a part that is not linearizable to a few operations that cannot be ordered.
+/// Reduces a non-linearizable history to a small counterexample.
 struct LinearizabilityExplainer {
   let check: LinearizabilityCheck
   private var objects: ObjectHistory { check.objects }
 
-  /// The number of configurations that a search for a smaller core may visit.
+  /// The maximum number of search states to visit in each attempt to shrink the counterexample.
   private static let mostConfigurations = 20_000
 
+  /// Builds a small counterexample to linearizability.
+  ///
   /// - Parameters:
-  ///   - whole: Operations that cannot be ordered.
-  ///   - end: The first moment by which they cannot be ordered.
-  ///   - isFirst: Whether it is known that no other part breaks earlier.
+  ///   - whole: Operations that are not linearizable.
+  ///   - end: The time at which the violation first becomes visible.
+  ///   - isFirst: Whether this is known to be the earliest violation on any key.
   func violation(_ whole: ObjectPart, end: Int64, isFirst: Bool, isStopped: () -> Bool) -> Violation {
     var part = whole.beginning(until: end)
     let last = part.intervals.firstIndex { $0.end == end }.map { Int(part.historyIndices[$0]) }
@@ -38,8 +40,8 @@ struct LinearizabilityExplainer {
     return violation
   }
 
-  /// Shortens a long history of a register to its last operations, if these have no order whatever the register's
-  /// earlier value was.
+  /// Shortens a long register history to a suffix that is not linearizable, regardless of the register's value before
+  /// that suffix.
   private func shortestEnding(of part: ObjectPart, isStopped: () -> Bool) -> ObjectPart {
     guard objects.type == .register || objects.type == .casRegister, objects.history.object == nil, !objects.hasAnswers
     else { return part }
@@ -61,7 +63,8 @@ struct LinearizabilityExplainer {
       }
 
       ending = objects.withoutUnnoticed(ending)
-      // Any earlier value that an operation needs may still be in the register.
+      // Keep the earlier writes of values that the suffix reads, since any of those values may still be in the
+      // register.
       let needed = Set(ending.effects.filter { $0.kind != .write }.map(\.value))
       var window = ObjectPart()
       for (value, index) in lastWrites.sorted(by: { $0.value < $1.value }) where needed.contains(value) {
@@ -79,8 +82,8 @@ struct LinearizabilityExplainer {
     return part
   }
 
-  /// The number of dequeues with an unknown outcome that are not in the conflict. The user might wonder about them if
-  /// the conflict has a value that is never dequeued.
+  /// Counts the dequeues with an unknown outcome that are outside the counterexample. Returns 0 unless the
+  /// counterexample has a value that is never dequeued, which those dequeues might seem to explain.
   private func unknownTakes(_ part: ObjectPart, besides conflict: [Int]) -> Int {
     let effects = conflict.map { part.effects[$0] }
     guard effects.count(where: { $0.kind == .put }) > effects.count(where: { $0.kind == .take && $0.value >= 0 }) else {
@@ -89,7 +92,7 @@ struct LinearizabilityExplainer {
     return part.effects.indices.count { part.effects[$0].value == Names.unknown && !conflict.contains($0) }
   }
 
-  /// The longest partial linearizations of a part that is not linearizable.
+  /// The longest valid partial linearizations of a non-linearizable set of operations.
   private func orders(of part: ObjectPart, isStopped: () -> Bool) -> [[Int]] {
     guard part.historyIndices.count <= 12,
       case .impossible(_, let orders) = check.search(
@@ -99,7 +102,7 @@ struct LinearizabilityExplainer {
     return orders.filter { $0.count == most }.map { $0.map { Int(part.historyIndices[Int($0)]) } }
   }
 
-  /// Finds a minimal set of operations of a part that have no order if they are required to happen.
+  /// Finds a minimal set of operations that cannot be linearized, even if all other operations are optional.
   ///
   /// An operation that is not required happened either as recorded or not at all. So leaving out a release does not
   /// make it impossible to acquire a lock, and leaving out a write does not make it impossible to read its value. Only
@@ -120,7 +123,8 @@ struct LinearizabilityExplainer {
     }
 
     let first = LeastCore(of: required, isStopped: isStopped, isImpossible: isImpossible)
-    // Reads are shown with their writes. Requiring such a write in place of another read gives a shorter report.
+    // The report also shows the write that each read observed. Shrink again, dropping reads first, since those writes
+    // may make some reads redundant.
     let shown = Set(first.core + sources(of: first.core, in: part).filter { part.intervals[$0].isRequired }).sorted()
     let readOnly = shown.filter { part.effects[$0].isReadOnly }
     let second = LeastCore(
@@ -129,7 +133,7 @@ struct LinearizabilityExplainer {
     return first.isLeast && second.isLeast ? second : first
   }
 
-  /// The writes of the values that these operations found. If there are several candidates, it picks the last.
+  /// The writes whose values the given operations read. If several writes have the same value, the last one is used.
   private func sources(of core: [Int], in part: ObjectPart) -> [Int] {
     guard objects.type != .counter, objects.type != .kv, objects.history.object == nil else { return [] }
     return core.suffix(100).compactMap { index in

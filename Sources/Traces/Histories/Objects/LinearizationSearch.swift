@@ -1,19 +1,20 @@
-/// The time in which an operation can take effect: any moment from `begin` to `end`.
+/// The time interval in which an operation can take effect, from `begin` to `end`.
 struct Interval {
   var begin: Int64
-  /// The latest moment, or `Int64.max` if there is none.
+  /// The latest time at which the operation can take effect, or `Int64.max` if there is no limit.
   var end: Int64
   /// Whether the operation certainly took effect. An operation with an unknown outcome may or may not have.
   var isRequired: Bool
 }
 
-/// The result of a search for an order in real time.
+/// The result of searching for a linearization.
 enum LinearizationAnswer {
   case possible, stopped
-  /// No order gets past the end of the operation `blocked`. If the search keeps its dead ends, `orders` has them.
+  /// No linearization exists: every attempt fails by the time the operation `blocked` completes. `orders` has the
+  /// failed attempts, if they were recorded.
   case impossible(blocked: Int, orders: [[Int32]])
 
-  /// Whether there is no order, or nil if the search was stopped.
+  /// Whether the search proved that no linearization exists, or nil if the search was stopped.
   var isImpossible: Bool? {
     switch self {
     case .possible: false
@@ -23,8 +24,8 @@ enum LinearizationAnswer {
   }
 }
 
-/// Looks for an order of operations, each at a moment within its interval, in which the object gives the recorded
-/// answers.
+/// Searches for a linearization: a sequential order of the operations that respects real time and produces the recorded
+/// results.
 ///
 /// This is the search of Wing and Gong (1993) with the memoisation of Lowe (2017). The events form a linked list, from
 /// which operations are removed as they are ordered. No set of ordered operations is visited twice with the same state.
@@ -45,24 +46,24 @@ struct LinearizationSearch<Object: SequentialSpecification> {
   }
 
   private var object: Object
-  /// The operation of each event, or its bitwise complement if the event is its end. Two more entries follow: the end
-  /// of the list and its head.
+  /// The invocations and responses, in time order. An invocation is stored as its operation's index, and a response as
+  /// the complement of that index. Two sentinels, for the tail and the head of the list, come last.
   private var events: [Int32]
   private var next: [Int32]
   private var previous: [Int32]
   private var begins: [Int32]
   private var ends: [Int32]
   private var isRequired: [Bool]
-  /// Whether each operation changes nothing, whenever it happens.
+  /// For each operation, whether it never changes the object's state.
   private let isReadOnly: [Bool]
-  /// The class of each operation. Operations with the same effect form a class, which is a linked list sorted by their
-  /// ends.
+  /// The equivalence class of each operation. Operations with the same effect share a class, which is a linked list
+  /// sorted by completion time.
   private var classes: [Int32]
   private var firstOfClass: [Int32]
   private var nextOfClass: [Int32]
   private var previousOfClass: [Int32]
   private let head: Int
-  /// Whether any optional operation has a latest moment, or deadline. If so, `lastDeadline` has the last deadline in
+  /// Whether any optional operation has a deadline for taking effect. If so, `lastDeadline` has the last deadline in
   /// each prefix of the events.
   private var hasDeadlines = false
   private var lastDeadline: [Int32] = []
@@ -71,11 +72,11 @@ struct LinearizationSearch<Object: SequentialSpecification> {
   private var readOnlyLeft = 0
 
   private var steps: [Step] = []
-  /// The fingerprint of the ordered operations, except for those that could no longer happen anyway.
+  /// A hash of the set of operations linearized so far. It excludes optional operations whose deadlines have passed.
   private var done = FingerprintSet.Fingerprint()
   private var isOrdered: [Bool]
   private var seen = FingerprintSet()
-  /// Whether each order is followed to its end and kept. This is practical only for a few operations.
+  /// Whether to record every partial linearization that the search tries. This is practical only for small histories.
   var keepsOrders = false
   private var orders: [[Int32]] = []
 
@@ -150,10 +151,13 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     for event in events.dropLast(2) where event >= 0 && ends[Int(event)] == .max { add(event) }
   }
 
-  /// - Parameter most: The maximum number of configurations to visit.
+  /// Runs the search.
+  ///
+  /// - Parameter most: The maximum number of search states to visit.
   mutating func run(most: Int = .max, isStopped: () -> Bool) -> LinearizationAnswer {
     var state = object.initial
-    // The last event at which an ordered operation began. An operation that had to end earlier can no longer happen.
+    // The latest invocation among the operations linearized so far. An operation whose deadline is earlier can no
+    // longer take effect.
     var latest: Int32 = -1
     var furthest: Int32 = -1
     var tries = 0
@@ -191,7 +195,8 @@ struct LinearizationSearch<Object: SequentialSpecification> {
           event = next[Int(begins[Int(step.operation)])]
           continue
         }
-        // With thousands of unknown outcomes, even one configuration takes a long time.
+        // Count every attempt towards the next stop check. With thousands of unknown outcomes, even one search state
+        // takes a long time.
         tries += 1
         if tries & 1023 == 0, isStopped() { return .stopped }
         let operation = Int(events[Int(event)])
@@ -210,9 +215,9 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     }
   }
 
-  /// Orders the read-only operations that can happen now.
+  /// Linearizes all read-only operations whose results match the current state.
   ///
-  /// - Returns: The first event that is the end of an unordered operation.
+  /// - Returns: The earliest response event among the remaining operations.
   private mutating func settle(_ state: Int, _ latest: inout Int32) -> Int32 {
     var event = next[head]
     // The earliest end of an optional operation. Ordering a read that begins later would rule that operation out.
@@ -229,7 +234,8 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     return event
   }
 
-  /// Whether another operation has the same effect and is the better choice.
+  /// Whether the search can skip this operation, because another operation has the same effect and should be tried
+  /// instead.
   private func hasBetter(_ operation: Int, before limit: Int32, _ latest: Int32) -> Bool {
     var other = Int(firstOfClass[Int(classes[operation])])
     while other != operation {
@@ -251,7 +257,8 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     done.toggle(operation)
     forget(from: latest, to: begins[operation])
     latest = max(latest, begins[operation])
-    // Unlink the end first, so that the beginning's successor is still in the list.
+    // Unlink the response before the invocation, so that the invocation's `next` link points to an event that is still
+    // in the list.
     if isRequired[operation], ends[operation] != .max {
       unlink(ends[operation])
       left -= 1
@@ -286,7 +293,8 @@ struct LinearizationSearch<Object: SequentialSpecification> {
     }
   }
 
-  /// Takes optional operations that end among these events out of the fingerprint. A second call puts them back.
+  /// Removes from the hash the optional operations whose deadlines are between two events. Calling it again undoes the
+  /// change.
   private mutating func forget(from latest: Int32, to event: Int32) {
     guard hasDeadlines, latest < event else { return }
     for event in Int(latest + 1)...Int(event) where events[event] < 0 {

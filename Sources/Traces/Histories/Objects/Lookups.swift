@@ -20,7 +20,7 @@ struct NumberedStates<State: Hashable> {
 }
 
 extension Dictionary where Value: FixedWidthInteger {
-  /// Numbers keys from 0: a new key gets the next number.
+  /// Returns the id of a key. A new key gets the next unused id, starting from 0.
   mutating func number(of key: Key) -> Value {
     if let known = self[key] { return known }
     let number = Value(count)
@@ -30,7 +30,7 @@ extension Dictionary where Value: FixedWidthInteger {
 }
 
 extension Array {
-  /// The index of the first element that passes a test which all later elements pass too, or `count` if none does.
-  /// O(log n).
+  /// Finds the first element that satisfies `isPast`, by binary search, and returns its index or `count`. All later
+  /// elements must satisfy `isPast` too.
   func partitionIndex(where isPast: (Element) -> Bool) -> Int { indices.bisect { isPast(self[$0]) } }
 }

@@ -4,7 +4,7 @@
 /// that are read and written. Each check documents its definition and source, and `Tests/Oracles/consistency.py` has
 /// the definitions in their shortest form.
 public struct ObjectChecks {
-  /// All models of single objects, stronger ones first.
+  /// All consistency models for non-transactional histories, with the stronger ones first.
   public static let models = [
     "linearizable", "sequential", "causal-memory", "causal-convergence", "processor", "causal", "pram", "cache",
     "regular",
@@ -36,7 +36,7 @@ public struct ObjectChecks {
     return StalenessCheck(objects: objects).versionsStale(isStopped: isStopped)
   }
 
-  /// The smallest bound on the time between overwriting a value and reading it that explains all reads. It is 0 if the
+  /// The maximum staleness of the reads: how long after being overwritten a value was still read. It is 0 if the
   /// history is linearizable.
   ///
   /// The result is in the unit of the history's times, or in events if it has none.
@@ -45,7 +45,8 @@ public struct ObjectChecks {
     return StalenessCheck(objects: objects).timeStale(isStopped: isStopped)
   }
 
-  /// The maximal sets of session guarantees that can have held together. All four together are causal consistency.
+  /// The maximal combinations of session guarantees that the history satisfies. All four together are causal
+  /// consistency.
   ///
   /// If no set has all four, the history does not show which guarantee was broken. The result is nil if the sets could
   /// not be determined.

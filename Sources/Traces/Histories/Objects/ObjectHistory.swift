@@ -1,22 +1,24 @@
-/// The operations of a history of single objects, with the type of those objects. Every check of objects starts from
-/// it.
+/// A non-transactional history, together with the data type of its objects. This is the input of all single-object
+/// checks.
 struct ObjectHistory {
   let history: RecordedHistory
   let operations: [RecordedHistory.Operation]
   /// The type of the objects. They are registers unless an operation shows otherwise.
   let type: RecordedHistory.ObjectType
-  /// Whether the history has sets that are read as a whole. Otherwise each element of a set is a separate object.
+  /// Whether any operation reads the entire contents of a set. If none does, each element is checked as a separate
+  /// object.
   let hasWholeSets: Bool
 
-  /// Whether any reply to an update reports what the update found. Only the searches can use such replies.
+  /// Whether any update returns information about the state, such as whether an element was already present. Only the
+  /// general searches can check these results.
   let hasAnswers: Bool
 
-  /// Whether the objects are registers that are read and written, for which most models are defined.
+  /// Whether the objects are plain read/write registers. Most consistency models are defined only for these.
   var hasRegisters: Bool { type == .register && history.workload == nil }
 
   var keyCount: Int { Int(operations.lazy.map(\.key).max() ?? -1) + 1 }
 
-  /// Fails if the history has transactions.
+  /// Returns nil if the history has transactions.
   init?(_ history: RecordedHistory) {
     guard case .operations(let operations) = history.content else { return nil }
     self.history = history
@@ -41,8 +43,8 @@ struct ObjectHistory {
     hasWholeSets = self.type == .set && operations.contains { $0.call == .read && $0.span.outcome == .ok }
   }
 
-  /// Splits the history into independent parts. It drops the operations that say nothing: failed ones, and those with
-  /// an unknown outcome that nothing observed.
+  /// Splits the history into parts that can be checked independently. Failed operations are dropped, and so are
+  /// operations with an unknown outcome whose effects nobody observed.
   func parts() -> [ObjectPart] {
     let isSplit = type == .set && !hasWholeSets
     var parts: [ObjectPart] = []
@@ -67,7 +69,7 @@ struct ObjectHistory {
     return parts.map(withoutUnnoticed)
   }
 
-  /// Drops the operations with an unknown outcome that store values which no other operation needs.
+  /// Drops the writes that have an unknown outcome and whose values are never observed.
   func withoutUnnoticed(_ part: ObjectPart) -> ObjectPart {
     guard [.register, .casRegister, .queue, .stack].contains(type), history.object == nil,
       part.intervals.contains(where: { !$0.isRequired })
@@ -80,8 +82,8 @@ struct ObjectHistory {
         needed.insert(effect.value)
       }
       if hasAnswers {
-        // A refused `cas` may depend on such a write, but not on its value. So keep these writes, and give them all the
-        // same value.
+        // An unobserved write can still explain why a `cas` failed, whatever it wrote. Keep these writes, but give them
+        // all the same value.
         for (index, effect) in part.effects.enumerated() where !part.intervals[index].isRequired {
           if effect.kind == .write, !needed.contains(effect.value) { part.effects[index].value = .max }
         }

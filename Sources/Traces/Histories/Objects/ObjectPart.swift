@@ -1,4 +1,4 @@
-/// Operations that depend only on each other: those of one key, or of one element of a set.
+/// A part of a history that can be checked independently: the operations on one key, or on one element of a set.
 ///
 /// A history is linearizable if each of its parts is (Herlihy and Wing 1990; for elements of sets Horn and Kroening
 /// 2015).
@@ -22,14 +22,15 @@ struct ObjectPart {
     return result
   }
 
-  /// The operations that had begun by a moment. Unfinished ones become optional, or are left out if they only read.
+  /// The prefix of the history up to `moment`. Updates that are still pending at that time become optional, and pending
+  /// reads are dropped.
   func beginning(until moment: Int64) -> ObjectPart {
     var result = ObjectPart()
     for index in historyIndices.indices where intervals[index].begin <= moment {
       var interval = intervals[index]
       if interval.end > moment {
         if effects[index].isReadOnly { continue }
-        // An unfinished operation may take effect last of all, which is the same as not taking effect.
+        // A pending operation may take effect after this prefix ends, so it becomes optional and has no deadline.
         interval.end = .max
         interval.isRequired = false
       }

@@ -1,4 +1,5 @@
-/// Immutable maps between natural numbers, as binary tries that share their nodes (hash consing).
+/// Immutable maps with non-negative integer keys and values, stored as binary tries that share their nodes (hash
+/// consing).
 ///
 /// A map is identified by a number, and equal maps have equal numbers. The map 0 is empty, and the value 0 means
 /// absent. A change takes time and memory logarithmic in the capacity.
@@ -6,6 +7,8 @@ struct PersistentMaps {
   private var nodes: NumberedStates<SIMD2<Int32>> = NumberedStates(initial: .zero)
   private let depth: Int
 
+  /// Creates a store that contains only the empty map.
+  ///
   /// - Parameter capacity: An upper bound on the keys.
   init(capacity: Int) { depth = Int.bitWidth - capacity.leadingZeroBitCount }
 

@@ -5,16 +5,18 @@
 /// most k values have a limit of k or less. If a demand has alternatives, a search with conflict-directed backjumping
 /// picks one (Prosser 1993).
 struct PopAssignment {
-  /// A list of alternatives. The demand is met if at least one `orphan` is assigned one of the first `limit` pops.
+  /// A constraint with several alternatives. It is satisfied if, for at least one entry, the value `orphan` is removed
+  /// by one of the first `limit` pops.
   typealias Demand = [(orphan: Int, limit: Int)]
 
-  /// The limit of each value. A value that needs no pop has the limit `slack.count`.
+  /// For each value, a limit k that requires one of the first k pops to remove it. The limit is `slack.count` if the
+  /// value need not be popped.
   private var limits: [Int]
-  /// For each k, the number of further values that can have a limit of k or less.
+  /// For each k, how many of the first k pops are not yet reserved for a value.
   private var slack: [Int]
   private var demands: [Demand] = []
-  /// For each demand met so far: the number of alternatives tried, the change that the last one made, and the earlier
-  /// choices that made the others fail.
+  /// The backtracking stack, with one entry per satisfied constraint: the number of alternatives tried, the change to
+  /// undo, and the earlier choices that caused conflicts.
   private var choices: [(tried: Int, change: (orphan: Int, range: Range<Int>)?, culprits: Set<Int>)] = []
   private var workLeft = 2_000_000_000
 
@@ -25,7 +27,7 @@ struct PopAssignment {
     for k in slack.indices.dropFirst() { slack[k] += slack[k - 1] }
   }
 
-  /// The pop assigned to each value. Values with lower limits get earlier pops.
+  /// The pop that is assigned to each value. Values that must be removed sooner get earlier pops.
   var pops: [Int?] {
     var pops = [Int?](repeating: nil, count: limits.count)
     for (pop, orphan) in limits.indices.sorted(by: { limits[$0] < limits[$1] }).prefix(slack.count - 1).enumerated() {
@@ -34,7 +36,8 @@ struct PopAssignment {
     return pops
   }
 
-  /// - Returns: Whether these and all earlier demands can be met; nil if that takes too much work.
+  /// Adds constraints, and returns whether all constraints so far can be satisfied. Returns nil if the search takes too
+  /// long.
   mutating func meet(_ more: [Demand]) -> Bool? {
     undo(from: 0)
     for demand in more {

@@ -1,11 +1,11 @@
 import DistCheckGraphs
 
-/// A graph of which operations must come before which. A cycle shows that the operations have no order.
+/// A graph of ordering constraints between operations. A cycle proves that no valid order exists.
 struct PrecedenceGraph {
   struct Edge: GraphEdge, Equatable {
     var from: Int32
     var to: Int32
-    /// Why the edge is there, in an encoding that the owner of the graph chooses.
+    /// A caller-defined code for the reason why this edge exists.
     var reason: Int32
 
     var targetNode: Int { Int(to) }
@@ -16,7 +16,7 @@ struct PrecedenceGraph {
 
   private let rows: CompressedRows<Int32, Edge>
 
-  /// O(nodes + edges).
+  /// Builds the graph in O(nodes + edges) time.
   init(count: Int, edges: [Edge]) {
     rows = CompressedRows(rowCount: count, count: edges.count, row: { Int(edges[$0].from) }, element: { edges[$0] })
   }
@@ -26,7 +26,8 @@ struct PrecedenceGraph {
   /// A topological order, without the nodes that are on cycles or reachable from them.
   func topologicalOrder() -> [Int32] { rows.topologicalOrder() }
 
-  /// A cycle, if there is one. It is a shortest one if few nodes are on cycles.
+  /// Finds a cycle, or returns nil if there is none. The cycle is guaranteed to be shortest only if few nodes lie on
+  /// cycles.
   func shortCycle() -> [Edge]? {
     rows.shortCycle(prunes: true) { searches, _ in searches >= Self.mostSearches }?.map { rows.elements[$0] }
   }

@@ -4,16 +4,15 @@
 struct ProcessorCheck {
   let accesses: RegisterAccesses
 
-  /// If one process saw two writes of a key in some order, all processes must. If that does not decide a pair of
-  /// writes, both orders are tried. This is exponential at worst, and we know of no polynomial algorithm.
+  /// Searches for an order of each key's writes that all processes agree on. If no process has observed the order of
+  /// two writes, both orders are tried, so the worst case is exponential.
   func finding(isStopped: () -> Bool) -> RegisterFinding {
     var common = CausalOrder(accesses, sources: accesses.sources)
     guard common.close() else { return .cycle(common) }
     let first = agree(&common, isStopped: isStopped)
     guard case .holds = first else { return first }
 
-    // Most histories are nearly linearizable, so try the likely order first. In it, each value is current between the
-    // earliest end and the latest beginning of its operations (see ValueZones).
+    // Most histories are nearly linearizable, so first try the write order that real time suggests (see `ValueZones`).
     var ends = accesses.intervals.map(\.end)
     var begins = accesses.intervals.map(\.begin)
     for index in 0..<accesses.count where !accesses.isWrite[index] && accesses.sources[index] >= 0 {
@@ -63,7 +62,7 @@ struct ProcessorCheck {
     return nil
   }
 
-  /// Adds the write orders that each process observed to the common order, until nothing new follows.
+  /// Adds the write orders that each process observed to the common order, until a fixed point is reached.
   private func agree(_ common: inout CausalOrder, isStopped: () -> Bool) -> RegisterFinding {
     while true {
       let known = common.edges.count
@@ -73,7 +72,8 @@ struct ProcessorCheck {
         switch own.saturate(process, isTotal: true, isStopped: isStopped) {
         case .possible: break
         case .impossible:
-          // This order lacks the reasons for edges from other processes, so it cannot explain a cycle with them.
+          // A cycle cannot be explained if it may use edges from other processes, because the reasons for those edges
+          // are not stored here.
           let isAgreed = own.edges.contains { if case .agreed = CausalOrder.reason($0) { true } else { false } }
           return isAgreed ? .unexplained : .cycle(own)
         case .stopped: return .stopped

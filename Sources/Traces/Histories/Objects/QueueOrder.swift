@@ -8,14 +8,15 @@ struct QueueOrder {
   private struct Value {
     var put: Int
     var take: Int?
-    /// The operations whose beginning and end bound the moment of `put`. They differ from `put` only in a drain.
+    /// The operations that bound when the value was enqueued: after `notBefore` began, and before `notAfter` ended.
+    /// Both equal `put`, unless a drain narrows the interval.
     var notBefore: Int
     var notAfter: Int
   }
 
   private let part: ObjectPart
   private var values: [Value] = []
-  /// The dequeues that found the queue empty, each with the operation whose beginning is its earliest moment.
+  /// The dequeues that found the queue empty. Each took effect after the operation `notBefore` began.
   private var emptiness: [(take: Int, notBefore: Int)] = []
   private var wrong: [Int]?
 
@@ -42,15 +43,15 @@ struct QueueOrder {
       }
     }
 
-    // A dequeue with an unknown outcome helps only by taking a value that no dequeue returned. The oldest value has to
-    // leave soonest, so it gets the first of these dequeues.
+    // Assign the dequeues with an unknown outcome to the values that were never returned. The oldest value must leave
+    // the queue first, so it gets the earliest dequeue.
     let left = values.indices.filter { values[$0].take == nil }.sorted { putEnd(values[$0]) < putEnd(values[$1]) }
     for (number, take) in zip(left, unknown.sorted { begin($0) < begin($1) }) { values[number].take = take }
   }
 
-  /// - Returns: Whether the dequeue now counts as the one that took the value.
+  /// Tries to record that the dequeue at `index` removed a value, and returns whether it was recorded.
   private mutating func take(_ number: Int?, by index: Int) -> Bool {
-    // An optional dequeue may as well come last, which is the same as not happening.
+    // Only a dequeue that certainly happened can cause a violation. An optional dequeue can be left out.
     let isRequired = part.intervals[index].isRequired
     guard let number else {
       if isRequired { wrong = [index] }
@@ -66,8 +67,8 @@ struct QueueOrder {
     return true
   }
 
-  /// Narrows the enqueue times of a drain's values, which must have been enqueued in the drain's order. With these
-  /// times, swapping values can sort any order of the drain's dequeues, so the patterns need not know about drains.
+  /// Narrows the enqueue intervals of the values that a drain returned, since they must have been enqueued in that
+  /// order. After this, a drain can be treated as independent dequeues.
   private mutating func keepOrder(of drained: [Int]) {
     for (first, second) in zip(drained, drained.dropFirst()) {
       values[second].notBefore = later(values[first].notBefore, values[second].notBefore)
@@ -81,7 +82,7 @@ struct QueueOrder {
     }
   }
 
-  /// Some operations that cannot be ordered, or nil if all can.
+  /// Returns a set of operations that cannot be linearized, or nil if the history is linearizable.
   func conflict() -> [Int]? { (wrong ?? overtaken() ?? falselyEmpty()).map { Set($0).sorted() } }
 
   private func begin(_ index: Int) -> Int64 { part.intervals[index].begin }
@@ -132,7 +133,8 @@ struct QueueOrder {
     for (take, notBefore) in emptiness {
       let earlier = filled.partitionIndex { $0.begin > begin(notBefore) }
       guard earlier > 0, filled[earlier - 1].end >= end(take) else { continue }
-      // Cover the dequeue with few values, by always picking the one that stays longest.
+      // Greedily pick a few values that keep the queue non-empty during the whole dequeue, preferring those that stay
+      // longest.
       var there: [Value] = []
       var covered = begin(notBefore)
       var rest = sorted[filled[earlier - 1].values]

@@ -1,6 +1,7 @@
-/// Searches that several checks of registers share.
+/// Search routines that the register consistency checks share.
 extension RegisterAccesses {
-  /// Whether some accesses have one order that explains the reads, and contains `order` and the order of each process.
+  /// Searches for a total order of the given reads and writes that explains every read, and respects both `order` and
+  /// program order.
   func searchOrder(
     of some: [Int32], _ order: CausalOrder? = nil, isRequired: (Int32) -> Bool = { _ in false }, isStopped: () -> Bool
   ) -> SerialAnswer {
@@ -48,7 +49,7 @@ extension RegisterAccesses {
   ) -> SerialAnswer {
     var sources = self.sources
     let reads = (some ?? candidates.keys.sorted()).filter { candidates[$0] != nil }
-    // The latest write that had begun when the read ended is the most likely one.
+    // For each read, first try the latest write that began before the read ended, since that is its most likely source.
     let options: [[Int32]] = reads.map { read in
       let end = intervals[Int(read)].end
       func likelihood(_ write: Int32) -> Int32 {

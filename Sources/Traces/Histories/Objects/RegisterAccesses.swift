@@ -1,6 +1,6 @@
 /// The reads and writes of registers, with the writes that each read may have read from.
 struct RegisterAccesses {
-  /// The source of a read that returns the initial value.
+  /// The placeholder write index for a read that returns the initial value.
   static let initial: Int32 = -1
 
   /// The writes of one process to one key, in program order.
@@ -31,9 +31,10 @@ struct RegisterAccesses {
   /// All writes, grouped by key and process. Each `Line` refers to a range of this array.
   private(set) var lineWrites: [Int32] = []
 
-  /// The possible sources of each read that has several. ``initial`` stands for the initial value.
+  /// For each read whose value was written more than once, the writes that it may have observed. ``initial`` represents
+  /// the initial value.
   private(set) var candidates: [Int32: [Int32]] = [:]
-  /// The source of each read. It is certain only if the value was written once.
+  /// For each read, the write that it observed. This is only a guess if the value was written more than once.
   private(set) var sources: [Int32] = []
   /// Whether no value was written twice to the same key.
   private(set) var isUnique = true
@@ -45,6 +46,8 @@ struct RegisterAccesses {
 
   func historyIndex(_ access: Int32) -> Int { Int(historyIndices[Int(access)]) }
 
+  /// Collects the reads and writes of a register history.
+  ///
   /// - Parameter isComplete: Whether to include writes with an unknown outcome that no read returned.
   init(_ objects: ObjectHistory, isComplete: Bool = false) {
     var read: Set<UInt64> = []
@@ -90,7 +93,8 @@ struct RegisterAccesses {
         others[name, default: [first]].append(Int32(index))
       } else {
         writes[name] = Int32(index)
-        // A write of the initial value gives its reads two possible sources.
+        // If the initial value is written again, a read of that value may have observed either this write or the
+        // initial state.
         if values[index] == Names.none {
           isUnique = false
           others[name] = [Self.initial, Int32(index)]

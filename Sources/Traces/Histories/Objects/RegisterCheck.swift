@@ -1,9 +1,9 @@
-/// The result of a check of registers, before it is explained. The numbers are indices in the history.
+/// The raw result of a register consistency check. Operations are given as indices in the history.
 enum RegisterFinding {
   case holds, stopped
-  /// An order of the operations that follows from the model, with a cycle.
+  /// The ordering constraints that the model implies form a cycle.
   case cycle(CausalOrder)
-  /// A few operations that contradict each other.
+  /// A small set of operations that contradict each other.
   case few([Int])
   /// Some of these operations contradict each other.
   case among([Int])
@@ -20,7 +20,7 @@ enum RegisterFinding {
   }
 }
 
-/// Chooses the check for a model that is only defined for registers, and explains its finding.
+/// Checks a consistency model that applies only to registers, and explains any violation.
 struct RegisterCheck {
   private let objects: ObjectHistory
   private let model: String
@@ -59,7 +59,7 @@ struct RegisterCheck {
     }
   }
 
-  /// Runs the cheap checks that the model implies, if the model itself needs an exponential search.
+  /// Looks for a violation with fast, incomplete checks, if the model would otherwise need an exponential search.
   private static func easyViolation(of model: String, in objects: ObjectHistory, isStopped: () -> Bool) -> Violation? {
     func implies(_ weaker: String) -> Bool {
       Lattice.objects.implies(ConsistencyModel(model), ConsistencyModel(weaker))
@@ -120,7 +120,8 @@ struct RegisterCheck {
     return check.memory(isCausal: model == "causal-memory", isStopped: isStopped)
   }
 
-  /// Decides the model if a value was written twice, so that a read can come from several writes.
+  /// Checks the model by exhaustive search. This is needed when a value is written twice, so that a read does not
+  /// identify its write.
   private func search(isStopped: () -> Bool) -> SerialAnswer {
     // A linearizable history satisfies all models, and that check is quick.
     if LinearizabilityCheck(objects: objects).verdict(explains: false, isStopped: isStopped).isHolding {

@@ -40,8 +40,8 @@ struct RegularCheck {
     return .holds
   }
 
-  /// Some operations of a key that have no order. This works like ``ValueZones``, except that only a value's write, and
-  /// not its reads, has to precede the next write.
+  /// Finds conflicting operations on one key. This works like ``ValueZones``, except that only a value's write, and not
+  /// its reads, has to precede the next write.
   private func conflict(_ key: Int, _ reads: [Int32], _ sources: [Int32]) -> [Int32] {
     var numbers: [Int32: Int] = [RegisterAccesses.initial: 0]
     var zones = [ValueZones.Zone(end: .min, begin: .min, first: -1, last: -1, write: -1)]
@@ -70,7 +70,8 @@ struct RegularCheck {
     }
 
     guard let (one, other) = ValueZones.conflict(zones) else { return [] }
-    // A read matters only if its write alone does not show that the value came later.
+    // Include a value's last read in the counterexample only if the write alone does not establish the order of the two
+    // values.
     let core = [(one, other), (other, one)].flatMap { zone, before in
       zone.write >= 0 && accesses.intervals[zone.write].begin > before.end ? [zone.write] : [zone.last, zone.write]
     }

@@ -32,7 +32,8 @@ extension SequentialCheck {
     }
   }
 
-  /// Searches each key on its own for a limited time. An order of all operations includes an order for each key.
+  /// Looks for a violation on each key separately, within a limited budget. If one key is not sequentially consistent,
+  /// neither is the whole history.
   func singleKeyViolation(isStopped: () -> Bool) -> Violation? {
     let keys = Dictionary(grouping: objects.operations.indices) { objects.operations[$0].key }
     guard keys.count > 1 else { return nil }
@@ -46,6 +47,6 @@ extension SequentialCheck {
     return nil
   }
 
-  /// The number of configurations that the searches of single keys share, besides a few for each operation.
+  /// The number of search states that all per-key searches share. Each search also gets a few states per operation.
   private static let budgetForAllKeys: Int = 100_000
 }

@@ -1,5 +1,5 @@
-/// Checks sequential consistency (Lamport 1979): there is one order of all operations that keeps the order of each
-/// process. The problem is NP-complete.
+/// Checks sequential consistency (Lamport 1979): all operations must have one total order that respects each process's
+/// program order. The problem is NP-complete.
 struct SequentialCheck {
   static let summary: String = "no order that respects program order explains these results"
 
@@ -11,7 +11,8 @@ struct SequentialCheck {
     if objects.type == .set, let verdict = sets.verdict(isStopped: isStopped) { return verdict }
     if let verdict = cheapVerdict([.singleSession], isStopped: isStopped) { return verdict }
 
-    // Most histories are linearizable, which is far easier to check for queues and stacks.
+    // Try linearizability first. It implies sequential consistency, usually holds, and is much faster to check for
+    // queues and stacks.
     var patience = 50_000
     let stronger = LinearizabilityCheck(objects: objects).verdict(explains: false) {
       patience -= 1
@@ -40,7 +41,8 @@ struct SequentialCheck {
       return explained(accesses.searchOrder(of: Array(accesses.all), isStopped: isStopped), isStopped: isStopped)
     }
 
-    // The order that the values imply refutes most histories without a search. Otherwise it guides the search.
+    // Derive ordering constraints from the values that were read. They expose most violations without a search, and
+    // otherwise prune the search.
     var order = CausalOrder(accesses, sources: accesses.sources)
     order.addSources(of: accesses.all)
     var answer = order.saturate(Array(accesses.all), isTotal: true, isStopped: isStopped)
@@ -49,14 +51,14 @@ struct SequentialCheck {
     return explained(answer, isStopped: isStopped)
   }
 
-  /// Converts an answer to a verdict. A violation gets a core: a few operations that have no order, whether or not the
-  /// others happened.
+  /// Converts a search result to a verdict. A violation is reduced to a few operations that conflict regardless of the
+  /// others.
   private func explained(_ answer: SerialAnswer, isStopped: () -> Bool) -> Verdict {
     guard answer == .impossible else { return answer == .possible ? .holds : .unknown(Verdict.noTime) }
     return .violated(explanation(among: Array(objects.operations.indices), isStopped: isStopped))
   }
 
-  /// Shrinks the operations of one key, or of all keys, for which no order exists.
+  /// Reduces a set of operations that is not sequentially consistent to a small counterexample.
   func explanation(among indices: [Int], isStopped: () -> Bool) -> Violation {
     let known = indices.filter { objects.operations[$0].span.outcome == .ok }
     let least = LeastCore(of: known, isStopped: isStopped) { some in
@@ -66,6 +68,8 @@ struct SequentialCheck {
     return Violation(core: least.core, summary: Self.summary + least.caveat)
   }
 
+  /// Searches for a sequentially consistent order of the operations.
+  ///
   /// - Parameters:
   ///   - indices: The operations to order. By default, these are all operations.
   ///   - required: The operations that must have happened. By default, these are all that succeeded.

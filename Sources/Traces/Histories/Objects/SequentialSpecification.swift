@@ -7,7 +7,7 @@ protocol SequentialSpecification {
   /// The state after an operation, or ``impossible`` if the operation cannot have returned its recorded result.
   mutating func state(after operation: Int, in state: Int) -> Int
 
-  /// Whether no read-only operation can happen in this state or in any later one.
+  /// Whether no recorded read can match this state or any state after it. The search uses this to backtrack early.
   func isLost(_ state: Int) -> Bool
 
   /// Whether a read can change the state, by revealing a part that was unknown.
@@ -19,14 +19,14 @@ extension SequentialSpecification {
   static var learnsFromReads: Bool { false }
 }
 
-/// The result that replaces a state if the operation cannot have happened.
+/// The sentinel that is returned instead of a state when an operation cannot produce its recorded result.
 let impossible = Int.min
 
 /// The call and the result of an operation, in a form that is quick to compare. Operations with equal effects are
 /// interchangeable.
 struct Effect: Hashable {
   enum Kind: UInt8 {
-    /// `value` is the result of the read.
+    /// A read, whose result is in `value`.
     case read
     case write
     /// Changes the state from `value` to `other`.
@@ -35,21 +35,22 @@ struct Effect: Hashable {
     case mismatch
     case append
     case add, remove
-    /// `other` is 1 if `value` was in the set.
+    /// A membership test for `value`. `other` is 1 if the element was in the set.
     case contains
     /// Adds to the end of a queue, or to the top of a stack.
     case put
-    /// `value` is the result: `Names.none` if the container was empty, or `Names.unknown` if the result is not known.
+    /// A dequeue or a pop. `value` is its result: `Names.none` if the container was empty, or `Names.unknown` if the
+    /// result is not known.
     case take
     case acquire, release
-    /// `value` and `other` are the two halves of a number.
+    /// An increment of a counter. `value` and `other` hold the low and high 32 bits of the amount.
     case increment
   }
 
   var kind: Kind
   var value: Int32
   var other: Int32 = 0
-  /// The operation's `answer`.
+  /// What the reply to an update reported, such as whether it changed anything. See `RecordedHistory.Operation.answer`.
   var answer: Int32 = Names.none
 
   init(_ operation: RecordedHistory.Operation) {
@@ -102,7 +103,7 @@ struct Effect: Hashable {
     other = 0
   }
 
-  /// A read or a write of a number, whose meaning is up to the object.
+  /// Creates a generic read or write. Each data type decides what `number` refers to.
   init(isQuery: Bool, number: Int32) {
     kind = isQuery ? .read : .write
     value = number
@@ -111,7 +112,7 @@ struct Effect: Hashable {
   /// The amount of an increment.
   var amount: Int { Int(other) << 32 | Int(UInt32(bitPattern: value)) }
 
-  /// Whether the operation never changes anything. Such an operation says nothing unless its result is known.
+  /// Whether this kind of operation never changes the state. Such an operation can be ignored if its result is unknown.
   var isQuery: Bool { kind == .read || kind == .contains || kind == .mismatch }
 
   /// Returns the new state, or ``impossible`` if the reply is wrong about whether the state changed.
@@ -119,7 +120,7 @@ struct Effect: Hashable {
     answer < 0 || (answer == 1) == (state != new) ? new : impossible
   }
 
-  /// Whether the operation changes nothing, given its result.
+  /// Whether the operation left the state unchanged, judging by its kind and its recorded result.
   var isReadOnly: Bool {
     isQuery || kind == .take && value == Names.none || kind == .compareAndSet && value == other
   }
@@ -175,7 +176,8 @@ struct CounterObject: SequentialSpecification {
   let effects: [Effect]
   /// The total that each operation returned.
   private let totals: [Int128?]
-  /// The numbering of the sums, if they may need more than 63 bits. Otherwise a state is the sum itself.
+  /// Maps counter values to state ids if the values may exceed 63 bits. Otherwise this is nil, and the counter value
+  /// itself is the state.
   private var large: NumberedStates<Int128>?
   let initial: Int
 

@@ -9,12 +9,11 @@ struct SerialCall {
   var begin: Int32
   /// Whether the operation certainly happened.
   var isRequired: Bool
-  /// A number that identifies the key and the value of a register after the operation, or -1 if values have no numbers.
+  /// The id of the (key, value) pair that the register holds after the operation, or -1 if values are not tracked.
   var value: Int32 = -1
 }
 
-/// Looks for an order of operations that keeps the order of each process, and in which all objects give the recorded
-/// answers.
+/// Searches for a total order of the operations that respects program order and produces the recorded results.
 ///
 /// The search repeatedly executes the next operation of some process. It never visits a configuration twice, where a
 /// configuration is the position of each process and the state of each object. It is exponential at worst, as the
@@ -24,7 +23,7 @@ struct SerialSearch<Object: SequentialSpecification> {
   private struct Step {
     var process: Int32
     var isForced: Bool
-    /// Whether the operation did not happen.
+    /// Whether the search assumed that the operation did not take effect.
     var isSkipped: Bool
     var state: Int
     var value: Int32
@@ -47,6 +46,8 @@ struct SerialSearch<Object: SequentialSpecification> {
   private var configuration = FingerprintSet.Fingerprint()
   private var seen = FingerprintSet()
 
+  /// Creates a search over the operations of the given processes.
+  ///
   /// - Parameters:
   ///   - processes: The operations of each process, in order.
   ///   - values: The number of each key's initial value. It is empty if values have no numbers.
@@ -78,7 +79,9 @@ struct SerialSearch<Object: SequentialSpecification> {
     if isRead { readers[Int(call.value)] += change } else { writers[Int(call.value)] += change }
   }
 
-  /// - Parameter most: The maximum number of configurations to visit.
+  /// Runs the search.
+  ///
+  /// - Parameter most: The maximum number of search states to visit.
   mutating func run(most: Int = .max, isStopped: () -> Bool) -> SerialAnswer {
     while true {
       settle()
@@ -123,7 +126,7 @@ struct SerialSearch<Object: SequentialSpecification> {
     var isSkipped = tried.isSkipped
     while true {
       if !isSkipped {
-        // Try skipping the operation that was executed last, since it may not have happened.
+        // Backtrack by skipping the last operation. Its outcome is unknown, so it may not have taken effect.
         isSkipped = true
         if let process = next(from: begin), processes[process][positions[process]].begin == begin {
           let call = processes[process][positions[process]]

@@ -5,7 +5,7 @@
 struct SessionCheck {
   let accesses: RegisterAccesses
 
-  /// Checks that the server has the earlier writes of the process.
+  /// Checks read-your-writes: the server that answers a read must have all earlier writes of the same process.
   ///
   /// The server may order those writes before the one that it returns. So on its own, this guarantee is broken only by
   /// reading the initial value.
@@ -13,17 +13,18 @@ struct SessionCheck {
     initialRead { accesses.isWrite[Int($0)] }
   }
 
-  /// Checks that the server has the writes that the process has read before. Again, it may have them in any order.
+  /// Checks monotonic reads: the server that answers a read must have all writes that the process has seen before, in
+  /// any order.
   func monotonicReads() -> [Int]? {
     initialRead { !accesses.isWrite[Int($0)] && accesses.values[Int($0)] != Names.none }
   }
 
-  /// Finds a read of the initial value after an operation of the same process that rules it out, and returns both.
-  /// O(operations).
+  /// Finds a process that reads a key's initial value after it has already seen or written a newer value. Returns both
+  /// operations, in linear time.
   private func initialRead(after isKnowing: (Int32) -> Bool) -> [Int]? {
     var last = [Int32](repeating: -1, count: accesses.keyCount)
     for process in accesses.byProcess {
-      // A read with several candidates may be from a write of the initial value.
+      // Skip reads of the initial value if that value was also written explicitly, since they need not be stale.
       for index in process where accesses.values[Int(index)] != Names.none || accesses.candidates[index] == nil {
         let key = Int(accesses.keys[Int(index)])
         if isKnowing(index) { last[key] = index }
@@ -36,7 +37,8 @@ struct SessionCheck {
     return nil
   }
 
-  /// Whether no operation is its own cause, given that a write follows everything its process had read. O(operations).
+  /// Whether the causal order is acyclic, where each write depends on everything that its process has read before. This
+  /// takes linear time.
   ///
   /// This is all that *writes follow reads* requires on its own. Each process runs until it reads a value that has not
   /// been written yet.
@@ -81,7 +83,7 @@ struct SessionCheck {
       let writes = accesses.lines[key].flatMap { accesses.lineWrites[$0.writes] }
       let known = Set(writes.filter { accesses.isKnown[Int($0)] }.map { accesses.values[Int($0)] })
       let unknown = Set(writes.filter { !accesses.isKnown[Int($0)] }.map { accesses.values[Int($0)] })
-      // All values but one must come from writes with an unknown outcome.
+      // The final reads must agree on one value, except for reads that saw a write with an unknown outcome.
       var settled: Int32?
       for read in reads where !unknown.contains(accesses.values[Int(read)]) {
         let value = accesses.values[Int(read)]

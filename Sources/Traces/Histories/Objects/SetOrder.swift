@@ -1,22 +1,23 @@
-/// Checks linearizability of a set that is read as a whole, and whose elements are added once and removed at most once.
+/// Checks linearizability of a set that supports reading all elements, if each element is added once and removed at
+/// most once.
 ///
-/// Adds and removes of different elements commute, so only the *observations* are ordered: reads and `contains`. Each
-/// takes the earliest moment that its elements allow. An add or a remove needs no place in the order, and only bounds
-/// these moments. So an unknown outcome costs nothing extra.
+/// Adds and removes of different elements commute, so only the *observations* (reads and `contains` calls) need to be
+/// ordered. Each observation is placed at the earliest time that its result allows. Adds and removes only constrain
+/// those times, so unknown outcomes add no cost.
 ///
-/// Without removes there is never a choice, and the time is the total size of the reads times the number of concurrent
-/// reads. With removes, the orders of concurrent reads are searched.
+/// Without removes, no backtracking is needed, and the running time is the total size of the reads times the number of
+/// concurrent reads. With removes, the orders of concurrent reads are searched.
 struct SetOrder {
   private struct Element {
     var add: Interval?
     var remove: Interval?
-    /// The number of unordered reads that have the element.
+    /// The number of reads that returned the element and are not yet linearized.
     var readsLeft: Int = 0
-    /// The number of unordered calls of `contains` that found the element.
+    /// The number of `contains` calls that found the element and are not yet linearized.
     var foundLeft: Int = 0
-    /// The number of unordered calls of `contains` that did not find the element.
+    /// The number of `contains` calls that did not find the element and are not yet linearized.
     var missedLeft: Int = 0
-    /// The moment of the first ordered observation that has the element.
+    /// The linearization time of the first read or `contains` call that saw the element.
     var firstSeen: Int64?
     /// The latest start time of any observation that contains the element.
     var lastBegin: Int64 = .min
@@ -25,7 +26,8 @@ struct SetOrder {
 
     var isPresentLeft: Bool { readsLeft + foundLeft > 0 }
 
-    /// Whether the element may be present after its remove has ended, because the remove came before the add.
+    /// Whether the element can still be present after its removal completes. That happens if the removal took effect
+    /// before the add.
     var mayOutliveRemove: Bool {
       guard let add, let remove else { return false }
       return remove.isRequired && remove.begin < add.end && lastEnd > remove.end
@@ -51,19 +53,19 @@ struct SetOrder {
   private typealias Move = (observation: Int, moment: Int64)
 
   private var elements: [Element] = []
-  /// The observations, in the order in which they began. The unordered ones form a linked list, whose head is the last
-  /// link.
+  /// The reads and `contains` calls, sorted by start time. Those that are not yet linearized form a linked list, whose
+  /// head is stored last.
   private var observations: [Observation] = []
   private var next: [Int] = []
   private var previous: [Int] = []
   private var readsLeft = 0
-  /// The elements whose add certainly happened, sorted by the end of the add.
+  /// The elements that were certainly added, sorted by the completion time of their add operations.
   private var byAddEnd: [Int32] = []
   private var steps: [(move: Move, alternatives: [Move], newlySeen: [Int32])] = []
   private var configuration = FingerprintSet.Fingerprint()
 
-  /// Fails if an element that is removed is also added or removed twice, or if a reply says that its operation changed
-  /// the set.
+  /// Returns nil if this algorithm does not apply: a removed element is added or removed twice, or an update reports
+  /// that it changed the set.
   init?(_ part: ObjectPart, lists: [[Int32]]) {
     guard part.effects.allSatisfy({ $0.answer != 1 }) else { return nil }
     var numbers: [Int32: Int32] = [:]
@@ -108,7 +110,8 @@ struct SetOrder {
     prepare()
   }
 
-  /// The time in which the first of two adds took effect, or nil if that is not an interval.
+  /// Merges two adds of the same element into the interval in which the earlier one took effect. Returns nil if no
+  /// single interval describes that.
   private static func first(of one: Interval, _ other: Interval) -> Interval? {
     let ends = [one, other].map { $0.isRequired ? $0.end : .max }
     guard [one, other].allSatisfy({ $0.isRequired || $0.end == .max }) else { return nil }
@@ -148,6 +151,8 @@ struct SetOrder {
 
   // MARK: The search
 
+  /// Searches for a linearization of the reads and `contains` calls.
+  ///
   /// - Parameter most: The maximum number of choices to visit.
   mutating func run(most: Int = .max, isStopped: () -> Bool) -> LinearizationAnswer {
     let head = observations.count
@@ -175,10 +180,11 @@ struct SetOrder {
     return .possible
   }
 
-  /// The moment of the last step. A moment stands for the time just after the event with that number.
+  /// The time of the most recently linearized operation. Time n means "just after event n".
   private var now: Int64 { steps.last?.move.moment ?? -1 }
 
-  /// The remaining observations that begin before any remaining observation has ended.
+  /// The reads and `contains` calls that can be linearized next, because no other remaining one completes before they
+  /// begin.
   private func ready() -> [Int] {
     var ready: [Int] = []
     var deadline = Int64.max
@@ -191,14 +197,16 @@ struct SetOrder {
     return ready
   }
 
-  /// The possible moves, earliest first. If the earliest move rules out nothing, it is the only one returned.
+  /// The choices for the next operation to linearize, earliest first. If the earliest choice cannot exclude any
+  /// solution, only that choice is returned.
   private func moves(_ ready: [Int], before deadline: Int64) -> [Move] {
     var moves: [(move: Move, isHarmless: Bool)] = []
     for number in ready {
       let observation = observations[number]
       let new = observation.present.filter { elements[Int($0)].firstSeen == nil }
       guard let isHarmless = isHarmless(toAdd: new, for: number) else { continue }
-      // A remove can precede the add only if the first observation waits for it to begin.
+      // Also try delaying this read until an element's removal has begun, so that the removal can take effect before
+      // the add.
       let waits = new.map { elements[Int($0)] }.filter(\.mayOutliveRemove).map { $0.remove!.begin }
       let bounds = [max(now, observation.interval.begin)] + waits.sorted()
       var last = Int64.min
@@ -212,8 +220,8 @@ struct SetOrder {
     return moves.prefix(moves.first?.isHarmless == true ? 1 : .max).map(\.move)
   }
 
-  /// Whether these elements can safely be added now. Returns false if another observation might have to come first, and
-  /// nil if one certainly has to.
+  /// Whether the search can add these elements now without missing a solution. Returns false if another read might have
+  /// to come first, and nil if one certainly has to.
   private func isHarmless(toAdd new: [Int32], for number: Int) -> Bool? {
     var isHarmless = true
     for element in new where isAbsentLeft(elements[Int(element)]) {
@@ -239,7 +247,8 @@ struct SetOrder {
       guard let add = elements[Int(element)].add else { return nil }
       moment = max(moment, add.begin)
     }
-    /// Waits for the remove of an element that has been added by now. Returns false if waiting does not help.
+    /// Delays the read until an element that it did not return can have been removed. Returns false if that is
+    /// impossible.
     func waitUntilGone(_ number: Int32) -> Bool {
       let element = elements[Int(number)]
       guard let add = element.add, element.firstSeen != nil || add.isRequired && add.end <= moment,
@@ -251,7 +260,8 @@ struct SetOrder {
     }
 
     if observation.isWhole {
-      // An element that the last read lacked is either gone for good, or did not have to be added yet.
+      // Start from the last full read. Any element missing from that read was either removed permanently or not yet
+      // added.
       let lastRead = steps.lastIndex { observations[$0.move.observation].isWhole }
       for step in steps[(lastRead ?? 0)...] {
         guard observations[step.move.observation].present.allSatisfy(waitUntilGone) else { return nil }
@@ -270,8 +280,8 @@ struct SetOrder {
     return observation.present.allSatisfy { canBePresent(elements[Int($0)], at: moment) } ? moment : nil
   }
 
-  /// Whether an element can be present at a moment. After its remove has ended, that requires that the remove did
-  /// nothing, and the element then stays forever.
+  /// Whether an element can be in the set at the given time. After its removal completes, that is possible only if the
+  /// removal preceded the add, so that the element stays forever.
   private func canBePresent(_ element: Element, at moment: Int64) -> Bool {
     guard let remove = element.remove, remove.end <= moment else { return true }
     return !isAbsentLeft(element)
@@ -288,7 +298,7 @@ struct SetOrder {
     previous[next[move.observation]] = previous[move.observation]
   }
 
-  /// - Returns: The untried alternatives to the last step.
+  /// Undoes the last step of the search, and returns its untried alternatives.
   private mutating func undo() -> [Move] {
     let (move, alternatives, new) = steps.removeLast()
     for element in new { elements[Int(element)].firstSeen = nil }

@@ -5,7 +5,8 @@
 ///
 /// - Complexity: Linear in the size of the history.
 struct SingleSessionCheck {
-  /// Shorter histories go straight to the search, which is quick for them and finds a minimal explanation.
+  /// The minimum history length for this check. On shorter histories, the full search is fast and gives a minimal
+  /// counterexample.
   static let fewestOperations: Int = 16
 
   let objects: ObjectHistory
@@ -54,7 +55,8 @@ struct SingleSessionCheck {
       let session = KeyedValue(operation.key, process)
       if effect.kind == .mismatch || effect.kind == .append && objects.history.names[effect.value].isEmpty { continue }
 
-      // Appends can produce any text except the empty one.
+      // If the key is ever appended to, check only reads of the empty string, since appends could explain any other
+      // value.
       if effect.kind == .read || effect.kind == .compareAndSet,
         effect.value == Names.none || !appendedKeys.contains(operation.key),
         effect.value != latest[session]?.value ?? Names.none
@@ -68,7 +70,7 @@ struct SingleSessionCheck {
     return nil
   }
 
-  /// Finds a process that misses an element which it has added, and which nobody removes.
+  /// Finds a process that fails to see an element that it added earlier, although the element is never removed.
   private func missingElement() -> [Int]? {
     var removed: Set<KeyedValue> = []
     for (_, operation) in attempts {

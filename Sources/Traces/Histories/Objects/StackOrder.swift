@@ -1,8 +1,8 @@
 /// Checks linearizability of stacks in which each value is pushed only once.
 ///
 /// A value is certainly on the stack from the end of its push to the beginning of its pop. A history is linearizable
-/// unless such periods cover a pop that found the stack empty, or join into a stretch that none of their values can
-/// enclose (Lee and Mathur 2025). One sweep finds both, in time O(n (log n + clients)).
+/// unless such periods cover a pop that found the stack empty, or merge into an interval that is not enclosed by the
+/// push and pop of any one of their values (Lee and Mathur 2025). One sweep finds both, in time O(n (log n + clients)).
 ///
 /// A pop with an unknown outcome may have taken any *orphan*, a value that no pop returned. Each conflict in the sweep
 /// means that one of its orphans needs an earlier pop. ``PopAssignment`` meets these demands, and the sweep is
@@ -17,14 +17,14 @@ struct StackOrder {
     var orphan: Int?
   }
 
-  /// A pop, and a chain of values whose times on the stack cover the period before it. `until` is the moment up to
-  /// which the chain relies on each value.
+  /// A blocked pop, and the chain of values that block it by being on the stack. Each value covers the time up to its
+  /// `until`.
   private typealias Conflict = (take: Int, chain: [(value: Int, until: Int64)])
 
   private let part: ObjectPart
   /// The values, in the order in which their pushes begin.
   private var values: [Value] = []
-  /// The pops that have ended, in the order of their ends, each with its value.
+  /// The completed pops and their values, sorted by completion time.
   private var takes: [(index: Int, value: Int?)] = []
   private var unknownBegins: [Int64] = []
   private var wrong: [Int]?
@@ -61,8 +61,8 @@ struct StackOrder {
     takes.removeAll { [values] in $0.value.map { values[$0].takeBegin < values[$0].putEnd } ?? false }
   }
 
-  /// Some operations that cannot be ordered, or an empty list if all can. It is nil if the unknown outcomes take too
-  /// much work.
+  /// Returns a set of operations that cannot be linearized, or an empty list if there is none. Returns nil if the pops
+  /// with unknown outcomes make the check too expensive.
   mutating func conflict() -> [Int]? {
     if let wrong { return wrong }
     let orphans = values.indices.filter { values[$0].take == nil }
@@ -70,7 +70,8 @@ struct StackOrder {
       values[number].orphan = orphan
       values[number].takeBegin = .min
     }
-    // First remove each orphan as soon as it blocks a pop, which gives it a deadline.
+    // In the first sweep, a value that no pop returned is removed as soon as it blocks a pop. That time becomes its
+    // deadline.
     let (certain, deadlines) = sweep()
     if let first = certain.first { return operations(first) }
 
@@ -97,8 +98,8 @@ struct StackOrder {
     return Set([conflict.take] + all.flatMap { [values[$0].put, values[$0].take].compactMap { $0 } }).sorted()
   }
 
-  /// Processes the pops in the order of their ends. Each pop removes its value and all values that must lie above it.
-  /// The time span of the removed values is then closed: every other value can enclose the whole span or follow it.
+  /// Processes the pops in order of completion. Each pop removes its value and all values that must be above it on the
+  /// stack. Any remaining value can be pushed either before or after that whole group.
   ///
   /// - Returns: The conflicts and, for each value, the end of the pop that removed it.
   private func sweep() -> (conflicts: [Conflict], deadlines: [Int64?]) {
@@ -159,8 +160,8 @@ struct StackOrder {
     return (conflicts, deadlines)
   }
 
-  /// Picks a few of the removed values that cover a stretch. It picks an orphan only if no other value extends the
-  /// chain.
+  /// Picks a few values whose times on the stack together cover the interval from `begin` to `end`. Values that no pop
+  /// returned are used only as a last resort.
   private func chain(from begin: Int64, to end: Int64, isEnclosed: Bool, _ deadlines: [Int64?]) -> [(
     value: Int, until: Int64
   )] {

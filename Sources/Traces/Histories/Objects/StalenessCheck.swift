@@ -76,7 +76,7 @@ struct StalenessCheck {
     return .atMost(Int(most))
   }
 
-  /// Bisects between a bound that some read exceeds and one that none does. It returns nil if a test has no answer.
+  /// Finds the smallest staleness bound that no read exceeds, by binary search. Returns nil if a test is inconclusive.
   private func leastBound<T: BinaryInteger>(above low: T, upTo high: T, _ isExceeded: (T) -> Bool?) -> T? {
     guard high - low > 1 else { return high }
     let middle: T = low + (high - low) / 2
@@ -84,7 +84,7 @@ struct StalenessCheck {
     return leastBound(above: isLow ? middle : low, upTo: isLow ? high : middle, isExceeded)
   }
 
-  /// Whether a write of each value had begun by the time a read of that value ended.
+  /// Whether every read returned a value whose write began before the read ended.
   private func isAfterWrites(_ part: ObjectPart) -> Bool {
     var begins: [Int32: Int64] = [Names.none: .min]
     for (effect, interval) in zip(part.effects, part.intervals) where effect.kind == .write {

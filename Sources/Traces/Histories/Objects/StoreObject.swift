@@ -1,12 +1,11 @@
-/// A whole store as one object, whose operations are transactions. It is for histories in which a value is written
-/// several times.
+/// Models a transactional key-value store as a single object, with each transaction as one atomic operation.
 ///
-/// In such a history, a read does not identify its writer, so dependency graphs are of no use. All that remains is to
-/// search for an order in real time, which checks strict serializability.
+/// Linearizability of this object is strict serializability of the store. This check is used when the same value is
+/// written more than once. A read then does not identify its writer, so no dependency graph can be built.
 struct StoreObject: SequentialSpecification {
   let initial = 0
   private let transactions: [ArraySlice<RecordedHistory.Access>]
-  /// The value of each key in each numbered state.
+  /// The distinct states seen so far. Each state is an array with the value of every key.
   private var states: NumberedStates<[Int32]>
 
   init(_ transactions: [ArraySlice<RecordedHistory.Access>], keyCount: Int) {
@@ -14,7 +13,7 @@ struct StoreObject: SequentialSpecification {
     states = NumberedStates(initial: [Int32](repeating: Names.none, count: keyCount))
   }
 
-  /// O(keys + accesses).
+  /// Applies a transaction to a state, in O(keys + accesses) time.
   mutating func state(after operation: Int, in state: Int) -> Int {
     var values = states[state]
     for access in transactions[operation] {
@@ -28,7 +27,8 @@ struct StoreObject: SequentialSpecification {
 }
 
 extension RecordedHistory {
-  /// Whether the transactions can be ordered, each at a moment within its time, so that all reads are right.
+  /// Checks strict serializability, by searching for a serial order of the transactions that respects real time and
+  /// explains every read.
   ///
   /// The search is exponential in the number of concurrent transactions, and linear in the length of the history. It
   /// supports only registers and banks.
@@ -44,7 +44,7 @@ extension RecordedHistory {
     case .possible: return .holds
     case .stopped: return .unknown("there was not enough time to order the transactions")
     case .impossible(let blocked, _):
-      // Transactions that began later play no part in the violation.
+      // Leave out the transactions that began after the blocked one ended, since they cannot have caused the violation.
       let end = transactions[historyIndices[blocked]].span.end
       let early = historyIndices.filter { transactions[$0].span.begin <= end }
       // Keep all transfers of a bank, and the writer of each read, since dropping them would create a false violation.

@@ -1,6 +1,6 @@
 import Foundation
 
-/// A text that is appended to, replaced, and read as a whole.
+/// The sequential specification of a string that supports append, overwrite and read.
 ///
 /// Only the read results that start with the current text matter. So a state consists of the alphabetically first such
 /// result and the current length. If no read result starts with the text, the state is `lost`. A step takes time
@@ -17,7 +17,7 @@ struct TextObject: SequentialSpecification {
   private let common: [Int]
   /// The bytes that each operation appends.
   private var added: [[UInt8]]
-  /// For a read, the state in which it can happen. For a write, the state that it leaves.
+  /// For each read, the state that matches its result. For each write, the state after the write.
   private var states: [Int]
   private let isReplaced: Bool
 

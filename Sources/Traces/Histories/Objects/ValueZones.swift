@@ -10,18 +10,18 @@ struct ValueZones {
   struct Zone {
     var end: Int64
     var begin: Int64
-    /// The index of the operation that sets `end`. `last` sets `begin`, and `write` is the write. All are -1 at first
-    /// for the initial value.
+    /// The index of the first operation on this value to complete. `last` is the last one to begin, and `write` is the
+    /// write. For the initial value, all three start as -1.
     var first: Int
     var last: Int
     var write: Int
   }
 
   private var zones: [Zone] = []
-  /// A read that nothing can explain, together with its write if that came later.
+  /// A read of a value that had not been written yet, together with the later write if there is one.
   private var wrong: [Int]?
 
-  /// Fails if a value is written twice, or if an operation is neither a read nor a write.
+  /// Returns nil if a value is written twice, or if an operation is neither a read nor a write.
   init?(_ part: ObjectPart) {
     var numbers: [Int32: Int] = [Names.none: 0]
     zones.append(Zone(end: .min, begin: .min, first: -1, last: -1, write: -1))
@@ -53,17 +53,17 @@ struct ValueZones {
     }
   }
 
-  /// At most six operations that cannot be ordered, or nil if all can.
+  /// Returns up to six operations that cannot be linearized, or nil if the history is linearizable.
   func conflict() -> [Int]? {
     if let wrong { return wrong }
     guard let (one, other) = Self.conflict(zones) else { return nil }
     return Set([one, other].flatMap { [$0.first, $0.last, $0.write] }).subtracting([-1]).sorted()
   }
 
-  /// Finds two zones that must each precede the other.
+  /// Finds two values that must each have been written before the other, which is a contradiction.
   static func conflict(_ zones: [Zone]) -> (Zone, Zone)? {
     let zones = zones.sorted { $0.end < $1.end }
-    // The latest `begin` so far, to find the first zone that begins after a moment.
+    // The running maximum of `begin`, which allows a binary search for the first zone that begins after a given time.
     var latest: [Int64] = []
     latest.reserveCapacity(zones.count)
     for zone in zones {

@@ -1,8 +1,8 @@
-/// Collects the replies to updates. Some replies only acknowledge an update, and others are *answers*, which say what
-/// it found.
+/// Collects the replies to updates, and separates plain acknowledgements from *answers*, which reveal something about
+/// the object's state.
 ///
-/// Only the whole file shows which is which: `true` is an answer if the function also returns `false`, and `1` may just
-/// repeat an argument.
+/// This can be decided only at the end of the file. For example, `true` is an answer if the same function sometimes
+/// returns `false`, and `1` may just echo an argument.
 struct Answers {
   typealias Operation = RecordedHistory.Operation
 
@@ -13,10 +13,10 @@ struct Answers {
 
   private var replies: [Function: [(index: Int, reply: Reply)]] = [:]
 
-  /// For each function, the first reply that may be an answer, but has no known form.
+  /// For each function, the first reply that may carry a result, but whose format is not recognised.
   private var unrecognisedReplies: [Function: String] = [:]
   private var unrecognisedOperations: [(index: Int, function: Function)] = []
-  /// Whether a reply has fields that its function never sets, as in Go's structs.
+  /// Whether replies contain unused fields with zero values, as serialised Go structs do.
   var hasZeroValues: Bool = false
   /// Whether lock operations have numbers as arguments, which their replies may just repeat.
   var locksHaveNumbers: Bool = false
@@ -68,7 +68,7 @@ struct Answers {
     replies[function, default: []].append((index, reply))
   }
 
-  /// Reads 0 as a refusal for each conditional function that returns both 1 and 0, and no other number.
+  /// Interprets 1 as success and 0 as failure, for each conditional function that returns both numbers and no others.
   ///
   /// - Returns: The other `cas` operations that returned 0, which may also be a status code or the previous value.
   private mutating func readNumbersAsBooleans(of functions: [Function]) -> [Int] {
@@ -85,7 +85,8 @@ struct Answers {
     return unclear
   }
 
-  /// Attaches the answers to their operations. Replies that may or may not be answers go into a rival interpretation.
+  /// Stores each update's result in its operation. Replies that might be plain acknowledgements are checked only in an
+  /// alternative interpretation of the history.
   mutating func apply(to history: inout RecordedHistory, _ options: ReadingOptions) {
     let heeded = Function.allCases.filter { !options.acknowledged.contains("\($0.name)") }
     for function in heeded {
@@ -173,8 +174,8 @@ struct Answers {
     return truths
   }
 
-  /// Removes answers that say nothing, because the checks are faster without them. The only add of an element cannot
-  /// have found it, and a lock may refuse a release from anybody but its holder.
+  /// Discards results that add no constraint, because the checks are faster without them. For example, the only add of
+  /// an element always changes the set, and a lock may refuse a release by anyone but its holder.
   private static func dropTrivial(_ operations: inout [Operation]) {
     var adds: [KeyedValue: Int] = [:]
     var holders: Set<KeyedValue> = []
@@ -207,7 +208,7 @@ extension RecordedHistory {
 }
 
 extension RecordedHistory.Operation {
-  /// Attaches an answer. An add or a remove that changed nothing becomes a `contains`.
+  /// Stores the result of an update. An add or a remove that changed nothing is converted to a `contains`.
   fileprivate mutating func take(_ answer: Int32, of type: RecordedHistory.ObjectType) {
     self.answer = answer
     guard answer == 0, type == .set else { return }

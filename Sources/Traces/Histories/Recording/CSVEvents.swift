@@ -1,7 +1,7 @@
 import DistCheckJSON
 import DistCheckLogs
 
-/// A table with one event in each row, whose header names the fields.
+/// Reads a history in CSV, with one event per row and the field names in the header.
 ///
 /// Cells have no types. A cell that parses as a number, a Boolean, or a list or map in JSON or EDN is read as such. All
 /// other cells are strings.
@@ -11,14 +11,14 @@ struct CSVEvents {
   /// A row whose quotes are not closed yet, and its first line.
   private var open: (text: [UInt8], line: Int)?
 
-  /// The column that tells an event from other text: the type of an event, or the call time of a record.
+  /// The index of the column that distinguishes events from unrelated text: the event type, or else the call time.
   private let anchor: Int
   private let hasRecords: Bool
   private let columns: [ReadingOptions.Field: Int]
   /// The greatest length of a row's last cell so far.
   private var longestEnding: Int = 0
 
-  /// Fails unless the line is the header of a history. Titles and comments above the header are not.
+  /// Returns nil unless the line is the CSV header of a history, rather than a title or a comment.
   init?(header: UnsafeRawBufferPointer, _ options: ReadingOptions) {
     guard let table = CSV(header: Array(header), allowsOneColumn: false) else { return nil }
     let names = table.names.map(OperationRecords.Members.plain)
@@ -55,7 +55,7 @@ struct CSVEvents {
     guard cells.contains(where: { !$0.isEmpty }) else { return }
     while cells.count > names.count, cells.last == [] { cells.removeLast() }
 
-    // A complete row with a wrong type is a mistake, which the parser explains.
+    // Pass on a complete row even if its event type is invalid, so that the parser can report the mistake.
     guard isEvent(cells) || cells.count == names.count && namesFunction(cells) else {
       if events.shape.resembles(line) { return events.skipDamagedLine(first, "the event is not in CSV") }
       return skip(cells, first, "the row is incomplete", &events)
@@ -74,7 +74,7 @@ struct CSVEvents {
     do {
       try events.take(Array("{\(members.joined(separator: " "))}".utf8)[...], first, isJSON: false)
     } catch {
-      // A short record may end in the middle of a time.
+      // If the row has too few cells, the error may come from a truncated timestamp, so treat the row as damaged.
       guard hasRecords, cells.count < names.count else { throw error }
       return events.skipDamagedLine(first, error.reason, remains: row)
     }
@@ -88,7 +88,7 @@ struct CSVEvents {
     longestEnding = max(longestEnding, last.count)
   }
 
-  /// Gives up on a row whose quotes are not closed.
+  /// Skips the pending row, if there is one, because its closing quote never came.
   mutating func finish(_ events: inout EventParser) {
     guard let (text, line) = open.take() else { return }
     let cells = cells(of: text + [UInt8(ascii: "\"")]) ?? []

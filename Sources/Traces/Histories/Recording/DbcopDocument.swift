@@ -16,7 +16,7 @@ struct DbcopDocument {
     self.data = data
   }
 
-  /// Whether a text begins like a document, whatever follows.
+  /// Whether the text starts like a dbcop JSON document. The rest need not be valid.
   static func begins(_ text: some Collection<UInt8>) -> Bool {
     let start = Array(text.prefix(4096).filter { $0 > 0x20 })
     let hasSessions =
@@ -29,7 +29,7 @@ struct DbcopDocument {
   /// Builds a document from the complete transactions of a damaged one.
   ///
   /// The damage may hide the end of a session, so a new session begins wherever more than a comma separates two
-  /// transactions. That can only remove order.
+  /// transactions. Splitting a session only removes ordering constraints, so it cannot cause a false violation.
   static func repairing(_ text: [UInt8]) -> [UInt8]? {
     guard begins(text) else { return nil }
     var starts: [Int] = []
@@ -96,7 +96,8 @@ struct DbcopDocument {
       var accesses: [RecordedHistory.Access] = []
       for (isWrite, name, version) in transaction.accesses {
         let key = builder.number(ofKey: name, text)
-        // The write of version 0 may be in the part that was cut off.
+        // In a truncated file, a read of version 0 need not mean the initial value, because a write of version 0 may
+        // have been lost.
         let isInitial =
           text.integer(version) == 0 && !isCutOff && damage == nil && !zeroed.contains(text.shown(name))
           && builder.options.initial == nil

@@ -9,7 +9,8 @@ import DistCheckLogs
 struct DbcopFile {
   private let input: LogInput
 
-  /// Fails for a file in another format. The format has no signature, but no text file has four zero bytes in a row.
+  /// Returns nil unless the file looks like a binary dbcop history. The format has no magic number, so it is recognised
+  /// by four consecutive zero bytes.
   init?(_ input: LogInput) throws(LogError) {
     let header = try input.bytes(48, advances: false)
     guard header.count == 48, (8..<48).allSatisfy({ $0 % 8 < 4 || header[$0] == 0 }) else { return nil }

@@ -1,5 +1,5 @@
 extension [RecordedHistory.Operation] {
-  /// Replaces each drain, which dequeues until the queue is empty, with individual dequeues that share its span.
+  /// Replaces each drain, which empties the queue, with individual dequeues that have the drain's start and end times.
   ///
   /// - Parameter drains: The values that each drain returned, keyed by its index.
   func expanding(_ drains: [Int: [Int32]]) -> Self {

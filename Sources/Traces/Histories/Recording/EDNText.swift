@@ -61,6 +61,8 @@ private struct EDNParser {
     }
   }
 
+  /// Parses the next value, and appends its tokens.
+  ///
   /// - Returns: False if there is no value, because the text ends or a closing bracket follows.
   mutating func value(_ tokens: inout [Token], level: Int) throws(Failure) -> Bool {
     guard level < JSONText.mostLevels else {

@@ -33,7 +33,7 @@ enum ErrorCodes {
     service unavailable, gateway timeout, 401, 403, 408, 429, 500, 502, 503, 504
     """)
 
-  /// The texts after which gRPC, ZooKeeper and the AWS clients write the code.
+  /// The prefixes that come before the error code in messages from gRPC, ZooKeeper and AWS clients.
   private static let markers: [String] = [
     "rpc error: code = ", "StatusRuntimeException: ", "StatusCode.", "KeeperErrorCode = ", "An error occurred (",
     "api error ",
@@ -61,7 +61,8 @@ enum ErrorCodes {
     return meanings == [.info] ? .info : meanings.count == 1 ? code : nil
   }
 
-  /// Whether an unknown error sounds like a lost connection. This only ever decides whether to ask the user.
+  /// Whether an unrecognised error looks like a connection failure. This heuristic only decides whether to ask the
+  /// user.
   static func suggestsNoAnswer(_ text: String) -> Bool {
     let words = [
       "timeout", "timedout", "deadline", "cancel", "unavailable", "connection", "brokenpipe", "unreachable", "leader",
@@ -71,13 +72,14 @@ enum ErrorCodes {
     return letters == "unknown" || words.contains { letters.contains($0) }
   }
 
-  /// Whether an unknown error sounds like an answer. This only ever decides whether to ask the user.
+  /// Whether an unrecognised error looks like a real result from the store. This heuristic only decides whether to ask
+  /// the user.
   static func suggestsAnswer(_ text: String) -> Bool {
     let letters = normalised(text[...])
     return [absent, mismatch].joined().contains { letters.contains($0) }
   }
 
-  /// The code of an error that also has a description.
+  /// Extracts the error code from a message that also contains a description.
   private static func embeddedCode(in text: String) -> Substring? {
     func word(_ rest: Substring) -> Substring {
       rest.drop { $0 == ":" }.prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "-" }
@@ -93,7 +95,7 @@ enum ErrorCodes {
     let parts = text.trimmingPrefix("HTTP ").split(separator: " ", maxSplits: 2)
     guard let first = parts.first else { return nil }
     if first.allSatisfy(\.isNumber) {
-      // This is an HTTP status, or else gRPC's `5 NOT_FOUND: description`.
+      // A leading number is an HTTP status, unless the message has gRPC's form `5 NOT_FOUND: description`.
       return first.count < 3 && parts.count > 1 && parts[1].hasSuffix(":") ? parts[1] : first
     }
     // The name of an exception, or a code in capitals, can come before a description.

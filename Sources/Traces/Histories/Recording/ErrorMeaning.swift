@@ -9,21 +9,22 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
   /// The store answered that the condition of a `cas` is false, or that a lock is taken.
   case mismatch
 
-  /// Fails unless the user's options give the error a meaning, or the error is a code of a common client.
+  /// Classifies an error by the user's options or by the error codes of common clients. Returns nil for an unrecognised
+  /// error.
   init?(of text: String, _ options: ReadingOptions) {
     guard let meaning = Self(declaredFor: text, options) ?? ErrorCodes.meaning(of: text) else { return nil }
     self = meaning
   }
 
-  /// Fails unless `--error` gives the error a meaning.
+  /// Classifies an error by the user's `--error` options. Returns nil if none of them matches.
   init?(declaredFor text: String, _ options: ReadingOptions) {
     let rules = options.errors.filter { $0.text.isEmpty || text.contains($0.text) }
     guard let rule = rules.max(by: { $0.text.count < $1.text.count }) else { return nil }
     self = rule.meaning
   }
 
-  /// The meaning that an unrecognised error would have if it were an answer from the store. Returns nil for an
-  /// unconditional update, whose outcome is then simply unknown.
+  /// The meaning that an unrecognised error would have if it were a real result, such as "not found" for a read.
+  /// Returns nil for an unconditional update.
   init?(possibleAnswerTo function: Function) {
     guard function.returnsValue || [.contains, .cas, .acquire].contains(function) else { return nil }
     self = function.isConditional ? .mismatch : .absent
@@ -31,7 +32,7 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
 
   var isAnswer: Bool { self == .absent || self == .mismatch }
 
-  /// Whether the error is a result that this function can have.
+  /// Whether this error is a valid result of the function, as "not found" is for a read.
   func answers(_ function: Function) -> Bool {
     switch self {
     case .absent: function.returnsValue || [.cas, .contains, .remove, .delete].contains(function)
@@ -42,7 +43,7 @@ package enum ErrorMeaning: String, CaseIterable, Sendable {
 }
 
 extension HistoryGap {
-  /// Asks what some errors mean, and lists their distinct texts.
+  /// Creates a gap that lists unrecognised errors, and asks the user what they mean.
   init(unknownErrors texts: [String]) {
     var seen: Set<String> = []
     let distinct = texts.filter { seen.insert($0).inserted }
@@ -59,7 +60,8 @@ extension HistoryGap {
 }
 
 extension RecordedHistory.Rival {
-  /// The interpretation in which all unknown errors are answers from the store.
+  /// Creates an alternative interpretation of the history, in which every unrecognised error is a real result from the
+  /// store.
   init(_ history: RecordedHistory, unknownErrors texts: [String]) {
     let gap = HistoryGap(unknownErrors: texts)
     self.init(history: history, question: gap.reason, isEssential: false, role: .moreAnswers, options: gap.options)

@@ -1,18 +1,20 @@
 import DistCheckLogs
 
-/// The times of the events in a file. Verdicts follow the order of the events. Times measure how stale a value was,
-/// and can cast doubt on that order.
+/// Collects the timestamps of a history's events. The checks use the order of the events in the file. Timestamps serve
+/// only to measure staleness, and to detect that the file may be out of order.
 struct EventClock {
   private var all: [Int64] = []
   /// The line at which the clock ran backwards, if it did. All times are then ignored.
   private var stepBack: Int?
-  /// Whether a time had a fraction. Whole numbers are then seconds too, because many writers shorten 2.0 to 2.
+  /// Whether any timestamp had a fractional part. If so, integer timestamps are read as seconds too, because many
+  /// programs print 2.0 as 2.
   private var countsSeconds: Bool = false
 
   /// The time of each event in nanoseconds. It is empty if the file has no useful times.
   var times: [Int64] { stepBack != nil || all.last == all.first ? [] : all }
 
-  /// The times, if every event has one and they contradict the order of the events.
+  /// Returns the timestamps if they contradict the order of the events in the file. Returns nil if they agree, or if
+  /// some event has none.
   func unusedTimes(eventCount: Int) -> UnusedTimes? {
     all.count == eventCount ? stepBack.map { UnusedTimes(times: all, line: $0) } : nil
   }
@@ -23,6 +25,8 @@ struct EventClock {
     }
   }
 
+  /// Records the timestamp of an event.
+  ///
   /// - Returns: A description of what is wrong with the time, or nil if nothing is.
   mutating func take(_ value: EventText.Value?, _ event: EventText, index: Int, isStrict: Bool) -> String? {
     let complaint = append(value, event, index: index, isStrict: isStrict)
@@ -48,18 +52,19 @@ struct EventClock {
     return nil
   }
 
-  /// Converts a whole number to nanoseconds. A number that is too large for seconds already counts nanoseconds.
+  /// Converts an integer timestamp to nanoseconds. A value that is too large to be seconds is assumed to be in
+  /// nanoseconds already.
   private func scaled(_ time: Int64) -> Int64 {
     let (product, overflows) = time.multipliedReportingOverflow(by: countsSeconds ? 1_000_000_000 : 1)
     return overflows ? time : product
   }
 
-  /// Reads seconds with a fraction, or a date.
+  /// Converts a date, or a fractional number of seconds, to nanoseconds.
   static func nanoseconds(_ value: EventText.Value, _ event: EventText) -> Int128? {
     let record = LogRecord()
     try? record.read(Array(event.json(value).utf8), file: "", line: 0)
     guard let seconds = try? record.root.time(in: .seconds) else { return nil }
-    // A Double has too few digits for the nanoseconds of a date.
+    // Parse the fraction separately, because a `Double` cannot represent a date with nanosecond precision.
     let rest = event.shown(value).drop { $0 != "." && $0 != "," }.dropFirst()
     let digits = rest.prefix(while: \.isNumber)
     guard seconds >= 0, rest.dropFirst(digits.count).first?.lowercased() != "e",

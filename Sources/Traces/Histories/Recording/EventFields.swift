@@ -19,11 +19,13 @@ struct EventFields {
 
   private static let timeNames: [StaticString] = ["timestamp", "ts", "t", "at", "date", "datetime"]
 
+  /// Finds the known fields in an event.
+  ///
   /// - Parameter renamed: The fields that the file calls by other names.
   init(_ event: EventText, renamed: [(field: ReadingOptions.Field, name: String)]) {
     for (token, value) in event.members(0) {
       let name = event.text(token)
-      // If the event has a field `type`, then `Type` is a different field.
+      // Field names are matched ignoring case, but an exact match wins: `Type` is ignored if the event also has `type`.
       func hasExact(_ wanted: String) -> Bool {
         event.members(0).contains { $0.name != token && event.string($0.name) == wanted }
       }
@@ -43,7 +45,8 @@ struct EventFields {
       }
     }
 
-    // A file can have its results in one field, and its arguments in `value`.
+    // `--field value=NAME` may name only the field for results, so an invocation falls back on `value` for its
+    // argument.
     if value.map(event.kind) ?? .null == .null, renamed.contains(where: { $0.field == .value && $0.name != "\0" }),
       let type, isEqualIgnoringCase(event.text(type), "invoke")
     {
@@ -51,7 +54,7 @@ struct EventFields {
     }
   }
 
-  /// The fields that have a value, but no meaning to the reader.
+  /// The fields that have a value, but that the reader does not recognise.
   func others(in event: EventText) -> [(name: String, value: Value)] {
     guard hasOthers else { return [] }
     let used = [process, type, f, key, value, time, index, error, otherTime]
@@ -62,7 +65,7 @@ struct EventFields {
 
   /// Recognises names such as `ts`, `@timestamp`, `time_ns` and `wall-time`.
   private static func isTimeName(_ name: UnsafeRawBufferPointer) -> Bool {
-    // Every such name has a "t", and this test needs no allocation.
+    // Fast path: every name for a timestamp contains a "t", so other names are rejected without allocating.
     guard name.contains(where: { $0 | 0x20 == UInt8(ascii: "t") }) else { return false }
     return name.split { $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "@") }.contains {
       part in
@@ -98,7 +101,8 @@ struct EventFields {
   }
 }
 
-/// Collects the fields that no check uses. The author may have meant one as a key, a result or a time.
+/// Collects the fields that no check uses, so that the report can list them. One of them may be a misnamed key, result
+/// or timestamp.
 struct UnusedFields {
   /// Only the first events are sampled, since all events have roughly the same fields.
   private static let sampledEvents = 100

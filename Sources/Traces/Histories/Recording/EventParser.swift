@@ -3,8 +3,8 @@ import DistCheckLogs
 /// Parses events in JSON or EDN one at a time, and adds them to a history.
 ///
 /// A pair such as `[1 5]` may be a key with a value, or one value. So the first pair starts a second builder, which
-/// reads the file the other way. A builder is dropped when an event does not fit it. If both reach the end, the file
-/// leaves the question open.
+/// reads the file the other way. A builder is dropped when an event does not fit it. If both reach the end, the file is
+/// ambiguous.
 struct EventParser {
   var builder: HistoryBuilder
   /// A second builder that reads each pair as `[key value]`, whereas `builder` reads a pair as a single value.
@@ -16,7 +16,7 @@ struct EventParser {
   private(set) var shape: EventShape
   /// Whether the first item is a dbcop document that is not valid JSON. The rest of the file then belongs to it too.
   private(set) var hasBrokenDocument: Bool = false
-  /// Whether the next item is a document that the splitter has put together from the remains of a damaged one.
+  /// Whether the next item is a document that was rebuilt from the intact parts of a damaged one.
   var isRepaired: Bool = false
   private var json = JSONText()
   private var edn = EDNText()
@@ -34,6 +34,8 @@ struct EventParser {
     }
   }
 
+  /// Parses one event, and adds it to the history.
+  ///
   /// - Parameter line: The line in which the event begins.
   mutating func take(_ event: UnsafeRawBufferPointer, _ line: Int, isJSON: Bool) throws(LogError) {
     do throws(JSONText.Failure) {
@@ -45,14 +47,14 @@ struct EventParser {
       guard shape.resembles(event) || before.contains(10) else { return skipForeignLine(line) }
       return skipDamagedLine(line + before.count { $0 == 10 }, "\(error.reason) (column \(column))", remains: event)
     }
-    // A value that #_ discards is not an event.
+    // There are no tokens if the whole value was commented out with EDN's `#_`.
     if !isJSON && edn.tokens.isEmpty { return }
     try (isJSON ? json.tokens : edn.tokens).withUnsafeBufferPointer { tokens throws(LogError) in
       try add(EventText(bytes: event, tokens: tokens, line: line))
     }
   }
 
-  /// Also accepts `NaN` and `Infinity`, which Python writes.
+  /// Parses an event as JSON, also accepting the `NaN` and `Infinity` that Python writes.
   private mutating func parseJSON(_ event: UnsafeRawBufferPointer) throws(JSONText.Failure) {
     do { try json.parse(event) } catch {
       let text = String(decoding: event, as: UTF8.self)
@@ -72,6 +74,8 @@ struct EventParser {
     keyed?.skipForeignLine(line)
   }
 
+  /// Records that a line holds a damaged event, and skips that line.
+  ///
   /// - Parameter remains: The text that is left of the event.
   mutating func skipDamagedLine(_ line: Int, _ reason: String, remains: some Collection<UInt8>) {
     let options = builder.options
@@ -90,7 +94,7 @@ struct EventParser {
     guard fields.f == nil, fields.type != nil || !OperationRecords.hasTimes(event) else { return false }
     if fields.process != nil { return fields.type == nil && fields.value == nil }
     guard let type = fields.type.map(event.text) else { return true }
-    // "info" is also a log level.
+    // The type "info" is ambiguous: it is both a Jepsen outcome and a log level, so other fields have to decide.
     if isEqualIgnoringCase(type, "info") { return builder.namesProcesses != false && fields.value == nil }
     return !isEqualIgnoringCase(type, "invoke") && RecordedHistory.Outcome(eventType: type) == nil
   }

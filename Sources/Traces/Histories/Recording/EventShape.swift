@@ -1,6 +1,7 @@
 import DistCheckLogs
 
-/// What the events of a file in JSON or EDN look like. The shape tells the remains of an event from other output.
+/// The field names and opening bytes of the events in a JSON or EDN file. They help to distinguish a damaged event from
+/// unrelated output.
 struct EventShape {
   private static let usualNames: Set<String> = [
     "process", "type", "f", "value", "input", "output", "call", "return", "client", "op", "start", "end", "params",
@@ -11,7 +12,7 @@ struct EventShape {
   /// The bytes with which the first event begins, up to the end of its first field name.
   private var opening: [UInt8] = []
 
-  /// The shape to expect before the first event is known.
+  /// Creates a default shape from common field names, for use until the first event has been read.
   ///
   /// - Parameter fields: The field names that the user has given.
   init(fields: [String]) {
@@ -45,7 +46,8 @@ struct EventShape {
     return found.count >= 2
   }
 
-  /// The complete event that a restarted writer has appended directly to a cut line, if there is one.
+  /// Finds a complete event at the end of a truncated line. This occurs when a program crashes mid-line, restarts, and
+  /// appends to its file.
   func appendedEvent(in text: [UInt8]) -> ArraySlice<UInt8>? {
     let line = text.prefix { $0 != 10 }
     let opening = opening.isEmpty ? [UInt8(ascii: "{")] : opening
@@ -53,12 +55,13 @@ struct EventShape {
 
     var brackets = BracketCounter(allowsEDN: true)
     guard let end = line[start...].firstIndex(where: { brackets.take($0) }) else { return nil }
-    // Before the first event, a nested object could be mistaken for an event. Its field name comes before it.
+    // Until the first event is known, any `{` could start an event. An object after a colon is only the value of a
+    // field.
     let isNested = self.opening.isEmpty && line[..<start].last { $0 > 0x20 } == UInt8(ascii: ":")
     return !isNested && line[start...end].withUnsafeBytes(resembles) ? line[start...end] : nil
   }
 
-  /// Whether a line in the middle of a multi-line event is prose, which another writer has put there.
+  /// Whether a line inside a multi-line event is unrelated text, such as a log message from another thread.
   static func isProse(_ line: UnsafeRawBufferPointer) -> Bool {
     guard let first = line.first(where: { $0 > 0x20 }), !"\":;#{}])".utf8.contains(first),
       first == line[0] || !"[(".utf8.contains(first)

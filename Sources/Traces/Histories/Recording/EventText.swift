@@ -24,7 +24,7 @@ struct EventText {
     isText(value) && isEqual(text(value), expected)
   }
 
-  /// The text of a string, or of a simple value as it is written.
+  /// The contents of a string, or the source text of any other scalar value.
   func string(_ value: Value) -> String {
     kind(value) == .escapedString ? unescaped(text(value)) : String(decoding: text(value), as: UTF8.self)
   }
@@ -33,7 +33,7 @@ struct EventText {
     kind(value) == .integer ? decimalInteger(text(value)).map { Int64($0) } : nil
   }
 
-  /// The elements of a list. Any other value has none.
+  /// The elements of a list. The result is empty if the value is not a list.
   func elements(_ list: Value) -> Elements {
     Elements(event: self, current: list + 1, end: kind(list) == .array ? next(list) : list + 1)
   }
@@ -57,12 +57,12 @@ struct EventText {
     return (first, second)
   }
 
-  /// The parts of `[ELEMENT true]`, `[ELEMENT false]` or `[ELEMENT nil]`.
+  /// Splits a membership test, such as `[5 true]`, into its element and its result, which can be true, false or nil.
   func membership(_ value: Value) -> (element: Value, answer: Value)? {
     pair(value).flatMap { kind($1) == .boolean || kind($1) == .null ? ($0, $1) : nil }
   }
 
-  /// The names and values of a map. Any other value has none.
+  /// The names and values in a map. The result is empty if the value is not a map.
   func members(_ map: Value) -> Members {
     Members(event: self, current: map + 1, end: kind(map) == .object ? next(map) : map + 1)
   }
@@ -96,7 +96,8 @@ struct EventText {
     return isEqualIgnoringCase(text, "false") || isEqual(text, "0") ? false : nil
   }
 
-  /// The value for display and for comparison. Two lists, sets or maps have the same text exactly if they are equal.
+  /// A canonical text for the value, used for display and comparison. Two collections have the same text exactly if
+  /// they are equal.
   func shown(_ value: Value) -> String {
     switch kind(value) {
     case .array where isSet(value): return "#{" + Set(elements(value).map(nested)).sorted().joined(separator: " ") + "}"
@@ -105,7 +106,7 @@ struct EventText {
       return "{" + members(value).map { "\(nested($0)) \(nested($1))" }.sorted().joined(separator: ", ") + "}"
     case .null: return "nil"
     case .number:
-      // Languages differ in whether they write 1.0 or 1.
+      // Normalise 1.0 to 1, because languages print the same number differently.
       var digits = string(value)
       if digits.contains(where: \.isLetter), let number = Double(digits), abs(number) < 0x1p53 { digits = "\(number)" }
       guard digits.contains("."), !digits.contains(where: \.isLetter) else { return digits }
@@ -137,7 +138,7 @@ struct EventText {
   }
 }
 
-/// A copy of an event whose meaning depends on later lines.
+/// A copy of an event, kept until later lines show how to interpret it.
 struct SavedEvent {
   private let bytes: [UInt8]
   private let tokens: [JSONText.Token]
@@ -178,6 +179,8 @@ func isEqual(_ text: UnsafeRawBufferPointer, _ expected: StaticString) -> Bool {
   return true
 }
 
+/// Compares bytes with an ASCII string, ignoring case.
+///
 /// - Parameter expected: The text to compare with, in lower case.
 func isEqualIgnoringCase(_ text: UnsafeRawBufferPointer, _ expected: StaticString) -> Bool {
   guard text.count == expected.utf8CodeUnitCount else { return false }

@@ -49,7 +49,7 @@ enum Function: UInt8, CaseIterable {
     }
   }
 
-  /// The types of object that have this function.
+  /// The data types that support this operation.
   var types: Set<RecordedHistory.ObjectType> {
     switch self {
     case .read, .finalRead: [.register, .casRegister, .kv, .set, .counter, .bank]
@@ -68,7 +68,7 @@ enum Function: UInt8, CaseIterable {
     }
   }
 
-  /// The workload that has this function, if no type of object has it.
+  /// The special workload, such as Kafka, that this operation belongs to. Nil for operations on ordinary data types.
   var workload: RecordedHistory.Workload? {
     switch self {
     case .generate: .uniqueIDs

@@ -7,8 +7,8 @@ import DistCheckLogs
 extension HistoryBuilder {
   static let noBalances = "a read of a bank must return a map of balances"
 
-  /// Stores the accounts and balances of a read as one alternating list, and returns its number. In an array, accounts
-  /// are numbered from 0. A balance of nil is left out.
+  /// Stores the result of a bank read as a list of alternating accounts and balances, and returns the list's index. If
+  /// the result is an array, accounts are numbered from 0. Nil balances are skipped.
   mutating func balances(_ event: Event, _ value: Value) throws(LogError) -> Int32 {
     guard event.isComposite(value) else { throw error(Self.noBalances, event.line) }
     let accounts =
@@ -26,8 +26,7 @@ extension HistoryBuilder {
     return Int32(lists.count - 1)
   }
 
-  /// Stores the source account and its change, then the target account and its change, and returns the number of that
-  /// list.
+  /// Stores a transfer as a list of ids for `[source, -amount, target, amount]`, and returns the list's index.
   mutating func transfer(_ event: Event, _ value: Value?) throws(LogError) -> Int32 {
     guard let value, let from = event.member("from", of: value), let to = event.member("to", of: value),
       let amount = event.member("amount", of: value).flatMap(event.integer), amount != .min

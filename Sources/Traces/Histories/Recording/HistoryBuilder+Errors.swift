@@ -2,7 +2,8 @@ import DistCheckLogs
 
 /// Reads the errors in completions. Some errors are answers from the store, such as "no such key".
 extension HistoryBuilder {
-  /// The answer that the store has given in the form of an error, or nil if the completion has no such error.
+  /// Interprets an error that is really a result, such as "key not found". Returns nil if the completion has no such
+  /// error.
   mutating func answer(
     in event: Event, _ fields: EventFields, _ outcome: RecordedHistory.Outcome, to function: Function, _ index: Int
   ) -> ErrorMeaning? {
@@ -10,7 +11,8 @@ extension HistoryBuilder {
     let hasValue = outcome == .ok && fields.value.map(event.kind) ?? .null != .null
     if hasValue, function.returnsValue { return nil }
 
-    // A recorded outcome wins over the text, which may come from a retry. Only the user can overrule the outcome.
+    // An explicit outcome takes precedence over the error text, which may come from a retry. Only the user's `--error`
+    // option overrides it.
     let isSettled = outcome == .unknown || hasValue
     let meaning = isSettled ? ErrorMeaning(declaredFor: error, options) : meaning(ofError: error)
     let isUnknown = meaning == nil && outcome == .failed && !options.allowedGaps.contains(.unknownErrors)
@@ -62,10 +64,11 @@ extension HistoryBuilder {
     remarks.append("Errors such as \(json.prefix(60)) are checked as answers from the store. See --error.")
   }
 
-  /// The interpretation in which every unknown error is an answer, or nil if there are no unknown errors.
+  /// Builds an alternative history in which every unrecognised error is a real result, such as "key not found". Returns
+  /// nil if there are no such errors.
   ///
-  /// An answer only adds a constraint. So a model that holds in this interpretation holds whichever of the errors are
-  /// answers, and the user need not be asked.
+  /// Results only add constraints. If a model holds for this history, it holds whatever the errors mean, so the user
+  /// need not be asked.
   func rivalWithUnknownErrorsAsAnswers() throws(LogError) -> RecordedHistory.Rival? {
     guard !unknownErrors.isEmpty else { return nil }
     var strict = self
@@ -77,7 +80,7 @@ extension HistoryBuilder {
     }
 
     var history = try strict.finish()
-    // The other open questions are asked about the main interpretation.
+    // Other ambiguities are checked only for the main interpretation, so this one needs no alternatives of its own.
     history.rivals = []
     return RecordedHistory.Rival(history, unknownErrors: unknownErrors.map(\.text))
   }

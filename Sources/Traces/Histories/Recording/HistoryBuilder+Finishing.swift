@@ -71,7 +71,7 @@ extension HistoryBuilder {
       history.rivals.append(
         .init(history: history.inOneProcess, question: question, isEssential: !unused.names.isEmpty))
     }
-    // The Kafka check itself follows a client through its unknown outcomes.
+    // The Kafka check has its own handling for clients that continue after a timeout.
     if workload != .kafka { history.separate(abandoned) }
   }
 
@@ -97,8 +97,8 @@ extension HistoryBuilder {
 }
 
 extension RecordedHistory {
-  /// The history as if a single client had made all operations, becoming a new process only after an unknown
-  /// outcome.
+  /// A copy of the history in which one client issues all operations. The client gets a new process id after each
+  /// unknown outcome.
   fileprivate var inOneProcess: RecordedHistory {
     var history = self
     var process = Int32(0)
@@ -109,10 +109,12 @@ extension RecordedHistory {
     return history
   }
 
-  /// Handles clients that continue after a timeout. The operation that timed out follows the client's earlier
-  /// operations, but need not precede its later ones, and a process cannot express that fork. So one interpretation
-  /// moves the operation out of its process, and another moves the later operations. Either can refute a model. Only a
-  /// third, which leaves everything in place, can confirm it.
+  /// Handles clients that continue after a timeout.
+  ///
+  /// The operation that timed out follows the client's earlier operations, but need not precede its later ones. Program
+  /// order cannot express that, so three variants of the history are checked. The first moves that operation to a new
+  /// process, and the second moves the later operations instead. A violation in either is real. The third variant moves
+  /// nothing, and a model is known to hold only if it holds there.
   fileprivate mutating func separate(_ abandoned: [Int]) {
     var changing = Set(abandoned)
     if case .operations(let operations) = content, workload == nil {

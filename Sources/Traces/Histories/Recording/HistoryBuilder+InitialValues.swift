@@ -6,7 +6,7 @@ extension HistoryBuilder {
   func setInitialValue(of history: inout RecordedHistory) throws(LogError) {
     guard let text = options.initial else { return inferInitialValue(of: &history) }
     let unfit = LogError("--initial \(text): not a valid initial value for type \(history.typeName)", file: file)
-    // The text may not parse, since a shell removes the quotes of a string.
+    // The option may not be valid JSON or EDN, because the shell strips the quotes from a string.
     let saved = SavedEvent(parsing: Array(text.utf8))
     let (shown, isNil) = try saved?.withText { ($0.shown(0), $0.kind(0) == .null) } ?? (text, false)
     history.reading.initial = shown
@@ -44,7 +44,7 @@ extension HistoryBuilder {
     }
     guard hasEvents, let value = history.onlyValueReadBeforeItsWrite().map({ names[$0] }) else { return }
     let mayBeLostWrite = history.mayHaveLostWrite(of: value)
-    // Jepsen's multi-register tests begin with 0, and their histories do not say so.
+    // Jepsen's multi-register tests initialise every key to 0, but do not record that in the history.
     if value == "0", history.type == .rwRegister, !isStrict {
       history.begin(with: value)
       if mayBeLostWrite { history.damage.lostValues.insert(Names.none) }
@@ -83,7 +83,8 @@ extension RecordedHistory {
     content = .operations(operations)
   }
 
-  /// Whether a damaged line may have written a value before its first read ended.
+  /// Whether the write of `value` may have been lost in a damaged part of the file. This is false if the value was
+  /// already read before the damage.
   fileprivate func mayHaveLostWrite(of value: String) -> Bool {
     guard case .from(let event) = damage.loss else { return damage.loss == .anywhere }
     var isReadEarlier = false
@@ -95,7 +96,8 @@ extension RecordedHistory {
     return !isReadEarlier
   }
 
-  /// The value that was read before a write of it began, if there is exactly one, and nil was never read.
+  /// Guesses the store's initial value, by finding a value that was read before anyone wrote it. Returns nil if there
+  /// is not exactly one such value, or if any read returned nil.
   fileprivate func onlyValueReadBeforeItsWrite() -> Int32? {
     var readsNil = false
     forEachAccess { access, span in
@@ -117,7 +119,7 @@ extension RecordedHistory {
     return early.count == 1 ? early.first : nil
   }
 
-  /// The reads and writes of registers, whether they are in transactions or not.
+  /// Calls `body` for each register read and write, both inside and outside transactions.
   func forEachAccess(_ body: (Access, Span) -> Void) {
     switch content {
     case .registerTransactions(let transactions), .listTransactions(let transactions):

@@ -35,7 +35,7 @@ extension HistoryBuilder {
     let lacksArgument = operations[index].call.lacksArgument
     guard isKnown || lacksArgument else { return }
 
-    // A reply such as "OK" has no key in front of it.
+    // A plain acknowledgement such as "OK" is not a `[key value]` pair, so do not try to split it.
     let isReply = !hasResult && !lacksArgument && fields.key == nil && fields.value.flatMap(event.pair) == nil
     let (named, value) = isReply ? (nil, fields.value) : try keyAndValue(event, fields)
     if let named, named != operations[index].key, hasResult || fields.key != nil || lacksArgument {
@@ -57,7 +57,7 @@ extension HistoryBuilder {
     }
   }
 
-  /// The key that an event names, if it names one, and its value without that key.
+  /// Splits an event into its key, if it has one, and its value.
   mutating func keyAndValue(_ event: Event, _ fields: EventFields) throws(LogError) -> (key: Int32?, value: Value?) {
     if let key = fields.key {
       hasKeyField = true
@@ -124,7 +124,8 @@ extension HistoryBuilder {
     if function == .drain {
       guard event.kind(value) == .array else { throw error("a drain must return a list", event.line) }
       drains[index] = try numbers(event, value, key)
-      // Values are numbered as they are enqueued, so sorting them gives the likeliest order.
+      // A set has no order. Value ids are assigned in enqueue order, so sorting by id gives the most likely dequeue
+      // order.
       if event.isSet(value) {
         hasUnorderedDrains = true
         drains[index] = drains[index]?.sorted()
@@ -143,7 +144,8 @@ extension HistoryBuilder {
     return try readResult(event, value, key)
   }
 
-  /// Numbers the result of a read: as balances, a set or a value, depending on the type inferred so far.
+  /// Stores the result of a read, and returns its id. The result is parsed as balances, a set or a single value,
+  /// depending on the data type inferred so far.
   mutating func readResult(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
     guard types.count == 1 else { return try number(event, value, key) }
     if types.contains(.bank) { return try balances(event, value) }
@@ -154,8 +156,7 @@ extension HistoryBuilder {
 
   static let noSet = "a read of a set must return a list; see --type and --keys"
 
-  /// Processes the reply to an update. The invocation has said what was written, but the reply may say what the
-  /// operation found.
+  /// Processes the reply to an update, which may report a result such as whether anything changed.
   private mutating func take(reply: Value, _ function: Function, _ index: Int, _ event: Event) throws(LogError) {
     let call = operations[index].call
     if Answers.functions.contains(function) {
@@ -210,7 +211,7 @@ extension HistoryBuilder {
       operations = operations.expanding(drains)
       remarks.append("A drain counts as one dequeue for each element, and a final one that finds the queue empty.")
     case .kv:
-      // Each key begins with the empty text.
+      // The initial value of every key is the empty string.
       let empty = names.number(of: "")
       for index in operations.indices {
         if operations[index].result == empty { operations[index].result = Names.none }
@@ -223,7 +224,7 @@ extension HistoryBuilder {
     }
   }
 
-  /// Gives a key to the operations that named none.
+  /// Assigns a key to each operation whose events did not include one.
   mutating func settleKeys() throws(LogError) {
     var single: Int32?
     for index in operations.indices where operations[index].key == Self.openKey {
@@ -249,7 +250,7 @@ extension HistoryBuilder {
         operations[index].call = .increment(by: amount)
       default:
         guard operation.result != Names.unknown, Int64(names[operation.result]) == nil else { continue }
-        // A store has no key for a counter that nobody has added to.
+        // Treat nil as 0, because a counter's key does not exist until its first increment.
         guard let total = operation.result == Names.none ? 0 : integer(operation.result) else {
           throw error(
             "the counter returned \(names[operation.result]), which is not an integer", Int(operation.span.line))

@@ -78,7 +78,7 @@ extension HistoryBuilder {
     options.functions.isEmpty ? nil : options.functions[event.shown(name)].flatMap { Function(named: $0) }
   }
 
-  /// A completion need not repeat its function, but it must not name another one.
+  /// Checks that a completion names the same function as its invocation, if it names one at all.
   func requireSame(_ begun: Function, _ index: Int, _ event: Event, _ fields: EventFields) throws(LogError) {
     guard let name = fields.f, begun != .txn, workload != .object else { return }
     let function = renamed(name, event) ?? (event.isText(name) ? Function(event.text(name)) : nil)
@@ -119,8 +119,8 @@ extension HistoryBuilder {
       file: file)
   }
 
-  /// The types that the functions and the values allow, the most common first, and whether they interpret the file
-  /// differently.
+  /// The data types that are compatible with the operations, most common first. `differ` says whether the choice
+  /// affects how the file is interpreted.
   private func fittingTypes() throws(LogError) -> ([ObjectType], differ: Bool) {
     var areIntegers: Bool { (0..<Int32(names.count)).allSatisfy { Int64(names[$0]) != nil } }
     guard types.contains(.counter) else {
@@ -131,7 +131,7 @@ extension HistoryBuilder {
       if earlyReads.isEmpty, earlySimpleRead != nil || options.initial != nil { return ([.counter], false) }
       return (earlyReads.isEmpty && areIntegers ? [.set, .counter] : [.set], true)
     }
-    // There are only reads.
+    // The history has only reads, so their results have to determine the type.
     if let (_, saved, value) = earlyReads.first {
       let fitting: [ObjectType] = try saved.withText { event in
         if event.kind(value) == .object { return [.bank] }

@@ -1,6 +1,6 @@
 import DistCheckLogs
 
-/// Numbers keys and values, so that equal ones have equal numbers.
+/// Interns keys and values, so that they can be compared as integers.
 extension HistoryBuilder {
   mutating func number(ofKey key: Value, _ event: Event) -> Int32 { keys.number(of: key, in: event) }
 
@@ -22,7 +22,7 @@ extension HistoryBuilder {
     return numbers
   }
 
-  /// Stores a list of values, and returns its number.
+  /// Stores a list of values, and returns its index.
   mutating func list(_ event: Event, _ value: Value, _ key: Int32) throws(LogError) -> Int32 {
     let list = try numbers(event, value, key)
     guard !list.isEmpty else { return Names.none }
@@ -40,8 +40,8 @@ extension Names {
   }
 }
 
-/// Remembers the kind of the first value of each key. Other kinds are allowed, but often indicate a mistake in the
-/// file.
+/// Remembers the type, such as string or number, of each key's first value. Mixing types is allowed, but often
+/// indicates a mistake in the file.
 struct ValueKinds {
   private var kinds: [JSONText.Kind?] = []
   private(set) var remark: String?
@@ -55,7 +55,7 @@ struct ValueKinds {
       }
     let slot = Int(key - HistoryBuilder.openKey)
     while kinds.count <= slot { kinds.append(nil) }
-    // An operation may name its value before its key.
+    // Fall back on slot 0, which is used for values whose key was not known yet.
     guard let known = kinds[slot] ?? kinds[0], known != kind else {
       kinds[slot] = kind
       return true

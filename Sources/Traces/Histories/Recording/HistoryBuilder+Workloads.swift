@@ -9,7 +9,8 @@ struct WrittenCall: Hashable, Sendable {
   var result: String?
 }
 
-/// Reads the operations that are not a `Call`: those of unique ids, of Kafka, and of a user's own type.
+/// Reads the operations that `Call` cannot represent: unique id generation, Kafka operations, and calls on user-defined
+/// types.
 extension HistoryBuilder {
   mutating func beginCall(
     _ function: Function, _ span: RecordedHistory.Span, _ event: Event, _ fields: EventFields
@@ -44,7 +45,7 @@ extension HistoryBuilder {
       guard let value, event.kind(value) != .null else { throw error("generate returned no id", event.line) }
       operations[index].result = try number(event, value, operations[index].key)
     }
-    // An operation with an unknown outcome may still have learned offsets.
+    // An operation with an unknown outcome may still report the offsets of some of its records.
     if workload == .kafka, [.send, .poll, .txn].contains(function), isKnown || event.isKafkaTransaction(value) {
       do { try kafka.end(index, event, value, isSure: isKnown || firstCompletion != nil) } catch {
         throw self.error(error.reason, event.line)

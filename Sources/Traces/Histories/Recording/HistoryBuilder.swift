@@ -9,11 +9,12 @@ struct HistoryBuilder {
 
   static let noType: String = "the event has no type; if the field has a different name, pass --field type=NAME"
 
-  /// The name of the file in errors.
+  /// The file name to show in error messages.
   let file: String
   let options: ReadingOptions
   var renamedFields: [(field: ReadingOptions.Field, name: String)]
-  /// Whether the file is in distcheck's own format, in which a doubtful event is an error. Other formats have quirks.
+  /// Whether the file is in distcheck's own format. Irregular events are errors in that format, but are tolerated in
+  /// others.
   var isStrict = false
 
   var operations: [RecordedHistory.Operation] = []
@@ -29,7 +30,7 @@ struct HistoryBuilder {
   var answers: Answers = Answers()
   var gaps: [HistoryGap] = []
   var errorMeanings: [String: ErrorMeaning?] = [:]
-  /// The failed operations whose errors have no known meaning, each with the answer that its error could be.
+  /// The operations that failed with an unrecognised error, each with the result that the error might represent.
   var unknownErrors: [(text: String, answer: ErrorMeaning, function: Function, index: Int)] = []
   /// The unknown errors whose effect on the verdict cannot be tested, so that the user has to be asked.
   var untestedErrors: [String] = []
@@ -38,12 +39,13 @@ struct HistoryBuilder {
   var skipped: SkippedLines = SkippedLines()
   /// For a file that is not a sequence of events, the number of records or accesses so far.
   var collectedCount: Int32?
-  /// Whether events have arbitrary text in front of them, which can hide the remains of a cut line.
+  /// Whether events can have an arbitrary prefix. If so, a truncated line can be mistaken for part of the next event's
+  /// prefix.
   var hasLinePrefixes: Bool = false
-  /// The line in which the operation of the latest event begins.
+  /// The line number of the invocation that the most recent event belongs to.
   var latestOperationLine: Int = 0
 
-  /// The types of object that the user and the operations so far allow.
+  /// The data types that are still possible, given the user's options and the operations read so far.
   var types: Set<ObjectType>
   var workload: RecordedHistory.Workload?
   var service: RecordedHistory.Service?
@@ -56,11 +58,11 @@ struct HistoryBuilder {
   var earlyReads: [(index: Int, event: SavedEvent, value: Value)] = []
   /// The line of the first read that returned a simple value before the type was known.
   var earlySimpleRead: Int?
-  /// The dequeues that stand for a drain, with the values that it returned.
+  /// The values that each drain returned, keyed by the index of its placeholder dequeue.
   var drains: [Int: [Int32]] = [:]
   var hasUnorderedDrains = false
 
-  /// Whether values are pairs of a key and a value, or nil until the file has a value.
+  /// Whether values are `[key value]` pairs. Nil until the first value has been read.
   var arePairs: Bool?
   /// Whether every invocation has a pair, as in all histories of `jepsen.independent`.
   var areAllPairs = true
@@ -139,7 +141,7 @@ struct HistoryBuilder {
     try end(event, fields, outcome)
   }
 
-  /// Adds a transaction from a file that has no order in time.
+  /// Adds a transaction from a file format that has no timing information.
   mutating func add(
     transaction: [RecordedHistory.Access], process name: String, line: Int, outcome: RecordedHistory.Outcome = .ok
   ) throws(LogError) {
@@ -217,15 +219,15 @@ struct HistoryBuilder {
     }
   }
 
-  /// Notes whether a completion without an invocation may have changed the store.
+  /// Discards a completion whose invocation is missing, and records whether its operation may have changed the store.
   private mutating func dropCompletion(_ event: Event, _ fields: EventFields, _ outcome: RecordedHistory.Outcome) {
     let named: Function? = fields.f.flatMap { Function(event.text($0)) }
     if outcome != .failed, named?.returnsValue != true { skipped.hasDroppedUpdate = true }
   }
 
-  /// Explains a missing event by a line that was skipped since the process's previous event.
+  /// Attributes a missing event to a line that was skipped since the process's previous event.
   ///
-  /// - Returns: False if no such line exists, so that the file itself is wrong.
+  /// - Returns: False if no line was skipped, which means that the history is malformed.
   private mutating func blameSkippedLine(forEventOf process: Int32, _ line: Int) -> Bool {
     let previous = latestEvents[Int(process)]
     if previous < skipped.lastDamage?.place.event ?? -1 { return true }
@@ -313,7 +315,8 @@ struct HistoryBuilder {
       }
       process = processes.number(of: value, in: event)
     } else {
-      // Each operation gets a process of its own. A completion can be matched to its operation only if none overlap.
+      // Without process ids, each operation is its own process. Completions can then be matched to invocations only if
+      // operations do not overlap.
       if begins, case .busy? = running.last, skipped.lastDamage?.place.event != eventIndex {
         throw error("operations overlap, and the events name no process; \(processAdvice)", event.line)
       }
@@ -333,7 +336,7 @@ struct HistoryBuilder {
   }
 }
 
-/// Whether a process has an open operation.
+/// Whether a process has a pending operation.
 private enum Running {
   case idle
   /// The process's last operation has an unknown outcome.
@@ -342,7 +345,7 @@ private enum Running {
 }
 
 extension RecordedHistory.Outcome {
-  /// The outcome that the `type` of a completion names. It fails for any other text.
+  /// Parses the `type` field of a completion. Returns nil unless the text is a known outcome.
   init?(eventType type: UnsafeRawBufferPointer) {
     if isEqualIgnoringCase(type, "ok") {
       self = .ok

@@ -14,23 +14,23 @@ struct HistoryDamage: Sendable {
   var isInTimeOrder: Bool = true
   /// Whether the user has said that the file may be truncated.
   var isDeclared: Bool = false
-  /// The values that a lost update may have written again.
+  /// The values that operations in damaged lines may have written.
   var lostValues: Set<Int32> = []
   /// The first damaged line, or 0 if the file shows no damage.
   var line: Int = 0
   /// The operations whose results may have been misread, identified by the lines in which they begin.
   var doubtfulLines: Set<Int32> = []
-  /// Why those results are doubtful.
+  /// The reason why the results in `doubtfulLines` may have been misread.
   var doubt: HistoryGap?
-  /// Whether the value of a doubtful write may be cut, although earlier lines read that value.
+  /// Whether a write in `doubtfulLines` may have a truncated value, and earlier lines may have read the full value.
   var doubtsWrites: Bool = false
-  /// Whether the file shows an update that was left out, and that may have deleted or repeated a value.
+  /// Whether a damaged update was skipped that may have deleted a value or written it a second time.
   var mayRepeatValue: Bool = false
 
   /// Whether a violation has to be confirmed in a part of the history that the damage cannot affect.
   var needsConfirmation: Bool { doubt != nil || loss != nil && loss != .end }
 
-  /// The gap to report for a violation that could not be confirmed.
+  /// The message to report when damage to the file may explain a violation.
   var question: HistoryGap {
     if let doubt { return doubt }
     guard line > 0 else {
@@ -43,9 +43,10 @@ struct HistoryDamage: Sendable {
 }
 
 extension RecordedHistory {
-  /// Weaker versions of a damaged history. A violation in any of them is also a violation of the undamaged history.
+  /// Variants of a damaged history that omit everything the damage could affect. A violation in any variant is
+  /// therefore real.
   ///
-  /// Operations keep their indices. `isWhole` says whether a part lacks only the reads of lost writes.
+  /// Operations keep their indices. `isWhole` is true if a variant omits only the reads of lost writes.
   var reliableParts: [(history: RecordedHistory, isWhole: Bool)] {
     var base = self
     base.rivals = []
@@ -102,7 +103,7 @@ extension RecordedHistory {
     }
   }
 
-  /// Gives some operations an unknown outcome.
+  /// Marks the outcome of each selected operation as unknown.
   private mutating func forgetResults(where isForgotten: (Span) -> Bool) {
     switch content {
     case .operations(var operations):

@@ -1,6 +1,6 @@
 /// A part of a history that no check covers. While a history has a gap, no model is reported to hold.
 package struct HistoryGap: Equatable, Sendable {
-  /// The gaps that `--allow` accepts.
+  /// The kinds of unchecked input that the user can accept with `--allow`.
   package enum Kind: String, CaseIterable, Sendable {
     case cutOff = "cut-off"
     case missingLines = "missing-lines"
@@ -23,7 +23,7 @@ package struct HistoryGap: Equatable, Sendable {
 
   /// What was not checked, and what to do about it.
   package let reason: String
-  /// The options that accept the gap. The list is empty if only a change to the file closes the gap.
+  /// The command-line options with which the user can accept this gap. Empty if the file itself has to be fixed.
   package let options: [Option]
 
   init(_ reason: String, acceptedBy options: [Option] = []) {
@@ -33,7 +33,8 @@ package struct HistoryGap: Equatable, Sendable {
 }
 
 extension [HistoryGap] {
-  /// Adds a gap, unless the same options accept an earlier gap. A mistake that every line repeats is thus listed once.
+  /// Adds a gap, unless an earlier gap has the same remedy. This way, a mistake that occurs on every line is reported
+  /// only once.
   mutating func note(_ reason: String, acceptedBy options: HistoryGap.Option...) {
     guard count < 100, !contains(where: { $0.options == options }) else { return }
     append(HistoryGap(reason, acceptedBy: options))

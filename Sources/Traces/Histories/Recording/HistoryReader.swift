@@ -35,7 +35,7 @@ extension RecordedHistory {
     var unpolledBytes = 0
     func nextLine() throws(LogError) -> UnsafeRawBufferPointer? {
       do { return try input.nextBytes() } catch {
-        // A crash leaves a compressed file without its end.
+        // Tolerate a truncated compressed file, which is what a crash of the writer leaves behind.
         guard input.line > 0, error.isCutOff else { throw error }
         reader.events.skipDamagedLine(input.line + 1, error.reason)
         return nil
@@ -55,6 +55,8 @@ extension RecordedHistory {
     self = history
   }
 
+  /// Reads a history, optionally with an explicit data type.
+  ///
   /// - Parameter type: The type of object, if it should not be inferred from the operations.
   public init(
     reading path: String, name: String? = nil, type: ObjectType? = nil, isStopped: @escaping () -> Bool = { false }
@@ -99,6 +101,8 @@ struct HistoryReader {
     splitter = ItemSplitter(file: file)
   }
 
+  /// Parses the next line of the file.
+  ///
   /// - Parameter isUnfinished: Whether the line is the last of a file, and has no line ending.
   mutating func take(_ line: UnsafeRawBufferPointer, _ number: Int, isUnfinished: Bool = false) throws(LogError) {
     if isUnfinished, [.jepsenLog, .jepsenTable, .sessions, .csv].contains(format) {
@@ -180,11 +184,11 @@ struct HistoryReader {
     return history
   }
 
-  /// Processes a line before the first event. Only the splitter can tell whether a bracket opens an event, so it gets
-  /// all lines that are in no other format.
+  /// Tries to detect the file format from a line before the first event. A line that matches no line-based format goes
+  /// to the JSON and EDN splitter.
   private mutating func detectFormat(_ line: UnsafeRawBufferPointer, _ number: Int) throws(LogError) {
     let text = line.drop { $0 <= 0x20 || $0 == UInt8(ascii: ",") }
-    // A semicolon begins a comment in EDN, but also a header whose first column has no name.
+    // A leading semicolon starts either an EDN comment, or a semicolon-separated header whose first column has no name.
     let isComment = text.first == UInt8(ascii: ";") && text.first { $0 != UInt8(ascii: ";") } ?? 0 <= 0x20
     let isBracketed = text.prefix(2).contains(where: "{#".utf8.contains)
     let continuesItem = splitter.isInItem && (text.startIndex > 0 || text.first.map("\":[]}".utf8.contains) == true)
@@ -214,7 +218,7 @@ struct HistoryReader {
     if !events.isFirst { format = .events }
   }
 
-  /// The format of a line, if it is one of the formats without brackets around their events.
+  /// Detects the line-based formats, such as Jepsen's text log. Returns nil for any other line.
   private mutating func lineFormat(of line: UnsafeRawBufferPointer) -> Format? {
     // Look only at the start of the line, which may be a whole document.
     let line = UnsafeRawBufferPointer(rebasing: line.prefix(1 << 16))

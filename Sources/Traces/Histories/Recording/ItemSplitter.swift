@@ -6,7 +6,7 @@ import DistCheckLogs
 /// Events follow each other, or are the elements of one list. An event may span several lines, or share a line. Memory
 /// is bounded by the longest event, and time is linear in the bytes.
 ///
-/// Text between events is skipped. An event that is never closed is given up where the next event begins.
+/// Text between events is skipped. An event that is never closed is abandoned where the next event begins.
 struct ItemSplitter {
   enum Notation { case unknown, edn, json }
 
@@ -18,7 +18,7 @@ struct ItemSplitter {
   /// The bracket that closes the list around all events, and the line in which that list began.
   private var wrapper: (closing: UInt8, line: Int)?
   private var isClosed = false
-  /// The part of the current event that earlier lines held.
+  /// The text of the current event from earlier lines, if the event spans several lines.
   private var carried: [UInt8] = []
   private var firstLine = 0
   private var firstColumn: Int = 0
@@ -78,7 +78,7 @@ struct ItemSplitter {
           wrapper = (byte == UInt8(ascii: "[") ? UInt8(ascii: "]") : UInt8(ascii: ")"), number)
           continue
         }
-        // A list of lists is one document of dbcop.
+        // A list of lists is a dbcop history, which is parsed as a single document.
         if byte == UInt8(ascii: "["), notation == .unknown, wrapper.take() != nil {
           notation = .json
           carried = [byte]
@@ -123,7 +123,7 @@ struct ItemSplitter {
     }
   }
 
-  /// Whether a byte can affect where an event ends. Most cannot.
+  /// Whether a byte, such as a bracket or a quote, can affect where an event ends.
   private static func isMark(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: ";"), UInt8(ascii: "{"), UInt8(ascii: "["),

@@ -7,7 +7,7 @@ enum JepsenLog {
   enum Line {
     /// An operation, as a map in EDN.
     case event([UInt8])
-    /// An operation without a value. Jepsen always writes a value, so the line may be cut.
+    /// An operation without a value. Jepsen always writes a value, so the line may be truncated.
     case short([UInt8], isInvocation: Bool, function: String)
     case damaged
     case foreign
@@ -19,6 +19,8 @@ enum JepsenLog {
     return start.contains("jepsen.") && ["INFO", "WARN", "ERROR", "DEBUG"].contains { start.contains($0) }
   }
 
+  /// Parses one line of Jepsen's text output.
+  ///
   /// - Parameter isTable: Whether the process begins the line. Otherwise it follows the name of a logger.
   static func parse(_ line: UnsafeRawBufferPointer, isTable: Bool) -> Line {
     var rest = line[...]
@@ -49,7 +51,7 @@ enum JepsenLog {
     guard function.count > 1, !containsOperation(text) else { return .damaged }
 
     let head = [("{:process ", process), (" :type ", type), (" :f ", function)].flatMap { $0.utf8 + Array($1) }
-    // The value of a fault need not be EDN, and is not needed.
+    // Skip the value of a nemesis (fault injection) event. It is not needed, and may not be valid EDN.
     if process.suffix(7).elementsEqual("nemesis".utf8) { return .event(head + "}".utf8) }
 
     let event = head + " :value ".utf8 + value(in: rest) + "}".utf8
@@ -61,12 +63,13 @@ enum JepsenLog {
     return .event(event)
   }
 
-  /// Whether the rest of a line has a second operation, which was appended to a cut line.
+  /// Whether the rest of a line has a second operation, which was appended to a truncated line.
   private static func containsOperation(_ text: Text) -> Bool {
     var rest = text
     var previous = word(&rest)
     while case let next = word(&rest), !next.isEmpty {
-      // Inside a value, the words are separated by single spaces.
+      // Columns are separated by a tab or several spaces, whereas the words inside a value are separated by single
+      // spaces.
       let isColumn = rest.first == 9 || rest.starts(with: "  ".utf8) || next.startIndex > previous.endIndex + 1
       if isType(next), isColumn, previous.last.map({ $0 &- 48 < 10 }) == true { return true }
       previous = next
@@ -86,7 +89,7 @@ enum JepsenLog {
     return word
   }
 
-  /// The first value in a text, followed by an `:error` field for the rest, which need not be EDN.
+  /// Extracts the first EDN value from the text. Any remaining text is appended as an `:error` field.
   private static func value(in text: Slice<UnsafeRawBufferPointer>) -> [UInt8] {
     guard text.contains(where: { $0 > 0x20 }) else { return Array("nil".utf8) }
     let length = EDNText.lengthOfFirstValue(in: UnsafeRawBufferPointer(rebasing: text)) ?? text.count

@@ -5,17 +5,17 @@ enum KafkaStep: Sendable {
   struct Record: Sendable {
     var key: Int32
     var value: Int32
-    /// The record's offset, or nil for a send that did not learn it.
+    /// The record's offset, or nil if the producer was not told the offset.
     var offset: Int64?
   }
 
   case send(Record)
   case poll([Record])
-  /// A poll whose result the file does not have.
+  /// A poll whose result was not recorded.
   case blindPoll
   /// The consumer continues with these keys, either from its current position or from their beginning.
   case assign(Set<Int32>, rewinds: Bool)
-  /// The consumer joins a group, which may move it between any two operations.
+  /// The consumer joins a consumer group, so a rebalance may change its position between any two operations.
   case subscribe
   /// The consumer group rebalanced these keys during the operation, which may have moved the consumer's positions.
   case rebalance([Int32])
@@ -41,7 +41,9 @@ struct KafkaReader {
     }
   }
 
-  /// - Parameter isSure: Whether the operation has learned all its offsets, if it names any.
+  /// Processes the completion of a Kafka operation.
+  ///
+  /// - Parameter isSure: Whether an operation that reports any offsets is known to report all of them.
   mutating func end(_ index: Int, _ event: EventText, _ value: EventText.Value?, isSure: Bool) throws(LogError) {
     var ended = try parse(event, value)
     var sent = steps[index].compactMap { if case .send(let record) = $0 { record } else { nil } }[...]
@@ -49,7 +51,8 @@ struct KafkaReader {
     for (position, token) in event.elements(value!).enumerated() {
       guard case .send(let whole) = ended[position] else { continue }
       guard let begun = steps[index].isEmpty ? whole : sent.popFirst(), begun.key == whole.key else { throw changed }
-      // A message can itself be a pair, so the invocation decides.
+      // A pair is either `[OFFSET VALUE]` or the message itself. Compare it with the invocation's message to find out
+      // which.
       let split = record(whole.key, Array(event.elements(token))[2], event)
       if let split, split.value == begun.value || whole.value == begun.value && isSure {
         ended[position] = .send(split)

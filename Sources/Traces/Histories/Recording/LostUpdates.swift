@@ -1,4 +1,4 @@
-/// The values that damaged lines may have written, as far as the remains of those lines show.
+/// Guesses which values the operations in damaged lines may have written.
 ///
 /// Damaged lines cannot be parsed, so they are split into words. At worst, a false match makes a verdict inconclusive.
 struct LostUpdates {
@@ -14,7 +14,7 @@ struct LostUpdates {
     let writes = ["write", "put", "cas"]
     let names = writes + options.functions.filter { writes.contains($0.value) }.keys.flatMap(Self.words)
     guard let function = words.firstIndex(where: names.contains) else { return }
-    // The value is a single word, a pair for `cas`, or either of these after a key.
+    // A value has at most three words: an optional key, followed by one word or by the two arguments of a `cas`.
     let field = words.firstIndex(of: options.fields[.value]?.lowercased() ?? "value")
     self.words.formUnion(field.map { words[($0 + 1)...].prefix(3) } ?? words[(function + 1)...])
   }

@@ -1,23 +1,23 @@
 import DistCheckRuntime
 
-/// The texts of keys and values, indexed by their numbers.
+/// Interns the keys and values of a history: each distinct string gets an integer id.
 ///
-/// This is a hash table over one array of bytes: ten million names take about 250 MB, and no name has its own
-/// allocation. Most values are small integers. They have a direct table in numerical order, which is usually the order
-/// of the file.
+/// All strings share one byte array, indexed by a hash table, so ten million strings take about 250 MB. Small integers,
+/// which are the most common values, bypass the hash table and are looked up directly in an array.
 public struct Names: Sendable {
-  /// The initial value, also called null or nil.
+  /// The id of the initial value, which files write as null or nil.
   public static let none: Int32 = -1
   public static let unknown: Int32 = -2
 
   private var bytes: [UInt8] = []
   /// The offset in `bytes` at which each text ends.
   private var ends: [Int] = []
-  /// The hash table of numbers, with -1 in free slots. Its length is a power of two, and it is at most half full.
+  /// The hash table of string ids, with -1 in empty slots. Its length is a power of two, and it is at most half full.
   private var slots = [Int32](repeating: -1, count: 64)
   private var used = 0
   private var integers = IntegerTable()
-  /// The numbers of non-ASCII texts. Swift's comparison makes é equal to e with a combining accent.
+  /// The ids of non-ASCII strings. They use Swift's string comparison, so that é equals e followed by a combining
+  /// accent.
   private var accented: [String: Int32] = [:]
   /// The first text that was written with both composed and decomposed accents.
   private(set) var respelled: String?
@@ -34,7 +34,7 @@ public struct Names: Sendable {
     return text.withUTF8 { number(of: UnsafeRawBufferPointer($0)) }
   }
 
-  /// The number of a text. A new text gets the next number. O(length).
+  /// Returns the id of a string, and assigns the next unused id if the string is new. O(length).
   mutating func number(of text: UnsafeRawBufferPointer) -> Int32 {
     if let integer = IntegerTable.integer(text) {
       if let known = integers.number(of: integer) { return known }
@@ -70,7 +70,7 @@ public struct Names: Sendable {
 
   public subscript(number: Int32) -> String {
     if number < 0 { return number == Self.none ? initialText : "?" }
-    // A program that builds a history by itself need not name its values.
+    // A history that was built in code may have no strings for its values, so fall back on the id.
     return number < count ? String(decoding: bytes[range(number)], as: UTF8.self) : String(number)
   }
 
@@ -107,13 +107,13 @@ public struct Names: Sendable {
   }
 }
 
-/// The numbers of the texts that are integers of up to eight digits, in pages of 16 that are allocated on demand.
+/// Maps integers of up to eight digits to their ids. The table is allocated on demand, in pages of 16 entries.
 private struct IntegerTable: Sendable {
   /// The index of each page in `numbers`, or -1 if it is not allocated.
   private var pages: [Int32] = []
   private var numbers: [Int32] = []
 
-  /// The value of a text, or nil unless it is up to eight digits without a leading zero.
+  /// Parses an integer of up to eight digits without a leading zero. Returns nil for any other text.
   static func integer(_ text: UnsafeRawBufferPointer) -> Int? {
     guard 1...8 ~= text.count, text[0] != UInt8(ascii: "0") || text.count == 1 else { return nil }
     var value = 0

@@ -4,10 +4,12 @@ extension OperationRecords {
     case answer
     /// The error implies this outcome, unless the record states another.
     case outcome(String)
-    /// The error may or may not be an answer from the store.
+    /// The error is not recognised, so it could be either a real result or a failure to reach the store.
     case unknown
   }
 
+  /// Decides what the error in a record means for its operation.
+  ///
   /// - Parameter statedOutcome: `ok`, `fail` or `info`, if the record has a status. The status wins over the error's
   ///   text.
   func role(of error: String, _ function: Function?, statedOutcome: String?, _ builder: HistoryBuilder) -> ErrorRole {

@@ -19,10 +19,10 @@ struct OperationRecords {
     /// The name of the operation's function, if `ok: false` is the only sign of failure. The operation may still have
     /// succeeded, because some functions never set `ok`.
     var unconfirmed: String?
-    /// Set if `ok` may be the store's answer rather than a status. It holds the function, the value of `ok`, and the
-    /// completion event under that interpretation.
+    /// Set if `ok` may be the operation's result rather than its status. It holds the function, the value of `ok`, and
+    /// the completion event under that interpretation.
     var answer: (function: Function, flag: Bool, completion: String)?
-    /// An error without a known meaning, which could be an answer of the store.
+    /// An unrecognised error, which could be a real result such as "key not found".
     var unknownError: String?
     /// The members of the invocation event, in JSON.
     var invocation: String
@@ -67,9 +67,9 @@ struct OperationRecords {
   private var unused: Set<String> = []
   /// The unused fields outside the request and the reply. Completions include them, in case they hold results.
   private var otherFields: Set<String> = []
-  /// The unconditional functions for which `ok` is ever true.
+  /// The functions, other than conditional updates, for which at least one record has `ok: true`.
   private var confirmed: Set<String> = []
-  /// The first line that has a false `ok` and says nothing else about its outcome.
+  /// The first line whose only indication of its outcome is `ok: false`.
   private var bareRefusal: Int?
   private var gaps: [HistoryGap] = []
   private var untestedErrors: [String] = []
@@ -77,20 +77,20 @@ struct OperationRecords {
   private var firstAnswer: String?
   let clientField: String?
 
-  /// Whether an object has the times of an operation, or a call time and a request.
+  /// Whether a JSON object looks like an operation record: it has a call time, and either a return time or a request.
   static func hasTimes(_ event: EventText) -> Bool {
     let record = Members(event, 0)
     return record[calls] != nil && record.name(returns + ["input"]) != nil
   }
 
-  /// Fails unless the event is such a record.
+  /// Returns nil unless the file's first event is a record of a whole operation.
   init?(first event: EventText, _ builder: inout HistoryBuilder) {
     let record = Members(event, 0)
     let type = EventFields(event, renamed: builder.renamedFields).type.map { event.string($0).lowercased() }
     guard Self.hasTimes(event), type != "invoke" else { return nil }
     if type.flatMap({ Self.outcomes[$0] }) != nil { names[.type] = ["type"] }
     for (field, name) in builder.options.fields {
-      // A request and a reply may have different names for their values.
+      // Keep the default names for the value too, because requests and replies may use different field names.
       names[field] = [Members.plain(name)] + (field == .value ? names[field]! : [])
     }
     clientField = record.name(names[.process]!)
@@ -104,6 +104,8 @@ struct OperationRecords {
     }
   }
 
+  /// Parses one operation record.
+  ///
   /// - Returns: False if the object is not a record, but some other output such as a log message.
   mutating func take(_ event: EventText, _ builder: HistoryBuilder) throws(LogError) -> Bool {
     let record = Members(event, 0)
@@ -149,14 +151,15 @@ struct OperationRecords {
     var answer: String?
     var unknownError: String?
     if let error, end != .max {
-      // The status "error" only says that the record has an error.
+      // The status "error" does not determine the outcome, which depends on what the error is.
       let stated = status == "error" ? nil : recorded.flatMap { Self.outcomes[$0] }
       switch role(of: error, function, statedOutcome: stated, builder) {
-      // A user's type expects errors among its replies, but not a status that marks the call itself as broken.
+      // A user-defined type normally receives errors as replies. With the status "error", an unrecognised error may
+      // instead mean that the call itself failed, so ask the user.
       case .answer
       where isWhole && builder.service == nil && status == "error" && ErrorMeaning(of: error, builder.options) == nil:
         if !builder.options.allowedGaps.contains(.unknownErrors) { untestedErrors.append(error) }
-      // A successful operation keeps its value.
+      // Ignore the error if the record has the status "ok" and a value.
       case .answer where stated == "ok" && !isWhole && names[.value]!.contains(where: { text($0) != nil }): break
       case .answer:
         answer = error
@@ -191,7 +194,7 @@ struct OperationRecords {
       if !isFalse(flag) {
         if !isConditional { confirmed.insert(name) }
       } else if output.name(doubts) ?? record.name(doubts) == nil {
-        // A bare false does not say whether the operation may still take effect.
+        // `ok: false` alone does not rule out that the operation took effect, so its outcome is unknown.
         outcome = "info"
         bareRefusal = bareRefusal ?? event.line
       } else if !isConditional {
@@ -253,7 +256,7 @@ struct OperationRecords {
         case let name = [Members.plain(chosen)],
         case let source = reply == nil ? record : output, source.name(name) != nil, source[name] == nil
       {
-        // Outside a reply, the null may also be the missing argument of a read.
+        // Without a separate reply object, the null could be either the result of the read or its empty argument.
         guard reply != nil else {
           throw fail(
             "\(chosen) is null, but another field has a value; rename the field that holds the result to \"output\"")
@@ -291,8 +294,8 @@ struct OperationRecords {
     return true
   }
 
-  /// The same records, in which the operations with unknown errors have failed with those errors. It is nil if there
-  /// are no such operations.
+  /// A copy of the records in which each unrecognised error is a definite failure with that error. Nil if there are no
+  /// such errors.
   var withUnknownErrors: (records: OperationRecords, texts: [String])? {
     let texts = records.compactMap(\.unknownError)
     guard !texts.isEmpty else { return nil }
@@ -309,8 +312,8 @@ struct OperationRecords {
     ["", "0", "false", "ok", "nil", "<nil>", "null", "none", "[]", "{}"].contains(text.lowercased())
   }
 
-  /// The same records, reading `ok` as whether a key was found or something was changed. It is nil if `ok` cannot mean
-  /// that.
+  /// A copy of the records in which `ok` means "the key was found" or "the update changed something". Nil if that
+  /// interpretation is impossible.
   var withRefusals: OperationRecords? {
     let all = records.compactMap(\.answer)
     let functions = Set(all.filter { !$0.flag }.map(\.function)).intersection(
@@ -340,11 +343,11 @@ struct OperationRecords {
     return time
   }
 
-  /// Sorts the calls, and the returns with a known outcome, by time. At equal times calls come first, except that a
-  /// client returns before it calls again.
+  /// Sorts the calls, and the returns with a known outcome, by time. At equal times, calls come first, except that a
+  /// client returns before its own next call.
   ///
-  /// - Returns: That order. If two clients return and call again at the same time, it has to guess. There is then also
-  ///   a second order, in which all operations that touch overlap.
+  /// - Returns: The sorted events. If two clients return and call again at the same time, their order is a guess. A
+  ///   second order is then returned too, in which operations that share a timestamp overlap.
   func orders() -> (clients: [Moment], overlapping: [Moment]?) {
     let sorted = records.indices.sorted { (records[$0].call, records[$0].end) < (records[$1].call, records[$1].end) }
     var moments = records.map { [(time: $0.call, rank: -1), (time: $0.end, rank: Int.max)] }
@@ -353,7 +356,7 @@ struct OperationRecords {
     var hasTies: Bool = false
     for case (let client?, let places) in Dictionary(grouping: sorted.indices, by: { records[sorted[$0]].client }) {
       let pairs = zip(places, places.dropFirst()).map { (place: $0, last: sorted[$0], next: sorted[$1]) }
-      // A client whose operations overlap stands for several threads.
+      // If a client's operations overlap, the client has several threads, and there is no program order to preserve.
       if pairs.contains(where: { records[$0.last].outcome != "info" && records[$0.last].end > records[$0.next].call }) {
         continue
       }
@@ -374,7 +377,8 @@ struct OperationRecords {
   /// The functions for which `ok` is always false.
   private var unset: Set<String> { Set(records.compactMap(\.unconfirmed)).subtracting(confirmed) }
 
-  /// A question for the user, if an `ok` that is always false may also mean that all calls of a function failed.
+  /// The message to show if `ok` is always false for some function. Either all its calls failed, or the field is never
+  /// set.
   var question: String? {
     unset.isEmpty || confirmed.isEmpty
       ? nil
@@ -382,10 +386,10 @@ struct OperationRecords {
         + "record a status of ok or fail instead"
   }
 
-  /// The events as JSON.
+  /// Converts the records to invocation and completion events in JSON.
   func events(_ order: [Moment], heedsAllFlags: Bool, _ builder: inout HistoryBuilder) -> [(text: String, line: Int)] {
     let unset = heedsAllFlags ? [] : unset
-    // The process that currently stands for each client.
+    // The current process name of each client.
     var current: [String: String] = [:]
     var busy: Set<String> = []
     var processes = records.map { _ in "" }

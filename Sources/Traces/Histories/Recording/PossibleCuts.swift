@@ -1,4 +1,4 @@
-/// The lines that can be read, but may be the beginnings of longer lines.
+/// Tracks the lines that parse correctly, but may have been truncated.
 ///
 /// In a format without closing brackets, `1,ok,read,1` may be what a crash has left of `1,ok,read,12`. Such a line is
 /// checked like any other, but a violation does not count if it depends on the line.
@@ -7,12 +7,12 @@ struct PossibleCuts {
   var isLineUnfinished: Bool = false
   /// The last word of an unfinished last line, and whether that word is shorter than in earlier lines.
   var ending: (word: String, line: Int, isShort: Bool)?
-  /// The lines that lack their last cells, each with the first line of its operation.
+  /// The lines whose last cells are missing, each with the line number of its operation's invocation.
   private var shortLines: [(line: Int, operation: Int)] = []
 
   mutating func addShortLine(_ line: Int, operation: Int) { shortLines.append((line, operation)) }
 
-  /// Whether a line that ends with the name of its function is certainly cut.
+  /// Whether a line that ends right after the function name must have been truncated.
   static func isCut(after name: String, lacksArgument: Bool, _ options: ReadingOptions) -> Bool {
     guard options.workload == nil, !options.ignored.contains(name) else { return false }
     guard let function = Function(named: options.functions[name] ?? name) else {
@@ -21,13 +21,14 @@ struct PossibleCuts {
     return lacksArgument && function.takesArgument && function.workload == nil
   }
 
-  /// Marks the operations of the doubtful lines.
+  /// Marks the operations on possibly truncated lines as unreliable.
   ///
   /// - Parameters:
   ///   - lastOperation: The first line of the operation that the file's last line belongs to.
   ///   - isInTimeOrder: Whether every write is invoked in an earlier line than the reads that return its value.
   func report(in history: inout RecordedHistory, lastOperation: Int, isInTimeOrder: Bool) {
-    // If short lines are common, then the writer leaves out empty cells.
+    // If many lines are short, assume that the program omits empty trailing cells, and that the lines are not
+    // truncated.
     let isHabit = shortLines.count > 1 + history.count / 100
     var doubtful = shortLines.filter { !isHabit || $0.line == ending?.line && !isValue(ending?.word, in: history) }
     if let ending, ending.isShort || mayContinue(ending.word, in: history) {
@@ -52,10 +53,10 @@ struct PossibleCuts {
     (0..<Int32(history.names.count)).contains { history.names[$0] == word }
   }
 
-  /// Whether a word could be the beginning of another value that makes sense in this history.
+  /// Whether a word could be a truncated form of another plausible value in this history, as `1` is of `12`.
   private func mayContinue(_ word: String, in history: RecordedHistory) -> Bool {
     if let last = word.last, "]})\"".contains(last) { return false }
-    // These types return values that no operation has written.
+    // These data types can return values that were never written, such as sums, so any word could be truncated.
     if history.workload != nil || history.type == .counter || history.type == .kv { return true }
 
     let word = word.trimmingPrefix(":")

@@ -1,6 +1,6 @@
 /// The user's settings for reading a file. The reader infers those that are not given.
 public struct ReadingOptions: Sendable {
-  /// The fields of an event that mean something to the reader.
+  /// The event fields that the reader recognises.
   public enum Field: String, CaseIterable, Sendable { case process, type, f, key, value, time, final }
 
   /// Whether each value is a pair of a key and a value, as `jepsen.independent` writes them.
@@ -19,15 +19,15 @@ public struct ReadingOptions: Sendable {
   public var ignored: Set<String> = []
   /// The functions whose replies are plain acknowledgements, and carry no result.
   package var acknowledged: Set<String> = []
-  /// The meaning of the errors that contain each text. The longest match counts.
+  /// Rules that classify an error by a substring of its message. The longest matching substring wins.
   package var errors: [(text: String, meaning: ErrorMeaning)] = []
-  /// The kinds of gap that the user accepts. They do not prevent a verdict of "holds".
+  /// The kinds of unchecked input that the user accepts with `--allow`. They do not prevent a verdict of "holds".
   package var allowedGaps: Set<HistoryGap.Kind> = []
   /// Whether a file that looks complete may have lost its last lines, and whether lost lines may repeat values.
   package var mayBeTruncated: Bool = false
   /// Whether a bank lets its accounts be overdrawn.
   public var allowsNegativeBalances = false
-  /// The models that will be checked. They decide between types that fit the file equally well.
+  /// The consistency models that will be checked. They break the tie if several data types match the file equally well.
   public var models: [ConsistencyModel] = []
 
   public static let absent = "none"
@@ -37,19 +37,19 @@ public struct ReadingOptions: Sendable {
 }
 
 extension RecordedHistory {
-  /// Kinds of histories whose operations are not a ``Call``. The ``type`` of such a history is meaningless.
+  /// The workloads whose operations cannot be represented as a ``Call``. Such a history does not use ``type``.
   public enum Workload: String, CaseIterable, Sendable {
     case uniqueIDs = "unique-ids"
     /// A log with offsets, to which producers send and which consumers poll.
     case kafka
-    /// A type that the user has written.
+    /// A user-defined data type.
     case object
   }
 
-  /// The types that are read like a user's own, but are built in.
+  /// The built-in data types whose operations are parsed in the same way as those of user-defined types.
   enum Service: String { case echo, etcd }
 
-  /// How the reader understood a file.
+  /// Describes how the file was interpreted, for the report.
   public struct Reading: Sendable {
     /// Where the keys come from, such as `field key` or `pairs`. It is nil if the file has one object, or transactions.
     public var keys: String?
@@ -61,12 +61,12 @@ extension RecordedHistory {
     public var stoppedAtLine: Int?
   }
 
-  /// Another interpretation of the same file. A verdict counts only if both interpretations give it.
+  /// An alternative interpretation of an ambiguous file. A verdict is reported only if both interpretations agree.
   struct Rival: Sendable {
     var history: RecordedHistory
-    /// The question that the file leaves open, and the option that settles it.
+    /// A message that describes the ambiguity, and the option that resolves it.
     var question: String
-    /// Whether the question makes the whole report worthless, rather than only some of its verdicts.
+    /// Whether the ambiguity invalidates the whole report, rather than only some verdicts.
     var isEssential: Bool
     var role: Role = .alternative
     /// The options that rule out this interpretation.
@@ -74,13 +74,15 @@ extension RecordedHistory {
 
     enum Role {
       case alternative
-      /// Both interpretations leave out some order within a client, so a violation in either counts.
+      /// Each interpretation drops some program-order constraints, so a violation in either one is real.
       case fewerOrders
-      /// The rival orders a client's operations more than the file does, so it can only confirm a model.
+      /// The alternative adds program-order constraints that the file does not guarantee. It can show that a model
+      /// holds, but not that it is violated.
       case moreOrders
-      /// The rival keeps the order of each client, but breaks ties between their times arbitrarily.
+      /// The alternative respects each client's program order, but breaks ties between equal timestamps arbitrarily.
       case finerTimes
-      /// The rival checks replies that may be mere acknowledgements, so it can only confirm a model.
+      /// The alternative checks replies that may be plain acknowledgements. It can show that a model holds, but not
+      /// that it is violated.
       case moreAnswers
     }
   }

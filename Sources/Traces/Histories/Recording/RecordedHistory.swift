@@ -1,8 +1,8 @@
 /// The requests that clients sent to a store, and the replies that they got.
 ///
-/// Values, keys and processes are numbered from 0. Equal ones have equal numbers, and ``Names`` has their texts. Real
-/// time is the order of the events: `begin` and `end` are indices in that order. An operation with unknown outcome has
-/// no end, and a failed operation did not happen.
+/// Values, keys and processes are stored as integer ids, which ``Names`` maps back to strings. Real time is the order
+/// of the events: `begin` and `end` are indices in that order. An operation with unknown outcome has no end, and a
+/// failed operation did not happen.
 public struct RecordedHistory: Sendable {
   public enum Outcome: Sendable { case ok, failed, unknown }
 
@@ -16,7 +16,7 @@ public struct RecordedHistory: Sendable {
     public var outcome: Outcome
     /// The line of the file in which the operation begins.
     public var line: Int32
-    /// Whether the replicas had time to converge first, as for the last reads of a test.
+    /// Whether the operation ran after the replicas had time to converge, like the final reads of a Jepsen test.
     public var isFinal = false
 
     public init(process: Int32, begin: Int32, end: Int32, outcome: Outcome, line: Int32) {
@@ -55,7 +55,7 @@ public struct RecordedHistory: Sendable {
     case read
     case write(Int32)
     case compareAndSet(expected: Int32, new: Int32)
-    /// Appends to a text, as in Porcupine's store.
+    /// Appends to a string, as in Porcupine's key-value model.
     case append(Int32)
     case add(Int32)
     /// Removes an element, if it is present.
@@ -85,7 +85,7 @@ public struct RecordedHistory: Sendable {
   public struct Access: Sendable {
     public enum Kind: UInt8, Sendable {
       case read, write, append
-      /// Adds a number to the balance of an account. Only banks have it.
+      /// Adds an amount to an account's balance. This occurs only in the bank workload.
       case increase
     }
 
@@ -129,14 +129,14 @@ public struct RecordedHistory: Sendable {
   public var accesses: [Access] = []
   /// Lists that transactions read, and sets that were read.
   public var lists: [[Int32]] = []
-  /// Whether `begin` and `end` compare operations of different processes. Some files only have the order of each
-  /// process.
+  /// Whether `begin` and `end` can be compared across processes. Some file formats record only each process's program
+  /// order.
   public var hasRealTime = true
   /// The time of each event, by index, in the file's unit (nanoseconds for Jepsen); empty if the file has no times.
   public var times: [Int64] = []
-  /// Texts of values.
+  /// Maps value ids to their strings.
   public var names = Names()
-  /// Texts of keys.
+  /// Maps key ids to their strings.
   public var keys = Names()
   /// The names of the processes.
   public var processes = Names()
@@ -157,17 +157,17 @@ public struct RecordedHistory: Sendable {
   /// The initial balance of each account of a bank, or nil if only reads reveal them.
   var initialBalances: [Int]?
   var allowsNegativeBalances = false
-  /// Kafka only: whether a model may hold although no poll has reached the last records.
+  /// Kafka only: whether to accept a history whose last records were never polled.
   var ignoresUnseen: Bool = false
   /// Whether a drain returned a set, so that the order of its dequeues is a guess.
   var hasUnorderedDrains = false
-  /// Workloads only: each operation as it is written in the file.
+  /// The operations exactly as they appear in the file. This is filled only if `workload` is set.
   var calls: [WrittenCall] = []
   /// Kafka only: what each operation did.
   var kafkaSteps: [[KafkaStep]] = []
   var object: (any ExternalObject)?
   var service: Service?
-  /// Two final reads that differ, although no change began or ended between them.
+  /// Two final reads that returned different values, although no update began or ended between them.
   var divergence: (first: Int, second: Int)?
   var rivals: [Rival] = []
 

@@ -35,7 +35,7 @@ struct SessionText {
       guard isRemains || hasNumbers else { return builder.skipForeignLine(number) }
 
       builder.skipDamagedLine(number, "expected r KEY VALUE, w KEY VALUE, or a separator line of - or =")
-      // A cut can join a separator to its neighbour.
+      // Truncation can merge a separator with an adjacent line, so look for a separator at both ends.
       for end in [first[0], line[line.count - 1]] where "-=".utf8.contains(end) { try separate(by: end, &builder) }
       return
     }

@@ -3,8 +3,8 @@ import DistCheckRuntime
 
 /// The lines of a file that were not read as events.
 ///
-/// A *foreign* line, such as a line of a stack trace, was never an event. A *damaged* line is the remains of an event,
-/// and the crash that cut it may have lost further events.
+/// A *foreign* line, such as a line of a stack trace, was never an event. A *damaged* line holds an incomplete event,
+/// and the crash that truncated it may have lost further events.
 struct SkippedLines {
   /// A line, and the number of events that were read before it.
   typealias Place = (line: Int, event: Int32)
@@ -36,7 +36,7 @@ struct SkippedLines {
     if place.event > lastDamage?.place.event ?? -1 { lastDamage = (place, reason) }
   }
 
-  /// The first line that was skipped after an event.
+  /// The first skipped line that follows the event with the given index.
   func first(after event: Int32) -> Place? {
     let index = places.indices.bisect { places[$0].event > event }
     return index < places.count ? places[index] : nil

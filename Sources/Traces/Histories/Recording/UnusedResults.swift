@@ -1,7 +1,7 @@
 /// Looks for results that are recorded in a field which no check reads, such as `"result"` next to `"value": null`.
 struct UnusedResults {
   private struct Field {
-    /// The operations whose completions have this field instead of a result, identified by their first lines.
+    /// The invocation lines of the operations that completed with this field, but without a result.
     var lines: [Int32] = []
     /// Whether the field's name or form shows that it holds results.
     var looksLikeResult: Bool = false
@@ -18,7 +18,8 @@ struct UnusedResults {
   ])
 
   private var fields: [String: Field] = [:]
-  /// The fields that invocations or plain acknowledgements have too, such as the name of a node or a latency.
+  /// The fields that also occur in invocations or plain acknowledgements, and so cannot be results. Examples are node
+  /// names and latencies.
   private var metadata: Set<String> = []
   /// Whether any read has returned something in `value`.
   private var hasValues: Bool = false
@@ -29,14 +30,14 @@ struct UnusedResults {
     for (name, _) in known.others(in: event) { metadata.insert(name) }
   }
 
-  /// Looks at the completion of a successful operation that began in `line`.
+  /// Looks for unchecked result fields in the completion of a successful operation, which was invoked in `line`.
   mutating func noteCompletion(_ event: EventText, _ known: EventFields, of function: Function, line: Int) {
     guard !hasValues || known.hasOthers && Self.hasTellingName(event) else { return }
     let value = known.value.flatMap { event.kind($0) == .null ? nil : $0 }
     let steps = function == .txn ? value.map { event.elements($0).compactMap(event.access) } ?? [] : []
     let reads = steps.filter { $0.kind == .read }
     let isRead = function.returnsValue || !reads.isEmpty
-    // With keys in pairs, a read without a result is `[KEY nil]`.
+    // If values are `[KEY VALUE]` pairs, a read without a result appears as `[KEY nil]`.
     let results = function == .txn ? reads.map(\.value) : [value.map { event.pair($0)?.1 ?? $0 }]
 
     if isRead, results.contains(where: { $0.map(event.kind) ?? .null != .null }) { hasValues = true }
@@ -60,7 +61,8 @@ struct UnusedResults {
     }
   }
 
-  /// A quick test for long histories. Once `value` is known to hold results, only a field's name can raise a doubt.
+  /// Whether the event has an unused field whose name suggests a result. Once `value` is known to hold the results,
+  /// this fast test is enough.
   private static func hasTellingName(_ event: EventText) -> Bool {
     event.members(0).contains { name, _ in
       EventFields.standardField(event.text(name)) == nil && flagNames.contains(plain(event.string(name)))
@@ -81,7 +83,7 @@ struct UnusedResults {
     if contradictsValue { fields[name]?.contradictsValue = true }
   }
 
-  /// Adds a gap for each field that seems to hold results, and marks its operations as doubtful.
+  /// Reports each unchecked field that seems to hold results, and marks the affected operations as unreliable.
   func report(in history: inout RecordedHistory, _ options: ReadingOptions) {
     for (name, field) in fields.sorted(by: { $0.key < $1.key }) where !options.ignored.contains(name) {
       let isOnlyInReads = hasAcknowledgements && !metadata.contains(name)

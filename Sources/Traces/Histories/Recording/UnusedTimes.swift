@@ -26,7 +26,7 @@ struct UnusedTimes: Sendable {
       if span.end != .max { span.end = ranks[Int(span.end)] }
       if span.end < span.begin { isPlausible = false }
 
-      // The dequeues of a drain share one span.
+      // The dequeues from one drain have identical start and end times, so do not compare them with each other.
       guard let last = previous.updateValue(span, forKey: span.process), last.begin != span.begin else { return }
       if span.begin < (last.end == .max ? last.begin : last.end) { isPlausible = false }
     }

@@ -1,4 +1,4 @@
-/// A bar in a picture.
+/// The rectangle that represents an operation in a timeline diagram.
 struct Box {
   var lane: Int
   var x: Double
@@ -20,9 +20,12 @@ struct ArrowRoutes {
 
   private let boxes: [Box]
   private let ends: [(from: Int, to: Int)]
-  /// The arrows that run in each gutter. Gutter `n` is above lane `n`.
+  /// The arrows that run through each gutter, which is the horizontal gap between two lanes. Gutter `n` is above lane
+  /// `n`.
   private var tracks: [Int: [Int]] = [:]
 
+  /// Assigns the arrows to the gaps between the lanes.
+  ///
   /// - Parameter ends: The boxes that each arrow connects. Only their lanes matter until ``routes(_:gutterTops:)``.
   init(_ boxes: [Box], ends: [(from: Int, to: Int)]) {
     self.boxes = boxes
@@ -33,7 +36,7 @@ struct ArrowRoutes {
     }
   }
 
-  /// The room that the arrows need above a lane.
+  /// The vertical space that the arrows need above a lane.
   func height(ofGutter gutter: Int) -> Double { Double(tracks[gutter]?.count ?? 0) * 2 * Self.spacing }
 
   private func gutters(of arrow: Int) -> (first: Int, last: Int) {

@@ -16,7 +16,7 @@ extension HistoryReport {
     return registerNotes(on: history, isStopped: isStopped)
   }
 
-  /// Notes on how stale the reads were, and on which session guarantees exclude each other.
+  /// Notes for the report on how stale the reads were, and on which session guarantees cannot all have held.
   private static func registerNotes(on history: RecordedHistory, isStopped: () -> Bool) -> [String] {
     let checks = ObjectChecks()
     var notes: [String] = []
@@ -64,8 +64,8 @@ extension RecordedHistory {
     return nil
   }
 
-  /// Whether the order within a drain went unchecked. Its dequeues share one span, and only the check for distinct
-  /// values keeps their order.
+  /// Whether the order of the values in a drain was not checked. That order can be checked only if all enqueued values
+  /// are distinct.
   var hasUncheckedDrain: Bool {
     guard type == .queue, case .operations(let operations) = content else { return false }
     return zip(operations, operations.dropFirst()).contains {

@@ -9,13 +9,15 @@ extension HistoryReport {
   /// The report as text. It has at most forty lines before its list of anomalies.
   public func text(_ style: (Emphasis, String) -> String = { $1 }) -> [String] { text(style, after: nil) }
 
+  /// Formats the report as lines of text.
+  ///
   /// - Parameter early: The report of the first violation, if that has been printed. Its explanation is not repeated.
   public func text(_ style: (Emphasis, String) -> String, after early: HistoryReport?) -> [String] {
     var lines = ["\(style(.name, file)): \(headline(style))"]
     lines.append("  " + reading)
     for remark in history.remarks { lines.append("  " + style(.faint, remark)) }
     guard summary != .empty else { return lines }
-    // For a single model, the first line says everything.
+    // Omit the overview if there is only one verdict, since the heading already states it.
     if findings.count > 1 || !findings.undecided.isEmpty { lines += overview(style) }
     let reasons = openReasons
     let notes = gaps.filter { !reasons.contains($0.reason) }.map { "Gap: \($0.reason)." } + notes
@@ -37,7 +39,7 @@ extension HistoryReport {
     return lines + list(style, explained: printed + boundaries.map(\.violation))
   }
 
-  /// Lists each kind of anomaly with its count, its witnesses and its example.
+  /// Lists each kind of anomaly with its count, the affected values and an example.
   private func list(_ style: (Emphasis, String) -> String, explained: [Violation]) -> [String] {
     guard !anomalies.isEmpty else { return [] }
     var lines = ["", "  Anomalies:"]
@@ -166,7 +168,7 @@ extension HistoryReport {
       lines.append(index == 0 ? "  \(names)\(anomaly): \(row)" : "    " + row)
     }
 
-    // The operations of the cycle matter most. Among the rest, the last ones are closest to the violation.
+    // Show the operations in the cycle first, and then the latest of the others, which are closest to the violation.
     let inCycle = Set(violation.edges.flatMap { [$0.from, $0.to] })
     let operations =
       violation.core.filter(inCycle.contains) + violation.core.reversed().filter { !inCycle.contains($0) }
@@ -177,7 +179,7 @@ extension HistoryReport {
     var edges = violation.edges.map { "\(label($0.from)) → \(label($0.to)): \($0.reason)" }
     if let orders = orders(of: violation) { edges.append(orders) }
 
-    // If there is not enough room, both lists are truncated.
+    // Truncate the lists of operations and edges if they do not fit in the remaining lines.
     let most = max(room - lines.count, 2)
     let shownRows =
       rows.count + edges.count <= most ? rows.count : max(1, min(rows.count, most - min(edges.count, most / 2) - 1))

@@ -6,7 +6,7 @@ public struct HistoryReport: Sendable {
   public var lattice: Lattice
   /// One finding for each model, the strongest first. If the user named models, only those are included.
   public var findings: [HistoryCheck.Finding]
-  /// Whether the user named the models.
+  /// Whether the user selected specific consistency models to check.
   public var isSelective: Bool
   public var seconds: Double
   /// Further remarks, one sentence each.
@@ -16,9 +16,9 @@ public struct HistoryReport: Sendable {
   public var anomalies: [Anomaly] = []
   /// Set if a verdict depends on an ambiguity in the file. It describes the ambiguity and the option that resolves it.
   public var refusal: String?
-  /// The parts of the file that were not checked, and the open questions that decide a verdict.
+  /// The parts of the file that were not checked, and the ambiguities that affect a verdict.
   package var gaps: [HistoryGap] = []
-  /// Whether options can accept all the gaps, and whether that would give a verdict.
+  /// Whether the user could get a verdict by passing options that accept all unchecked parts of the file.
   package var canAcceptGaps: Bool { !isOpenDespiteGaps && gaps.allSatisfy { !$0.options.isEmpty } }
   var isOpenDespiteGaps: Bool = false
   /// Whether the report has only the first violation, while other models are still being checked.
@@ -37,10 +37,10 @@ public struct HistoryReport: Sendable {
   }
 
   public enum Summary: String, Sendable {
-    /// All models hold, or all that were asked for.
+    /// Every consistency model that was checked holds.
     case holds
     case violated
-    /// For some models there was no answer, and none is violated.
+    /// No model is known to be violated, but some checks were inconclusive.
     case inconclusive
     /// There was nothing to check.
     case empty
@@ -53,10 +53,10 @@ public struct HistoryReport: Sendable {
     return findings.undecided.isEmpty ? .holds : .inconclusive
   }
 
-  /// Whether some model has no answer for lack of time.
+  /// Whether any check was stopped before it reached a verdict.
   public var isStopped: Bool { findings.contains(where: \.isStopped) }
 
-  /// A violation with the models that it breaks. The same operations may break several of the weakest models.
+  /// A violation, together with the weakest consistency models that it violates.
   struct Boundary {
     var models: [ConsistencyModel]
     var violation: Violation
@@ -76,8 +76,7 @@ public struct HistoryReport: Sendable {
     return boundaries
   }
 
-  /// One line that says how far the operations of a violation could be ordered, or nil if the violation has no such
-  /// orders.
+  /// A one-line description of a violation's longest partial linearizations, or nil if it has none.
   func orders(of violation: Violation) -> String? {
     let orders = violation.orders.filter { !$0.isEmpty }
     guard !orders.isEmpty else { return nil }

@@ -1,4 +1,4 @@
-/// Formats operations for people, such as `write x = 4 → ok` or `read x → 3`.
+/// Formats operations for display, such as `write x = 4 → ok` or `read x → 3`.
 extension RecordedHistory {
   /// The number of operations or transactions.
   public var count: Int {
@@ -10,7 +10,7 @@ extension RecordedHistory {
 
   public var hasTransactions: Bool { if case .operations = content { false } else { true } }
 
-  /// The span of an operation or a transaction.
+  /// The process, timing and outcome of the operation or transaction at `index`.
   public func span(_ index: Int) -> Span {
     switch content {
     case .operations(let operations): operations[index].span
@@ -24,7 +24,7 @@ extension RecordedHistory {
   /// The process of an operation: `process 3`.
   func process(_ index: Int) -> String { "process \(processes[span(index).process])" }
 
-  /// The call and its result, in parts that a picture can stack.
+  /// Formats an operation and its result as separate strings, which a diagram can show on separate lines.
   ///
   /// - Parameter keys: The keys that ``sharedKeys(_:)`` has found relevant. Other accesses or elements are only
   ///   counted.
@@ -56,8 +56,8 @@ extension RecordedHistory {
     return parts
   }
 
-  /// The keys that several of these transactions have in common, if one of them writes it. For a set, the elements that
-  /// these operations are about.
+  /// The keys on which the given transactions conflict: several access the key, and at least one writes it. For a set,
+  /// returns the elements that the operations refer to.
   func sharedKeys(_ indices: [Int]) -> Set<Int32> {
     if type == .set, case .operations(let operations) = content {
       return disputedElements(indices.map { operations[$0] })
@@ -91,14 +91,14 @@ extension RecordedHistory {
     return Set(reads.flatMap { one in reads.compactMap { one.subtracting($0).min() } })
   }
 
-  /// The parts of an operation in one line, with as many parts as fit within `limit`.
+  /// Formats an operation on one line, omitting any accesses that do not fit in `limit` characters.
   public func line(_ operation: Int, limit: Int = 90, keys: Set<Int32> = []) -> String {
     let parts = parts(operation, keys: keys)
     var line = parts[0]
     for (index, part) in parts.enumerated().dropFirst() {
       let isOutcome = part.hasPrefix("→")
       if !isOutcome, !part.hasPrefix("…"), line.count + part.count + 2 > limit {
-        // The last part already counts the omitted accesses.
+        // The text may already end with a count of omitted accesses, which has to be included in the new count.
         let counted = parts[index...].last { $0.hasPrefix("…") }?.split(separator: " ").dropLast().last.flatMap {
           Int($0)
         }

@@ -14,7 +14,7 @@ struct TimeLine {
     var isInCore: Bool
   }
 
-  /// Where operations were left out, and how many.
+  /// A place in the diagram where operations are omitted, with the number omitted.
   struct Gap {
     var x: Double
     var count: Int
@@ -34,6 +34,8 @@ struct TimeLine {
   static let mostWidth = 1500.0
   static let mostParts = 8
 
+  /// Lays out a timeline around the given operations.
+  ///
   /// - Parameter core: The operations that must be shown. Operations close to them in time fill the remaining room.
   init(_ history: RecordedHistory, core: [Int]) {
     self.init(history, core, limit: 60)
@@ -59,7 +61,7 @@ struct TimeLine {
         text = text.prefix(Self.mostParts - 1) + ["…"]
       }
       let span = history.span(operation)
-      // The dequeues of a drain share a span, and so a bar.
+      // Draw the dequeues from one drain as a single bar, since they have the same start and end times.
       if let last = bars.indices.last, history.span(bars[last].operation).begin == span.begin {
         if core.contains(operation) || bars[last].text.count < Self.mostParts { bars[last].text += text }
         bars[last].isInCore = bars[last].isInCore || core.contains(operation)
@@ -74,12 +76,13 @@ struct TimeLine {
     layOut(history)
   }
 
-  /// The core and its neighbours, in the order in which they began.
+  /// Selects the operations to draw: those in `core`, and others close to them in time. The result is sorted by start
+  /// time.
   private static func choose(_ history: RecordedHistory, _ core: [Int], _ limit: Int) -> [Int] {
     let core = Set(core)
     guard history.count > limit else { return Array(0..<history.count) }
     var chosen = core
-    // Add neighbours at growing distances from each operation of the core in turn.
+    // Fill the remaining space with nearby operations, moving outwards from each required operation in turn.
     var distance = 1
     let starts = core.isEmpty ? [0] : core.sorted()
     if core.isEmpty { chosen.insert(0) }

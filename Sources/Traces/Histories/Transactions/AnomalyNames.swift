@@ -1,5 +1,6 @@
-/// The name of a cycle in the literature. The names come from Adya 1999, Berenson et al. 1995, Bailis et al. 2014,
-/// Sovran et al. 2011, and otherwise from Elle, which adds `-process` and `-realtime` if a cycle needs those orders.
+/// The standard name of the anomaly that a dependency cycle represents. The names come from Adya 1999, Berenson et al.
+/// 1995, Bailis et al. 2014, Sovran et al. 2011, and otherwise from Elle, which adds `-process` and `-realtime` if a
+/// cycle needs those orders.
 func anomaly(of cycle: [Dependency]) -> String {
   let kinds = cycle.map(\.kind)
   let antiDependencies = cycle.filter { $0.kind == .readWrite }

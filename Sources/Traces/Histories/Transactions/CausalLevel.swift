@@ -17,11 +17,11 @@ struct CausalLevel {
   /// The vector clocks of the transactions. They are reused between iterations if all sessions fit into one batch.
   private var clocks: [Int32] = []
 
-  /// A read of a version that is not the last one in the order being tried.
+  /// A read that returned an outdated version, according to the commit order being tried.
   private struct Stale {
     var read: Int32
     var reader: Int32
-    /// The rank of the last version among the versions of the key.
+    /// The position of the latest version in the key's version order.
     var last: Int32
   }
 
@@ -37,14 +37,14 @@ struct CausalLevel {
     }
   }
 
-  /// Adds the required edges until an order respects them all, and returns that order. It returns nil if there is a
-  /// cycle, or if it was stopped.
+  /// Adds the required edges until an order respects them all, and returns that order. Returns nil if there is a cycle,
+  /// or if it was stopped.
   mutating func order(_ graph: inout CommitGraph, isStopped: () -> Bool) -> [Int32]? {
     var preferred = [Int32(committed.count)] + committed.inOrder(of: committed.ends)
     while let order = graph.order(preferring: preferred), !isStopped() {
       let edges = graph.sources.count
       add(to: &graph, order: order, isStopped: isStopped)
-      // A pass that was stopped may have left out the edges that close a cycle.
+      // If the pass was interrupted, it may have missed edges that form a cycle, so its order cannot be trusted.
       if graph.sources.count == edges { return isStopped() ? nil : order }
       preferred = order
     }
@@ -52,7 +52,7 @@ struct CausalLevel {
   }
 
   private mutating func add(to graph: inout CommitGraph, order: [Int32], isStopped: () -> Bool) {
-    // Sort the versions of each key by the order, and record the rank of each version.
+    // Sort each key's versions by commit order, and record the position of each version.
     let keys = committed.versionKeys
     let starts = CompressedRows<Int32, Int32>.offsets(rowCount: committed.keyCount, count: keys.count) { Int(keys[$0]) }
     var ends = starts

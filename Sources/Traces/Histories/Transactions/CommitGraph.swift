@@ -1,11 +1,11 @@
 import DistCheckGraphs
 
-/// A list of edges that say which transactions must commit before which. Queries build compressed rows when they need
-/// them.
+/// A graph of which transactions must commit before which. It is stored as an edge list, and adjacency lists are built
+/// on demand.
 struct CommitGraph {
-  /// The edges grouped by one of their ends, as a graph that leads to their other ends.
+  /// Adjacency lists for the graph, in either the forward or the reverse direction.
   private struct Adjacency: DirectedGraph {
-    /// The elements are indices into the list of edges.
+    /// For each node, the indices of its edges in the edge list.
     let rows: CompressedRows<Int32, Int32>
     let ends: [Int32]
 
@@ -20,13 +20,14 @@ struct CommitGraph {
     func listIndex(ofEdge index: Int) -> Int { Int(rows.elements[index]) }
   }
 
-  /// The search for a short cycle settles for the best one so far when it has reached this many nodes in total.
+  /// The maximum number of nodes to visit when looking for a short cycle. After that, the shortest cycle so far is
+  /// used.
   private static let mostReached = 5_000_000
 
   let count: Int
   private(set) var sources: [Int32] = []
   private(set) var targets: [Int32] = []
-  /// For each edge, the third transaction that makes it necessary, or -1.
+  /// For each edge, the transaction whose read implies that edge, or -1 if no third transaction is involved.
   private(set) var reasons: [Int32] = []
 
   init(count: Int, capacity: Int = 0) {

@@ -1,13 +1,14 @@
 extension CommitOrderSearch {
-  /// The last transaction in the order that a reader sees, and whether the reader sees it only by overwriting one of
-  /// its versions.
+  /// The latest transaction in commit order that a reader must see, and whether that is only because the reader
+  /// overwrites one of its writes.
   private struct Horizon {
     var transaction: Int
     var position: Int32
     var isOverwritten = false
   }
 
-  /// Returns some clauses of the level that the solver's order violates, or none if that order satisfies the level.
+  /// Checks the solver's current commit order against the isolation level. Returns clauses that the order violates, or
+  /// none if the order is valid.
   mutating func clauses(_ solver: inout OrderSolver, isStopped: () -> Bool) -> [Clause] {
     var clauses: [Clause] = []
     let order = solver.order
@@ -45,7 +46,7 @@ extension CommitOrderSearch {
         if last[key] == committed.readVersions[read] { continue }
         isStale = true
         if !isOrdered(reader) || !isSnapshot && !mustBeLast(read, of: reader) { continue }
-        // Add clauses for the next version and a few more, so that fewer iterations are needed.
+        // Add clauses for several later versions at once, so that the solver needs fewer iterations.
         var next = follower(read)
         var count = 0
         while next >= 0, count < 4, positions[Int(committed.versionOwners[Int(next)])] <= horizon.position {
@@ -67,20 +68,20 @@ extension CommitOrderSearch {
         last[key] = Int32(version)
       }
     }
-    // The remaining conditions are about paths and cost more, so they are checked only once the simple ones hold.
+    // The remaining conditions need expensive path searches, so check them only when all simple conditions hold.
     guard clauses.isEmpty, isStale, !isSnapshot, level.rule != .serializable, level.rule != .cursorStability else {
       return clauses
     }
     return pathClauses(&solver, isStopped: isStopped)
   }
 
-  /// The clause that the other writer commits either before the writer that was read, or after everything that the
-  /// reader sees.
+  /// Builds a clause that requires `other` to commit either before `writer`, or after every transaction that `reader`
+  /// sees.
   private func clause(_ solver: inout OrderSolver, _ reader: Int, _ writer: Int, _ other: Int, _ horizon: Horizon)
     -> Clause
   {
     var literals: [Int32] = []
-    // For lists, the order of the two writers is already known.
+    // In a list-append history, the reads already fix the order of the two writers.
     if writer >= 0, !committed.isLists { literals.append(solver.literal(other, before: writer)) }
     if horizon.transaction != other { literals.append(solver.literal(horizon.transaction, before: other)) }
     if horizon.isOverwritten { literals.append(solver.literal(reader, before: horizon.transaction)) }
@@ -133,7 +134,8 @@ extension CommitOrderSearch {
         var newer: [Int32] = []
         while next >= 0, solver.positions[Int(committed.versionOwners[Int(next)])] < solver.positions[reader] {
           newer.append(committed.versionOwners[Int(next)])
-          // At this level a writer sees the version that it overwrites, so the next version stands for all later ones.
+          // Under parallel snapshot isolation, each writer sees the version that it overwrites, so checking the next
+          // version covers all later ones.
           if level.rule == .parallelSnapshot { break }
           next = following[Int(next)]
         }
@@ -144,7 +146,7 @@ extension CommitOrderSearch {
     }
 
     return paths.answers(queries, most: 1000, isStopped: isStopped).map { query, path in
-      // At least one pair of versions on the cycle must be in the opposite order.
+      // To break the cycle, at least one pair of versions on it must be reordered.
       let start = path.first?.source
       let about = reads[query].missed.first {
         start == nil ? queries[query].goals.contains($0.newer) : $0.newer == start
@@ -163,7 +165,7 @@ extension CommitOrderSearch {
       ? firsts[Int(committed.readKeys[read])] : following[Int(committed.readVersions[read])]
   }
 
-  /// The edges of reads and sessions, and of the order of versions if the level counts it.
+  /// The write-read and session dependencies, plus the write-write dependencies if the isolation level uses them.
   private func dependencies() -> [DependencyPaths.Edge] {
     var edges: [DependencyPaths.Edge] = []
     for reader in 0..<committed.count where isOrdered(reader) {

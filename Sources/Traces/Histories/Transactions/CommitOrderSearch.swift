@@ -1,4 +1,5 @@
-/// Searches for a commit order, for the levels at which the transactions that must be seen depend on that order.
+/// Searches for a valid commit order. This is needed for isolation levels at which visibility depends on the commit
+/// order.
 ///
 /// The search first tries the order in which the transactions ended. Each read that this order does not explain becomes
 /// a clause: "the other writer commits either before the writer that was read, or after the reader". `OrderSolver` then
@@ -8,7 +9,7 @@
 struct CommitOrderSearch {
   enum Answer {
     case holds
-    /// These transactions have no order.
+    /// No valid commit order exists for these transactions.
     case broken([Int])
     case stopped
   }
@@ -60,7 +61,7 @@ struct CommitOrderSearch {
     }
   }
 
-  /// The sorted transactions among some nodes, without the nodes that stand for moments in real time.
+  /// Converts graph nodes to a sorted list of transactions, dropping the auxiliary nodes that represent points in time.
   private func transactions(_ events: [Int]) -> [Int] {
     Set(events.filter { $0 >= 0 && $0 < committed.count }).sorted()
   }
@@ -82,8 +83,8 @@ struct CommitOrderSearch {
     return graph
   }
 
-  /// Adds a chain of moments, one after the end of each transaction. Each transaction follows the last moment before
-  /// its beginning.
+  /// Adds real-time order to the graph, using a chain of auxiliary nodes for the completion times. Each transaction
+  /// follows the last such node before its start.
   private func addRealTime(to graph: inout CommitGraph) {
     let byEnd = committed.inOrder(of: committed.ends)
     var over = 0
@@ -105,7 +106,8 @@ struct CommitOrderSearch {
 
     var next = committed.nextVersions
     if !committed.isLists {
-      // A transaction that reads a version and writes its key must write the next version, or there is no order.
+      // A transaction that reads a key and then writes it must write the very next version. Anything else would be a
+      // lost update.
       next = [Int32](repeating: -1, count: committed.versionKeys.count)
       for reader in 0..<committed.count {
         for read in committed.reads(of: reader) where committed.readVersions[read] >= 0 {
@@ -135,7 +137,7 @@ struct CommitOrderSearch {
     }
   }
 
-  /// Whether a read must return the last version before the reader.
+  /// Whether a read must return the latest version that committed before its transaction.
   func mustBeLast(_ read: Int, of reader: Int) -> Bool {
     switch level.rule {
     case .serializable, .updateSerializable: true

@@ -3,7 +3,7 @@
 ///
 /// A version is the final state in which one transaction left one key. Everything is in flat arrays, because a history
 /// has millions of reads. A transaction with an unknown outcome is included only if another one read from it. Such a
-/// read proves that it committed, and without a reader, leaving it out breaks nothing.
+/// read proves that it committed, and without such a read it can safely be treated as aborted.
 struct CommittedTransactions {
   /// The index of each transaction in the history.
   var historyIndices: [Int32] = []
@@ -20,11 +20,11 @@ struct CommittedTransactions {
   var versionStarts: [Int32] = [0]
   var versionKeys: [Int32] = []
   var versionOwners: [Int32] = []
-  /// Lists only: for each version, the next version according to the reads, or -1.
+  /// In a list-append history, the successor of each version as shown by the reads, or -1.
   var nextVersions: [Int32] = []
-  /// Lists only: for each version, whether a read shows its position in the order.
+  /// In a list-append history, whether some read reveals each version's position in its list.
   var isShown: [Bool] = []
-  /// Lists only: the first version of each key that was read, or -1.
+  /// In a list-append history, the first version of each key that appears in a read, or -1.
   var firstVersions: [Int32] = []
 
   /// The index of each transaction's first read, followed by the total. A transaction's reads are in program order.
@@ -43,18 +43,18 @@ struct CommittedTransactions {
     Int(versionStarts[transaction])..<Int(versionStarts[transaction + 1])
   }
 
-  /// The transaction that wrote the version of a read, or -1.
+  /// The transaction whose write a read returned, or -1 if it returned the initial value.
   func writer(ofRead read: Int) -> Int {
     readVersions[read] < 0 ? -1 : Int(versionOwners[Int(readVersions[read])])
   }
 
-  /// The version of a key that a transaction left, or -1. O(log writes).
+  /// The version of a key that a transaction wrote, or -1 if it did not write that key. O(log writes).
   func version(of key: Int32, by transaction: Int) -> Int {
     let low = versions(of: transaction).bisect { versionKeys[$0] >= key }
     return low < versionStarts[transaction + 1] && versionKeys[low] == key ? low : -1
   }
 
-  /// For each transaction, the previous one that its process began, or -1.
+  /// For each transaction, the previous transaction of the same process, or -1.
   func predecessorsInSession() -> [Int32] {
     var last = [Int32](repeating: -1, count: Int(processes.max() ?? -1) + 1)
     var result = [Int32](repeating: -1, count: count)
@@ -75,8 +75,8 @@ struct CommittedTransactions {
     return all
   }
 
-  /// Returns a copy with only the kept transactions, and without reads from the others. Any level that held before
-  /// still holds.
+  /// Returns a copy that has only the selected transactions, and no reads from the others. This never introduces a
+  /// violation.
   func restricted(to kept: (Int) -> Bool) -> CommittedTransactions {
     var result = CommittedTransactions(isLists: isLists, keyCount: keyCount, originalKeys: originalKeys)
     var newVersions = [Int32](repeating: -1, count: versionKeys.count)
@@ -123,7 +123,8 @@ struct CommittedTransactions {
     return result
   }
 
-  /// Returns a copy whose keys and processes are numbered without gaps, for a small part of a large history.
+  /// Returns a copy with consecutively numbered keys and processes, which makes a small part of a large history cheaper
+  /// to check.
   func compacted() -> CommittedTransactions {
     var result = self
     let keys = Set(readKeys).union(versionKeys).sorted()
@@ -138,7 +139,8 @@ struct CommittedTransactions {
     return result
   }
 
-  /// Lists only: adds edges for the order of versions. Unread versions follow the last version that was read.
+  /// Adds edges for the order of appends in a list-append history. Appends that were never read come after all those
+  /// that were.
   func addAppends(to graph: inout CommitGraph) {
     let last = lastShownVersions()
     for (version, owner) in versionOwners.enumerated() {
@@ -159,7 +161,7 @@ struct CommittedTransactions {
     return result
   }
 
-  /// Lists only: for each key the last version that was read, or -1.
+  /// In a list-append history, the last version of each key that appears in a read, or -1.
   func lastShownVersions() -> [Int32] {
     var result = firstVersions
     for (version, next) in nextVersions.enumerated() where next < 0 && isShown[version] {

@@ -72,7 +72,7 @@ struct CycleFinder {
     }
   }
 
-  /// The dependencies that follow if the first writer of a key was before the second.
+  /// The dependencies that arise if `first` wrote the key before `second` did.
   private func ordered(_ key: Int32, _ first: Int, _ second: Int) -> [Dependency] {
     var result = [Dependency(source: first, target: second, kind: .writeWrite, key: key, writer: first)]
     for reader in 0..<committed.count where reader != second {
@@ -108,7 +108,8 @@ struct CycleFinder {
         let left = shortestCycle(dependencies + one)
         let right = shortestCycle(dependencies + other)
         if let left, let right {
-          // Prefer the recorded order, which readers find more natural, unless the reads rule it out anyway.
+          // Prefer to explain the violation with the writes in their recorded order, which is easier to follow, unless
+          // the reads rule out that order.
           if !left.contains(where: { $0.kind == .readWrite }) { return (right, []) }
           return (left, right.contains { $0.kind == .readWrite } ? right : [])
         }
@@ -123,7 +124,7 @@ struct CycleFinder {
     return find(dependencies + ordered(pair.key, pair.first, pair.second), pairs, depth - 1, isStopped)
   }
 
-  /// A shortest cycle that the level forbids.
+  /// Finds a shortest dependency cycle that the isolation level forbids.
   private func shortestCycle(_ dependencies: [Dependency]) -> [Dependency]? {
     let graph = LastKindGraph(dependencies, transactions: committed.count)
     var search = ShortestPathSearch(in: graph)

@@ -7,7 +7,8 @@ struct CyclePattern {
   /// The kinds of edges that the cycle may have, besides session and real-time edges.
   var kinds: Set<Dependency.Kind>
   var lengths: ClosedRange<Int>
-  /// The state after an edge, or nil if the edge is not allowed. The state is 0 after the first edge, and 2 at the end.
+  /// The automaton's transition function, which returns nil if an edge is not allowed. State 0 follows the first edge,
+  /// and state 2 accepts.
   var step: @Sendable (_ state: Int, _ isAntiDependency: Bool) -> Int?
 
   private static let all: Set<Dependency.Kind> = [.writeWrite, .writeRead, .readWrite]
@@ -34,14 +35,17 @@ struct CyclePattern {
 
 /// Searches each strongly connected component for a cycle of one pattern.
 struct CycleCensus {
-  /// The searches of one pattern end when they have reached this many nodes, since they are quadratic in a component.
+  /// The maximum number of nodes to visit for one pattern. The search is quadratic in the size of a strongly connected
+  /// component.
   private static let mostReached = 3_000_000
 
-  /// The number of components that have such a cycle.
+  /// The number of strongly connected components that contain a cycle of this pattern.
   private(set) var count = 0
   private(set) var shortest: [Dependency]?
   private(set) var isComplete = true
 
+  /// Searches a dependency graph for cycles that match a pattern.
+  ///
   /// - Parameter counts: Decides whether to count a cycle. If it rejects the first cycle found in a component, the
   ///   whole component is skipped.
   init(

@@ -1,4 +1,4 @@
-/// An edge between transactions, either from Adya's graph or from an order that a level respects.
+/// An ordering constraint between two transactions: a data dependency (Adya 1999), session order or real-time order.
 struct Dependency {
   enum Kind: UInt8 {
     /// The second transaction read a value that the first wrote.

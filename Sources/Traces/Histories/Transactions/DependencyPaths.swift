@@ -37,8 +37,8 @@ struct DependencyPaths: DirectedGraph {
   func target(ofEdge index: Int) -> Int { Int(edge(at: index).target) }
   private func edge(at index: Int) -> Edge { edges[Int(outgoing.elements[index])] }
 
-  /// Returns the index and a shortest path for queries whose goal is reachable from a start. It stops after about
-  /// `most` answers.
+  /// Answers reachability queries. Returns the index and a shortest path for each successful query, and stops after
+  /// about `most` results.
   func answers(_ queries: [Query], most: Int, isStopped: () -> Bool) -> [(query: Int, path: [Edge])] {
     let first = queries.map { $0.starts.map { positions[Int($0)] }.min() ?? 0 }
     let numbers = queries.indices.sorted { first[$0] < first[$1] }
@@ -82,7 +82,7 @@ struct DependencyPaths: DirectedGraph {
 
   private func path(from sources: [Int32], to goal: Int32, _ search: inout ShortestPathSearch<Self>) -> [Edge] {
     if sources.contains(goal) { return [] }
-    // Edges lead forward in the order, so no path returns from beyond the goal.
+    // All edges point forward in commit order, so transactions after the goal can be skipped.
     let last = positions[Int(goal)]
     let path = search.path(
       from: sources, to: { $0 == Int(goal) }, along: { _, edge in positions[target(ofEdge: edge)] <= last })

@@ -6,16 +6,16 @@ struct HistoryRelations {
   let transactions: [RecordedHistory.Transaction]
   let isLists: Bool
   private(set) var committed = CommittedTransactions()
-  /// The first problem of each kind.
+  /// The first invalid read of each kind, indexed by `ReadProblem.Kind`.
   private(set) var problems: [ReadProblem?] = Array(repeating: nil, count: ReadProblem.Kind.allCases.count)
-  /// Two accesses of a transaction that read different values of a key, which it did not write between them.
+  /// A non-repeatable read: a transaction read two different values from a key, without writing that key in between.
   private(set) var unrepeatable: (transaction: Int, first: RecordedHistory.Access, second: RecordedHistory.Access)?
   private(set) var unrepeatableReaders: [Int] = []
 
-  /// Lists only: the order of the transactions' appends. The nodes are indices in the history.
+  /// In a list-append history, the order in which transactions appended. The nodes are indices in the history.
   var appends = CommitGraph(count: 0)
 
-  /// Lists only: for each key, the values that committed transactions appended, in each transaction's own order.
+  /// In a list-append history, the values that committed transactions appended to each key, in program order.
   private(set) var certainAppends: [[(value: Int32, writer: Int32)]] = []
 
   private var table: VersionTable
@@ -32,7 +32,7 @@ struct HistoryRelations {
     var found = Int32(-1)
   }
 
-  /// Fails if the history has no transactions, or if the work was stopped.
+  /// Returns nil if the history has no transactions, or if the work was stopped.
   init?(_ history: RecordedHistory, isStopped: () -> Bool) {
     switch history.content {
     case .registerTransactions(let some):
@@ -130,7 +130,8 @@ struct HistoryRelations {
     for key in keys.indices { keys[key] = KeyState() }
   }
 
-  /// Records the version that has a value. A value that is committed twice becomes ambiguous.
+  /// Records which version wrote a value to a key. If two versions have the same value, that value is marked as
+  /// ambiguous.
   private mutating func add(_ version: Int32, _ key: Int32, _ value: Int32) {
     if value < 0 { return }
     let known = table[entryOf: key, value]
@@ -229,7 +230,7 @@ struct HistoryRelations {
     committed.nextVersions = next
     committed.isShown = shown
     committed.firstVersions = first
-    // A version in the middle of a list also proves that its transaction committed.
+    // An append that appears anywhere in a list that was read proves that its transaction committed.
     for (version, owner) in committed.versionOwners.enumerated() where shown[version] { wasRead[Int(owner)] = true }
   }
 }

@@ -1,45 +1,48 @@
-/// An isolation level, which says what a transaction must see and which order between transactions counts.
+/// An isolation level, defined by which writes a transaction must see and which ordering constraints apply.
 ///
 /// The levels are those of Biswas and Enea 2019: there is a commit order such that, if T3 reads x from T1 and must see
 /// another T2 that writes x, then T2 commits before T1. They differ in what T3 must see.
 struct IsolationLevel: Hashable {
   enum Rule {
-    /// PL-1 of Adya 1999.
+    /// Read uncommitted, which is level PL-1 in Adya 1999.
     case readUncommitted
     /// A transaction that reads a key twice gets the same value (Bailis et al. 2013).
     case itemCut
-    /// A transaction need not see anything, but reads only committed versions.
+    /// A transaction reads only committed values, but they may be arbitrarily old.
     case readCommitted
     /// A transaction that overwrites x sees all writers of x that committed before it.
     case cursorStability
-    /// A transaction sees the transactions that its earlier reads were from.
+    /// Once a transaction has read one write of another transaction, its later reads see all of that transaction's
+    /// writes.
     case monotonicAtomicView
-    /// A transaction sees all transactions that it reads from.
+    /// A transaction sees all the writes of every transaction that it reads from.
     case readAtomic
-    /// A transaction sees the transitive closure of what `readAtomic` requires.
+    /// Like `readAtomic`, but transitive: a transaction also sees everything that those transactions saw.
     case causal
     /// Like `causal`, and a transaction that overwrites x also sees all writers of x that committed before it.
     case nonMonotonicSnapshot
     /// A transaction sees the transitive closure of what it reads, what it overwrites, and what is earlier in its
     /// session.
     case parallelSnapshot
-    /// A transaction sees all transactions that committed before any one that it sees.
+    /// A transaction sees a prefix of the commit order.
     case prefix
-    /// Like `prefix`, and no other transaction has written its keys since that snapshot.
+    /// Like `prefix`, but a transaction must also see every earlier transaction that writes one of the keys that it
+    /// writes.
     case snapshot
-    /// PL-3U of Adya 1999.
+    /// Update serializability, which is level PL-3U in Adya 1999.
     case updateSerializable
     /// A transaction sees all transactions that committed before it.
     case serializable
   }
 
-  /// The order that the commit order must also respect.
+  /// An additional constraint on the commit order: none, session order or real-time order.
   enum Order { case none, sessions, realTime }
 
   var rule: Rule
   var order: Order
 
-  /// Weaker levels that are cheap to refute and give simpler explanations, the weakest first.
+  /// The weaker isolation levels to check first, starting with the weakest. Their checks are faster, and their
+  /// violations are easier to explain.
   var quickTests: [IsolationLevel] {
     let sessions: Order = order == .none ? .none : .sessions
     switch rule {

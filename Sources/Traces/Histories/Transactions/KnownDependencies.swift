@@ -4,7 +4,7 @@
 /// Lists show the order of their versions. For a register, we know only that the initial value comes first, and that a
 /// transaction writes after the version that it read.
 struct KnownDependencies {
-  /// A limit is needed, because the readers of a version and its possible successors give a quadratic number of edges.
+  /// The maximum number of edges. Linking every reader of a version to every later writer can take quadratic space.
   private static let mostEdges = 10_000_000
 
   private let committed: CommittedTransactions

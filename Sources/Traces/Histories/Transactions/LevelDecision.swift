@@ -32,7 +32,7 @@ struct LevelDecision {
     return .broken(core(of: graph, isStopped: isStopped))
   }
 
-  /// The transactions of a short cycle, and those that make its edges necessary.
+  /// The transactions on a short cycle in the graph, plus the transactions whose reads imply the cycle's edges.
   private func core(of graph: CommitGraph, isStopped: () -> Bool) -> [Int] {
     var core: Set<Int> = []
     for edge in graph.cycle(isStopped: isStopped) {

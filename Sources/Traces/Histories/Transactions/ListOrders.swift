@@ -67,8 +67,8 @@ enum ListOrders {
     }
   }
 
-  /// The list reads of a transaction, each reduced to the appends of others. `found` is nil if the transaction's own
-  /// appends are not at the end.
+  /// A transaction's list reads, with its own appends removed. `found` is nil if a list does not end with those
+  /// appends.
   private static func external(
     _ relations: HistoryRelations, _ historyIndex: Int
   ) -> [(access: RecordedHistory.Access, found: Found?)] {
@@ -90,8 +90,8 @@ enum ListOrders {
     return result
   }
 
-  /// Orders the versions by the longest lists. For each element of those lists, `versions` has the version that ends
-  /// there, or -1.
+  /// Derives each key's version order from the longest list that was read. For each list element, `versions` has the
+  /// version that ends with it, or -1.
   private static func chains(
     _ relations: inout HistoryRelations, _ longest: [Found?]
   ) -> (starts: [Int32], versions: [Int32], ends: [Int32]) {
@@ -109,14 +109,16 @@ enum ListOrders {
         var offset = 0
         var last = Int32(-1)
         while offset < read.length {
-          // A version is all the appends of one transaction, in order. Nothing is known after a wrong element.
+          // Each transaction's appends must appear consecutively and in order. Stop at the first element that breaks
+          // this rule.
           guard let version = relations.entry(read, offset).version, !shown[Int(version)],
             let length = relations.appended(by: Int(version), in: read, at: offset)
           else { break }
           if last < 0 { first[key] = version } else { next[Int(last)] = version }
           shown[Int(version)] = true
           last = version
-          // The list ends within these appends, as it does when a transaction reads between two of its own.
+          // The list has only some of this transaction's appends. That happens when a transaction reads between two of
+          // its own appends.
           if offset + length > read.length { break }
           versions.append(contentsOf: repeatElement(-1, count: length - 1))
           versions.append(version)
@@ -140,7 +142,7 @@ extension HistoryRelations {
 
   func element(_ access: RecordedHistory.Access, _ offset: Int) -> Int32 { history.lists[Int(access.value)][offset] }
 
-  /// The read including the reader's own appends.
+  /// Restores the reader's own appends to a list read.
   func whole(_ read: ListOrders.Found) -> ListOrders.Found {
     ListOrders.Found(access: read.access, length: Int32(length(read.access)), reader: read.reader)
   }
@@ -158,8 +160,8 @@ extension HistoryRelations {
     table(read.access.key, element(read.access, offset))
   }
 
-  /// The number of elements that a transaction appended to a key. It is nil unless the list matches them from `offset`
-  /// on, as far as the list goes.
+  /// The number of elements that a transaction appended to a key. Returns nil if the list that was read has different
+  /// elements at `offset`.
   func appended(by version: Int, in read: ListOrders.Found, at offset: Int) -> Int? {
     var length = 0
     for number in accesses(of: Int(committed.historyIndices[Int(committed.versionOwners[version])])) {
@@ -171,7 +173,8 @@ extension HistoryRelations {
     return length
   }
 
-  /// Records what is wrong with a list: the elements that are wrong by themselves, or else a problem of the given kind.
+  /// Records an invalid list read. It reports any elements that are invalid on their own, and falls back on the problem
+  /// `otherwise`.
   mutating func noteWrong(_ read: ListOrders.Found, node: Int, otherwise: ReadProblem.Kind, other: Int?) {
     var isExplained = false
     var seen: Set<Int32> = []
@@ -187,8 +190,8 @@ extension HistoryRelations {
     if !isExplained { note(otherwise, read.reader, read.access, other: other) }
   }
 
-  /// Records the order in which a list shows the appends of transactions that certainly committed. Appends that it
-  /// lacks came later.
+  /// Records the order of committed appends that a list read reveals. Appends that are missing from the list must have
+  /// come later.
   mutating func addAppends(of read: ListOrders.Found) {
     let key = read.access.key
     let certain = certainAppends[Int(key)].filter { table(key, $0.value) != .ambiguous }

@@ -9,7 +9,8 @@ struct OrderSolver {
   /// The events, in an order that respects all current edges.
   private(set) var order: [Int32]
   private(set) var positions: [Int32]
-  /// Whether each event took part in a conflict. After `impossible`, these events alone have no order.
+  /// Whether each event was involved in a conflict. If the problem is unsatisfiable, these events form an unsatisfiable
+  /// core.
   private(set) var isTouched: [Bool]
 
   // Each event has linked lists of its outgoing and incoming edges, newest first, so that the newest edges are easy to
@@ -17,7 +18,7 @@ struct OrderSolver {
   private var edgeSources: [Int32] = []
   private var edgeTargets: [Int32] = []
   private var edgeLiterals: [Int32] = []
-  /// For each permanent edge, the third event that makes it necessary, or -1.
+  /// For each fixed edge, the event that implies it, or -1 if no third event is involved.
   private var edgeReasons: [Int32] = []
   private var nextOutgoing: [Int32] = []
   private var nextIncoming: [Int32] = []
@@ -38,7 +39,7 @@ struct OrderSolver {
   private var literals: [Int32] = []
   private var clauseStarts: [Int32] = [0]
   private var isLearned: [Bool] = []
-  /// For each clause, the events that make it necessary although no literal names them.
+  /// For each clause, the events that justify it but do not appear in its literals.
   private var witnesses: [Int32: [Int32]] = [:]
 
   private var trail: [Int32] = []
@@ -54,6 +55,8 @@ struct OrderSolver {
   private var parents: [Int32]
   private var isSeen: [Bool] = []
 
+  /// Creates a solver whose fixed constraints are the edges of `graph`.
+  ///
   /// - Parameter order: An order that respects all edges of `graph`.
   init(order: [Int32], graph: CommitGraph) {
     self.order = order

@@ -1,26 +1,26 @@
-/// A read that no committed transaction explains.
+/// An invalid read, whose result cannot be attributed to exactly one committed write.
 struct ReadProblem {
   enum Kind: Int, CaseIterable {
     /// A transaction did not read what it had written itself.
     case ownWriteMissing
     /// A transaction read a value that it did not write until later.
     case ownFuture
-    /// A value that nobody wrote.
+    /// A transaction read a value that was never written.
     case unwritten
-    /// A list has an element twice that was appended once.
+    /// A list contains an element twice, although it was appended only once.
     case duplicate
-    /// A list has the appends of one transaction in a different order from the one in which it made them.
+    /// A list contains one transaction's appends in the wrong order.
     case reversed
-    /// A value of a transaction that failed.
+    /// A transaction read a value that an aborted transaction wrote.
     case aborted
-    /// A value that its transaction overwrote itself.
+    /// A transaction read an intermediate value, which its writer overwrote before committing.
     case intermediate
     /// Two reads of a list that no order of appends explains.
     case incompatibleOrder
     /// A value that several transactions wrote, so that its source is unknown.
     case ambiguous
 
-    /// Read uncommitted forbids only the reads that no write, committed or not, can explain.
+    /// Whether the problem violates even read uncommitted, because no write, committed or not, explains the read.
     var breaksReadUncommitted: Bool { rawValue <= Kind.reversed.rawValue }
 
     var anomaly: String {

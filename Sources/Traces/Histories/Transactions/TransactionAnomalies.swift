@@ -51,6 +51,8 @@ struct TransactionAnomalies {
     list.add(name, count: count, forbiddenBy: modelsThatForbid(name)) { example }
   }
 
+  /// Searches the dependency graph for cycles, and adds them to the list of anomalies.
+  ///
   /// - Returns: Whether the search was complete.
   private mutating func addCycles(
     _ pattern: CyclePattern, _ suffix: String, _ edges: [Dependency], _ isStopped: () -> Bool
@@ -58,7 +60,7 @@ struct TransactionAnomalies {
     var edges = edges
 
     if pattern.name + suffix == "G0" {
-      // Read uncommitted lets a read see a transaction that aborts later.
+      // Use only transactions that are known to have committed. Under read uncommitted, being read does not prove that.
       func isCertain(_ transaction: Int) -> Bool {
         relations.transactions[Int(committed.historyIndices[transaction])].span.outcome == .ok
       }

@@ -49,13 +49,14 @@ public struct TransactionChecks {
     default: break
     }
 
-    // Ambiguous reads are left out. A violation among the other reads is still a violation.
+    // Reads whose writer is ambiguous are ignored here. That can hide a violation, but cannot create one.
     for weaker in level.quickTests + [level] {
       switch LevelDecision(committed: relations.committed, level: weaker).answer(isStopped: isStopped) {
       case .holds: continue
       case .stopped: return .unknown("the search was stopped before it finished")
       case .broken(let core):
-        // A weaker level gives a simpler explanation, unless it needs a long chain that the level itself does not.
+        // Explain the violation at the weaker isolation level, which is usually simpler, unless that takes more than 40
+        // transactions.
         let explained = core.count > 40 ? level : weaker
         return .violated(
           ViolationExplainer(relations: relations, level: explained).violation(core, isStopped: isStopped))

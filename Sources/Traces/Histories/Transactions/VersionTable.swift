@@ -86,10 +86,10 @@ extension VersionTable {
     /// No transaction wrote the value.
     static var missing: Entry { Entry(bits: VersionTable.missing) }
 
-    /// More than one visible write stored the value.
+    /// More than one committed version has this value.
     static var ambiguous: Entry { Entry(bits: .min) }
 
-    /// The version that has the value, if exactly one visible write stored it.
+    /// The committed version that has this value, or nil unless there is exactly one.
     var version: Int32? { bits >= 0 && bits != VersionTable.missing ? bits : nil }
 
     /// The history index of a transaction that wrote the value, but then failed or overwrote it. It is nil if any
@@ -103,7 +103,7 @@ extension VersionTable {
   }
 }
 
-/// A key and a value in one word, which is quick to hash.
+/// Packs a key and a value into one word, for fast hashing.
 func packed(_ key: Int32, _ value: Int32) -> UInt64 {
   UInt64(UInt32(bitPattern: key)) << 32 | UInt64(UInt32(bitPattern: value))
 }

@@ -6,6 +6,8 @@ struct ViolationExplainer {
 
   private var history: RecordedHistory { relations.history }
 
+  /// Shrinks a set of conflicting transactions, and explains the conflict.
+  ///
   /// - Parameter core: Committed transactions that violate the level by themselves.
   func violation(_ core: [Int], isStopped: () -> Bool) -> Violation {
     let few = smallest(core, isStopped)
@@ -40,8 +42,8 @@ struct ViolationExplainer {
     return violation
   }
 
-  /// The name of a cycle, or nil if it is uncertain. A cycle may depend on a write order that no read shows, so it
-  /// keeps its name only if no other order avoids that anomaly.
+  /// The name of the anomaly that a cycle represents. Returns nil if the cycle relies on a guessed write order, and a
+  /// different order would avoid that anomaly.
   private func certainName(of cycle: [Dependency], in few: CommittedTransactions, _ isStopped: () -> Bool) -> String? {
     var name = anomaly(of: cycle)
     if name.hasPrefix("G0") {
@@ -55,7 +57,8 @@ struct ViolationExplainer {
     return isCertain ? name : nil
   }
 
-  /// Transactions that violate a level by themselves, or nil if the level holds or the search was stopped.
+  /// Finds a subset of the transactions that violates the isolation level. Returns nil if the level holds, or if the
+  /// search was stopped.
   private func conflict(in some: CommittedTransactions, _ level: IsolationLevel, _ isStopped: () -> Bool) -> [Int]? {
     let answer = LevelDecision(committed: some, level: level).answer(isStopped: isStopped)
     return if case .broken(let core) = answer { core } else { nil }
@@ -87,7 +90,8 @@ struct ViolationExplainer {
       tests += 1
       let rest = some.restricted { $0 < start || $0 >= start + size }
       if let smaller = conflict(in: rest, level, isStopped) {
-        // The transactions that took part in the contradiction are usually enough.
+        // Try keeping only the transactions that were involved in the conflict, which is usually enough to reproduce
+        // it.
         let least = only(smaller, of: rest)
         if least.count < rest.count, conflict(in: least, level, isStopped) != nil {
           some = least

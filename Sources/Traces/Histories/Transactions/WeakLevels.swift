@@ -10,7 +10,7 @@ struct WeakLevels {
   /// Each transaction's predecessor in its session. It is empty if the level ignores sessions.
   let previous: [Int32]
 
-  /// The edges of reads, of sessions and of the order of appends. The last node is the initial state.
+  /// Builds the graph of write-read, session and append-order edges. Its last node represents the initial state.
   func history() -> CommitGraph {
     var graph = CommitGraph(
       count: committed.count + 1, capacity: committed.readVersions.count + previous.count + committed.nextVersions.count
@@ -42,7 +42,7 @@ struct WeakLevels {
 
   func addMonotonicAtomicView(to graph: inout CommitGraph, isStopped: () -> Bool) {
     var seenBy = [Int32](repeating: -1, count: committed.count)
-    // For each key, its first read after the current one.
+    // For each key, the next read of that key after the current read.
     var next = [(reader: Int32, writer: Int32)](repeating: (-1, -1), count: committed.keyCount)
     var isFirst: [Bool] = []
     for reader in 0..<committed.count {

@@ -1,5 +1,5 @@
 extension RecordedHistory {
-  /// A message that names a key which was changed but has no final read, or nil if there is none.
+  /// A message about a key that was updated but has no final read. Nil if every updated key has one.
   var missingFinalRead: String? {
     guard case .operations(let operations) = content else { return nil }
     let known = operations.filter { $0.span.outcome == .ok }
@@ -19,7 +19,8 @@ extension RecordedHistory {
       finalReads > 1
     else { return nil }
 
-    // For each key, when each change began, and when it and all earlier changes had ended.
+    // For each key, the start time of each update, and the time by which that update and all earlier ones had
+    // completed.
     var changes: [Int32: [(begin: Int32, over: Int32)]] = [:]
     for operation in operations where operation.span.outcome != .failed && !Effect(operation).isQuery {
       let over = max(
@@ -28,7 +29,7 @@ extension RecordedHistory {
       changes[operation.key, default: []].append((operation.span.begin, over))
     }
 
-    // For each key and number of earlier changes, the first read that overlaps no change.
+    // The first final read in each quiet period between updates, indexed by key and by the number of earlier updates.
     var firsts: [KeyedValue: Int] = [:]
     for (index, read) in operations.enumerated()
     where read.call == .read && read.span.isFinal && read.span.outcome == .ok {

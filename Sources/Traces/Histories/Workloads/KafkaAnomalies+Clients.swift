@@ -1,4 +1,4 @@
-// Follows each producer and each consumer through the logs.
+// Checks that each producer and consumer moves through the log's offsets in order.
 extension KafkaAnomalies {
   private struct Client {
     var sent: [Int32: Entry] = [:]
@@ -6,7 +6,7 @@ extension KafkaAnomalies {
     var isSubscribed: Bool = false
     /// The keys that the client has rewound to their beginning, each with the operation that did the seek.
     var rewound: [Int32: Int] = [:]
-    /// The client's last poll, if that found nothing.
+    /// The index of the client's last poll, if that poll returned no records.
     var emptyPoll: Int?
   }
 
@@ -85,7 +85,7 @@ extension KafkaAnomalies {
     client.polled.merge(polled) { $1 }
   }
 
-  /// - Returns: The client's new position.
+  /// Checks the offset of a record against the client's previous position, and returns the new position.
   private mutating func advance(to record: Record, _ index: Int, from last: Entry?, isPoll: Bool) -> Entry? {
     guard let offset = offset(of: record) else { return last }
     let process = history.process(index)

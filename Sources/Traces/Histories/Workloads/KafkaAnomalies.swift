@@ -4,7 +4,7 @@
 /// the log whatever happens to its transaction, but delivers its records only if the transaction commits.
 struct KafkaAnomalies {
   typealias Record = KafkaStep.Record
-  /// A record at an offset, and the operation that showed it there.
+  /// A record's offset and value, and the operation that observed the record at that offset.
   typealias Entry = (offset: Int64, value: Int32, operation: Int)
 
   let history: RecordedHistory
@@ -12,17 +12,17 @@ struct KafkaAnomalies {
   private var polls: [(record: Record, operation: Int)] = []
   /// The operations that sent each record and did not fail, in the order in which they began.
   private var senders: [KeyedValue: [Int]] = [:]
-  /// Whether each operation committed. It did if it is ok, or if its outcome is unknown and another operation polled a
-  /// record that only it sent.
+  /// Whether each operation committed. An operation with an unknown outcome counts as committed if someone else polled
+  /// a record that only this operation sent.
   private(set) var isCommitted: [Bool]
   /// The log of each key, sorted by offset.
   private(set) var logs: [[Entry]]
-  /// Where each record has been seen.
+  /// The offsets at which each record has been observed.
   private var places: [KeyedValue: [Entry]] = [:]
-  /// For each key, the last seek after which a consumer read the key to its end, with that consumer's last poll and the
-  /// offset that it reached.
+  /// For each key, the last time that a consumer read it from beginning to end: the seek, the final poll, and the
+  /// offset reached.
   var sweeps: [Int32: (seek: Int, poll: Int, offset: Int64)] = [:]
-  /// For each consumer, its first poll that may have delivered records which the file does not list.
+  /// For each consumer, its first poll whose result was not recorded.
   var blindPolls: [Int32: Int] = [:]
   private var reported: [String: Set<KeyedValue>] = [:]
   var list: AnomalyList = AnomalyList()
@@ -61,12 +61,12 @@ struct KafkaAnomalies {
 
   private func onlySender(of record: Record) -> Int? { senders[record.name].flatMap { $0.count == 1 ? $0[0] : nil } }
 
-  /// The offset of a record. A poll can reveal an offset that the send did not learn.
+  /// The offset of a record. If the send did not report an offset, the offset from a poll is used.
   func offset(of record: Record) -> Int64? {
     record.offset ?? (onlySender(of: record) == nil ? nil : places[record.name]?[0].offset)
   }
 
-  /// Notes an anomaly once for each record that it concerns.
+  /// Records an anomaly, unless the same anomaly has already been recorded for this record.
   mutating func add(_ name: String, _ record: KeyedValue, core: [Int], _ summary: (String) -> String) {
     guard reported[name, default: []].insert(record).inserted else { return }
     let text = history.name(of: record)
@@ -112,7 +112,7 @@ struct KafkaAnomalies {
 
     var unseen = 0
     let committed = sends.filter { isCommitted[$0.operation] }
-    // Equal messages each need their own delivery. Sends that know their offset are matched first.
+    // If the same message was sent twice, it must be delivered twice. Match the sends with a known offset first.
     for (record, index) in committed.filter({ $0.record.offset != nil }) + committed.filter({ $0.record.offset == nil })
     {
       let own = (onlySender(of: record) == nil ? record.offset : nil) ?? delivered[record.name]?.first
@@ -201,7 +201,8 @@ struct KafkaAnomalies {
       }
     }
 
-    // Each operation that is still waiting has a source that is waiting too.
+    // Any operation that the topological sort did not reach depends on another such operation, so following these links
+    // finds a cycle.
     func source(of index: Int) -> (sender: Int, name: KeyedValue) { sources[index].first { waiting[$0.sender] > 0 }! }
     guard var start = waiting.firstIndex(where: { $0 > 0 }) else { return }
     var visited: Set<Int> = []

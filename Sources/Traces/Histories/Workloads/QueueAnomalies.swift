@@ -14,7 +14,7 @@ struct QueueAnomalies {
     /// The dequeues that found nothing, in the order in which they began.
     var empty: [Int] = []
     var lastTake: Int32 = -1
-    /// The beginnings of the dequeues with an unknown outcome.
+    /// The start times of the dequeues whose outcome is unknown.
     var unknownTakes: [Int32] = []
     /// For each element that was not dequeued, an enqueue that succeeded.
     var left: [(element: KeyedValue, put: Int)] = []
@@ -92,7 +92,7 @@ struct QueueAnomalies {
       }
     }
 
-    // Among equal values, assume that the dequeues took those whose enqueues ended first.
+    // If a value was enqueued several times, assume that the earliest copies were dequeued first.
     let certain = state.puts.filter { operations[$0].span.outcome == .ok }
       .sorted { operations[$0].span.end < operations[$1].span.end }
     queues[Int(element.key)].left += certain.dropFirst(state.takes.count).map { (element, $0) }
@@ -114,7 +114,8 @@ struct QueueAnomalies {
   private mutating func findLost(_ queue: Queue) {
     let history = history
     let operations = operations
-    // A dequeue that overlaps the last empty one may have come before it.
+    // Dequeues that overlap the last empty dequeue may have taken effect before it, so they do not stop it from
+    // counting as the last.
     guard
       let last = queue.empty.last(where: { operations[$0].span.isFinal || queue.lastTake < operations[$0].span.end })
     else {

@@ -4,19 +4,21 @@ struct SetAnomalies {
   private struct Element {
     var addCount: Int = 0
     var isRemoved: Bool { removesEnd >= 0 }
-    /// The last add or remove, if it is ok and began after all operations of the opposite kind had ended.
+    /// The successful add or remove that determines the element's final state. It began after all opposite operations
+    /// had completed.
     var lastWord: Int?
     var addsEnd: Int32 = -1
     var removesEnd: Int32 = -1
     var lastFinalWithout: Int?
     var lastFinalWith: Int?
-    /// The first operation to end that proves the element was present: its add, or an observation that has it.
+    /// The earliest completed operation that proves that the element was in the set: its add, or a read that returned
+    /// it.
     var known: Int?
     var add: Int?
-    /// The last observation to begin that has the element. `lastAbsent` is the last that lacks it.
+    /// The latest read, by start time, that returned the element. `lastAbsent` is the latest read that did not.
     var lastPresent: Int?
     var lastAbsent: Int?
-    /// The number of consecutive reads that have the element, counted back from the last read.
+    /// How many of the most recent reads in a row returned the element.
     var streak = 0
     /// Like `streak`, but counting only final reads.
     var finalStreak: Int = 0
@@ -183,7 +185,7 @@ struct SetAnomalies {
         continue
       }
 
-      // Any other absence means nothing if the element may have been removed.
+      // An element that may have been removed cannot be reported as lost or stale.
       if state.isRemoved { continue }
       let lastLacking = (reads[element.key] ?? []).dropLast(state.streak).last
       guard let absent = [lastLacking, state.lastAbsent].compactMap({ $0 }).max(), span(absent).begin > span(known).end
@@ -212,13 +214,15 @@ struct SetAnomalies {
   }
 }
 
-/// Measures how long elements took to become stable.
+/// Measures how long it took for added elements to become visible to every read.
 struct Latencies {
   private let times: [Int64]
   private var all: [Int] = []
 
   init(_ history: RecordedHistory) { times = history.times }
 
+  /// Records how long one element took to become visible.
+  ///
   /// - Parameters:
   ///   - start: The event after which the element was known.
   ///   - end: The beginning of the last operation that missed it.
@@ -226,7 +230,7 @@ struct Latencies {
     all.append(times.isEmpty ? Int(end - start) : Int(clamping: Int128(times[Int(end)]) - Int128(times[Int(start)])))
   }
 
-  /// A sentence about the latencies, or no sentence if no element was ever missed.
+  /// A note for the report that summarises the latencies. Empty if every element was visible immediately.
   func note(_ goal: String) -> [String] {
     let sorted = all.sorted()
     guard let longest = sorted.last, longest > 0 else { return [] }

@@ -1,4 +1,4 @@
-/// The checks of counters, unique ids and echoes.
+/// Finds anomalies in the counter, unique-id and echo workloads.
 struct SimpleAnomalies {
   let objects: ObjectHistory
 
@@ -6,7 +6,8 @@ struct SimpleAnomalies {
   /// have an unknown outcome.
   func counterAnomalies(isStopped: () -> Bool) -> AnomalyList {
     let history = objects.history
-    /// The running sums of the negative and of the positive adds that have begun, and of those that have ended.
+    /// Running totals of the negative and the positive increments. They are kept once for started operations and once
+    /// for completed ones.
     struct Sums {
       var negativeBegun: Int128 = 0
       var positiveBegun: Int128 = 0
@@ -101,7 +102,7 @@ struct SimpleAnomalies {
     }
   }
 
-  /// Solves subset sum, keeping the reachable sums as ranges. It returns nil if there are too many.
+  /// Solves subset sum, keeping the reachable sums as ranges. Returns nil if there are too many.
   private static func isSum(_ wanted: Int128, ofSome amounts: [Int128], _ isStopped: () -> Bool) -> Bool? {
     var sums: [ClosedRange<Int128>] = [0...0]
     var work: Int = 0

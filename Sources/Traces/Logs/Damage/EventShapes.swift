@@ -1,4 +1,4 @@
-/// Recognises cut lines in formats without a closing bracket, by comparing them with the events of the same file.
+/// Recognises truncated lines in formats without a closing bracket, by comparing them with the events of the same file.
 ///
 /// The *shape* of a line is its text with each number replaced by 0, so that times and counters do not matter.
 struct EventShapes {
@@ -15,7 +15,7 @@ struct EventShapes {
     if !shapes.contains(shape) { shapes.append(shape) }
   }
 
-  /// Whether a line is only the beginning of an event.
+  /// Whether a line looks like a truncated form of a known event.
   func isBeginning(_ line: [UInt8]) -> Bool {
     guard !shapes.isEmpty else { return false }
     // Compare a bare number literally, because its shape would match the beginning of any timestamp.
@@ -37,7 +37,7 @@ struct EventShapes {
     }
   }
 
-  /// Whether a line is a whole event followed by more text, and is unlike any event itself.
+  /// Whether a line is a complete event with unexpected text after it.
   func continuesEvent(_ line: [UInt8]) -> Bool {
     let shape = Self.shape(of: line)
     return !shapes.contains(shape) && shapes.contains { shape.starts(with: $0) }

@@ -12,7 +12,7 @@ enum JSONFragment {
     }
   }
 
-  /// Closes a cut document after the last complete element of a list of records, or returns nil if there is none.
+  /// Closes a truncated document after the last complete element of a list of records, or returns nil if there is none.
   ///
   /// - Parameter lists: The names of the fields that hold records.
   static func closing(_ bytes: ArraySlice<UInt8>, afterElementOf lists: [String]) -> [UInt8]? {
@@ -46,11 +46,12 @@ enum JSONFragment {
     return best.map { Array(bytes[...$0.end]) + $0.closers.reversed() }
   }
 
-  /// The offset of a whole object at the end of a cut line, and whether that object could be a value within the line.
+  /// Finds a complete JSON object at the end of a truncated line. Returns its offset, and whether it could be a nested
+  /// value rather than a new event.
   static func finalObject(in line: [UInt8]) -> (offset: Int, mayBeValue: Bool)? {
     guard line.trimmed.last == UInt8(ascii: "}") else { return nil }
 
-    // The quotes of the cut part may be unbalanced, so match the braces from the end.
+    // The quotes of the truncated part may be unbalanced, so match the braces from the end.
     var depth = 0
     var isInString = false
     let opening = line.trimmed.indices.reversed().first { index in
@@ -70,7 +71,8 @@ enum JSONFragment {
     return (opening, !strings.isQuoted && before.isOne(of: ":[,"))
   }
 
-  /// The number of events that a damaged object may hold. A final brace may belong to a second, appended event.
+  /// An upper bound on the number of events in a damaged JSON object. If the text ends with a brace, a second event may
+  /// have been appended to it.
   static func mostEvents(in bytes: [UInt8]) -> Int {
     bytes.trimmed.last?.isOne(of: "{}") == true && bytes.count { $0 == UInt8(ascii: "{") } > 1 ? 2 : 1
   }

@@ -1,16 +1,16 @@
-/// Recognises lines that were cut inside their prefix, such as a timestamp or the name of a container.
+/// Recognises lines that were truncated inside their prefix, such as a timestamp or the name of a container.
 ///
 /// Prefixes repeat even if the events after them never do. They are compared by their *masks*, in which each digit is
 /// 0.
 struct KnownPrefixes {
   private var masks: [[UInt8]] = []
 
-  /// These limits bound the time for each line.
+  /// The maximum number of prefixes to remember, which limits the time spent on each line.
   private static let capacity: Int = 32
   private static let longest: Int = 100
   private static let zero: UInt8 = UInt8(ascii: "0")
   private static let time: [UInt8] = Array("00:00:00".utf8)
-  /// The beginnings of timestamps, whose first number has a fixed width.
+  /// Patterns for the start of common timestamp formats, with 0 in place of each digit.
   private static let timestamps: [[UInt8]] = [time, Array("0000-00".utf8), Array("0000/00".utf8)]
 
   /// Records the prefix of a complete event, and the part of the line up to the end of its timestamp.
@@ -24,7 +24,7 @@ struct KnownPrefixes {
     let timeEnd = mask.firstRange(of: Self.time).flatMap { mask[$0.upperBound...].firstIndex(where: \.isSpace) }
     for case let end? in [length, timeEnd] where end < mask.count && mask[end].isSpace {
       let prefix = Array(mask[...end])
-      // A collector may put its own timestamp before the program's.
+      // A line can have two timestamps, because a log collector may add its own before the program's.
       if !masks.contains(prefix), !mask[(end + 1)...].starts(with: prefix) { masks.append(prefix) }
     }
   }
@@ -32,14 +32,16 @@ struct KnownPrefixes {
   /// Whether a line is a known prefix, or the beginning of one.
   func begin(with line: [UInt8]) -> Bool { !continuations(of: line).isEmpty }
 
-  /// Whether a line ends in the middle of a word of a known prefix. An empty message leaves only whole words.
+  /// Whether a line ends in the middle of a word of a known prefix. Such a line must be truncated, since an empty log
+  /// message would have the whole prefix.
   func isCutWithinWord(_ line: [UInt8]) -> Bool {
     let rests = continuations(of: line)
     return !rests.isEmpty && line.last?.isSpace == false && !line.allSatisfy(\.isDigit)
       && rests.allSatisfy { $0.first?.isSpace == false }
   }
 
-  /// The offset of a second prefix, which a restarted program has appended to the beginning of a first prefix.
+  /// Finds where a new log line starts inside a truncated prefix. This occurs when a program crashes mid-line,
+  /// restarts, and appends to its log.
   ///
   /// - Parameter key: The word that follows the prefix in an event. The cut may also be inside that word.
   func restart(in line: some Collection<UInt8>, key: String = "") -> Int? {
@@ -54,10 +56,12 @@ struct KnownPrefixes {
 
       for offset in stride(from: whole, through: common, by: 1) {
         let rest = mask[offset...]
-        // The prefixes of one writer differ only in their times. `redis-sentinel` is not `redis-` and `sentinel`.
+        // Require the same prefix again, or a prefix with a timestamp. Otherwise `redis-sentinel` could be mistaken for
+        // a truncated `redis-` followed by `sentinel`.
         guard rest.starts(with: known) || masks.contains(where: { rest.starts(with: $0) && $0.contains(Self.time) })
         else { continue }
-        // A counter can gain a digit, and its padding can change.
+        // Extra leading digits or spaces may just be a counter that has grown. They indicate truncation only if a
+        // timestamp follows.
         let isNumber = mask[..<offset].allSatisfy { $0 == Self.zero || $0.isSpace }
         if !isNumber || Self.timestamps.contains(where: { rest.starts(with: $0) }) { return offset }
       }

@@ -1,6 +1,6 @@
-/// Text that was not read as an event, but may be one.
+/// Collects skipped lines that might be events in an unexpected format.
 package struct SuspectText {
-  /// The fields that the mapping reads. They are known only after its first event.
+  /// Returns the names of the fields that the log mapping reads. The list is empty until the first event has been read.
   package var fields: () -> [String] = { [] }
   private let file: String
   private var waiting: [(line: Int, bytes: [UInt8])] = []
@@ -16,7 +16,8 @@ package struct SuspectText {
     waiting = []
   }
 
-  /// An error for the first text that contains two of the mapping's fields, and so was probably an event.
+  /// Returns an error for the first skipped line that was probably an event, because it contains two fields that the
+  /// mapping reads.
   package func lostEvent() -> LogError? {
     let fields = fields()
     for (line, bytes) in waiting where !fields.isEmpty {
@@ -24,7 +25,7 @@ package struct SuspectText {
       let signs = ["=", "\":", "\\\":", "':"] + (bytes.contains(UInt8(ascii: "{")) ? [":"] : [])
       let words = bytes.split { !$0.isLetter && !$0.isDigit && !$0.isOne(of: "_-.@") }
       let keys = words.filter { word in
-        // The parameters of a URL in an access log describe a request, not an event.
+        // Ignore URL query parameters such as `?term=3`, which look like fields but are not.
         bytes[..<word.startIndex].last?.isOne(of: "?&") != true
           && signs.contains { bytes[word.endIndex...].starts(with: $0.utf8) }
       }

@@ -5,7 +5,7 @@ package struct CSV {
 
   private static let separators = Array(",;\t|".utf8)
 
-  /// Fails unless the line looks like a header.
+  /// Returns nil unless the line looks like a header.
   ///
   /// - Parameter allowsOneColumn: Whether to accept a single column. That is normally refused, since any word looks
   ///   like such a header.
@@ -14,7 +14,7 @@ package struct CSV {
       (separator, (Self.cells(of: line, separator) ?? []).map { $0.bytes.text })
     }
     guard let (separator, names) = tables.max(by: { $0.1.count < $1.1.count }) else { return nil }
-    // A data frame writes its index without a name, and a spreadsheet adds empty columns.
+    // Allow unnamed columns: data frame libraries write an unnamed index column, and spreadsheets add empty ones.
     let given = names.filter { !$0.isEmpty }
     guard given.count >= (allowsOneColumn ? 1 : 2), given.allSatisfy({ $0.count <= 80 && Double($0) == nil }) else {
       return nil
@@ -23,7 +23,7 @@ package struct CSV {
     self.separator = separator
   }
 
-  /// Splits a row into cells. It returns nil if the text ends within quotes.
+  /// Splits a row into cells. Returns nil if the text ends within quotes.
   package func cells(of row: [UInt8]) -> [TextValue]? { Self.cells(of: row, separator) }
 
   func fitsWithAnotherSeparator(_ row: [UInt8]) -> Bool {
@@ -40,7 +40,7 @@ package struct CSV {
     while true {
       rest = rest.drop { $0 == 0x20 }
       var quoted: [UInt8]?
-      // Two quotes in a row stand for one.
+      // In CSV, a doubled quote is an escaped quote.
       while rest.first == quote {
         guard let end = rest.dropFirst().firstIndex(of: quote) else { return nil }
         quoted = (quoted.map { $0 + [quote] } ?? []) + rest[(rest.startIndex + 1)..<end]

@@ -22,7 +22,7 @@ enum EscapedJSON {
     guard let start = line.indices.first(where: isOpening) else { return nil }
 
     let prefix = line[..<start].dropLast(start > 0 && line[start - 1] == quote ? 1 : 0)
-    // Inside a logfmt pair or inside other JSON, the object is only a field.
+    // Leave the object escaped if it is only the value of a logfmt pair or of a JSON field.
     guard prefix.last != UInt8(ascii: "="), LinePrefix.objectStart(in: prefix) == nil,
       prefix.count(where: { $0 == quote }) % 2 == 0
     else { return nil }

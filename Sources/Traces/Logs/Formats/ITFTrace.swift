@@ -11,9 +11,11 @@ struct ITFTrace {
   /// Whether distcheck wrote the trace.
   private let isOurs: Bool
   private var next = 0
-  /// The error for a trace that breaks off. The states before that point are read.
+  /// The error to report if the trace is truncated. The states before the truncation can still be read.
   let cutOff: LogError?
 
+  /// Reads a whole ITF trace from `input`.
+  ///
   /// - Parameter skip: Receives each line that is not JSON, with its number.
   init(_ input: LogInput, skip: ([UInt8], Int) -> Void) throws(LogError) {
     name = input.name
@@ -86,8 +88,8 @@ struct ITFTrace {
 
   private func writeObject(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
     let fields = try value.fields
-    // Our own traces wrap these values only so that a variable always has the same form. Unwrap them, so that a mapping
-    // sees them as they are in the state.
+    // Traces written by distcheck wrap enum cases and optionals, so that each variable has a uniform JSON type. Unwrap
+    // them for the mapping.
     if value["case"].isPresent, let name = try? value["case"].string {
       if fields.count == 1, isOurs || name == "None" { return writer.string(name == "None" ? "nil" : name) }
       if fields.count == 2, name == "Some", value["value"].isPresent { return try write(value["value"], to: &writer) }
@@ -101,7 +103,7 @@ struct ITFTrace {
         guard !magnitude.isEmpty, magnitude.allSatisfy({ (0x30...0x39).contains($0) }) else {
           throw fields[0].value.error("\(digits) is not an integer")
         }
-        // JSON has integers of any size, but no leading zeros.
+        // Write the big integer as a JSON number, which can have any length but no leading zeros.
         return writer.literal(
           Int(digits).map { "\($0)" } ?? String(digits.prefix { $0 == "-" } + digits.drop { $0 == "-" || $0 == "0" }))
       case "#tup", "#set": return try writeArray(try fields[0].value.elements, to: &writer)
@@ -120,7 +122,7 @@ struct ITFTrace {
     writer.endObject()
   }
 
-  /// A map whose keys are strings or integers becomes an object.
+  /// Writes an ITF map as a JSON object if its keys are strings or integers, and otherwise as an array of pairs.
   private func writeMap(_ value: LogValue, to writer: inout JSONWriter) throws(LogError) {
     let pairs = try value.elements
     let keys = pairs.compactMap { try? Self.key($0[0]) }

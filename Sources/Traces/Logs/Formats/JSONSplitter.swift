@@ -1,18 +1,18 @@
 /// Splits out JSON objects that do not have exactly one line each: pretty-printed objects, several objects in a line,
 /// and the elements of an array.
 ///
-/// It only counts brackets. The parser finds the mistakes.
+/// The splitter only counts brackets, and leaves syntax errors to the parser.
 struct JSONSplitter {
   struct Document {
     var bytes: [UInt8] = []
     var line: Int
   }
 
-  /// Whether the objects are the elements of an array that has not ended.
+  /// Whether the splitter is inside a top-level array.
   private(set) var isInArray = false
   /// The line in which the last array began.
   private(set) var arrayLine: Int?
-  /// The object that has not ended.
+  /// The object that is being read, whose closing brace has not been seen yet.
   private(set) var open: Document?
   /// Whether the last line ended within a string, which JSON does not allow.
   var isInString: Bool { brackets.isQuoted }
@@ -34,6 +34,8 @@ struct JSONSplitter {
     return ready[taken]
   }
 
+  /// Scans the next line for the starts and ends of objects.
+  ///
   /// - Returns: The offset of the first byte that belongs to no object, or nil if there is none.
   mutating func feed(_ line: some Collection<UInt8>, number: Int) -> Int? {
     var document = open.take()
@@ -56,7 +58,7 @@ struct JSONSplitter {
     return nil
   }
 
-  /// Discards and returns the object that has not ended.
+  /// Removes and returns the incomplete object, if there is one.
   mutating func abandon() -> Document? {
     brackets = BracketCounter(allowsEDN: false)
     return open.take()

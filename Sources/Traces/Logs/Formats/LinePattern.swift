@@ -6,7 +6,9 @@ struct LinePattern {
   /// The number of lines that one match covers.
   let lineCount: Int
 
-  /// - Parameter needsNames: Whether an expression without a named group is a mistake.
+  /// Compiles a regular expression.
+  ///
+  /// - Parameter needsNames: Whether to throw an error if the expression has no named group.
   init(_ text: String, needsNames: Bool) throws(LogError) {
     do { regex = try Regex(text) } catch {
       throw LogError("the pattern \"\(text)\" is not a valid regular expression: \(error)")
@@ -31,7 +33,7 @@ struct LinePattern {
     return count
   }
 
-  /// Whether all the text after the first match is a second match, as when a line feed is lost.
+  /// Whether the text consists of two consecutive matches, which suggests that the newline between two events was lost.
   func matchesTwice(_ text: String) -> Bool {
     guard let first = try? regex.firstMatch(in: text), first.range.upperBound < text.endIndex else { return false }
     return (try? regex.wholeMatch(in: String(text[first.range.upperBound...]))) != nil

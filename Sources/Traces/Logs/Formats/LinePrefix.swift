@@ -5,7 +5,8 @@ struct LinePrefix {
 
   init(_ bytes: some Collection<UInt8>) { self.bytes = Array(Self.withoutColours(bytes).trimmed) }
 
-  /// The prefixes that one tool writes have the same number of words.
+  /// The number of words in the prefix. Prefixes from the same tool have the same number, so it helps to identify the
+  /// format.
   var wordCount: Int { bytes.split(whereSeparator: \.isSpace).count }
 
   /// Whether the prefix ends like those of the known tools: `web-1 |`, `[pod/web/app]`, `host app[12]:`, or a time.

@@ -2,7 +2,7 @@ import DistCheckJSON
 
 /// Parses lines of key-value pairs, such as `level=info msg="became leader" term=3`.
 enum Logfmt {
-  /// The offset of the first word that is a pair.
+  /// The offset of the first `key=value` pair in a line.
   static func start(in line: [UInt8]) -> Int? {
     line.split(whereSeparator: \.isSpace).first { word in
       word.firstIndex(of: UInt8(ascii: "=")).map { isKey(word[..<$0]) } ?? false
@@ -29,7 +29,8 @@ enum Logfmt {
       if rest.first == UInt8(ascii: "=") {
         rest = rest.dropFirst()
         guard let given = value(&rest) else { return nil }
-        // The value's quote was never closed: what looked like its end opens a later value.
+        // If the quoted text ends with `=` and a word follows directly, the closing quote really opens a later value.
+        // This value was truncated.
         if rest.first?.isLetter == true || rest.first?.isDigit == true, case .text(let text) = given,
           text.last == UInt8(ascii: "=")
         {
@@ -43,13 +44,14 @@ enum Logfmt {
     return fields
   }
 
-  /// Whether some keys are the first keys of a whole line. The last of them may be incomplete.
+  /// Whether `keys` is a prefix of `whole`, allowing the last key to be truncated.
   static func keys(_ keys: [String], begin whole: [String]) -> Bool {
     guard let last = keys.last, keys.count <= whole.count else { return false }
     return whole.starts(with: keys.dropLast()) && whole[keys.count - 1].hasPrefix(last)
   }
 
-  /// The offset of an event that was appended to a cut line. Both parts begin with the same two keys.
+  /// Finds a second event that was appended to a truncated line, by looking for a repetition of the line's first two
+  /// keys.
   ///
   /// - Parameters:
   ///   - firstKey: The key with which events begin, if it is known.
@@ -70,7 +72,7 @@ enum Logfmt {
       second.count > 1, let first = fields(of: line[..<offset]) ?? fields(of: line[..<offset] + [quote])
     else { return nil }
 
-    // The second event's prefix is at the end of the first part, where its words look like keys.
+    // Do not count the words of the second event's prefix, such as its timestamp, as keys of the first event.
     let own = line[..<offset].split(whereSeparator: \.isSpace).count - prefixWords()
     return keys(first.prefix(own > 1 ? 2 : 1).map(\.name), begin: second.map(\.name)) ? offset : nil
   }
@@ -90,7 +92,7 @@ enum Logfmt {
     guard end < rest.endIndex else { return nil }
     let quoted = Array(rest[...end])
     rest = rest[(end + 1)...]
-    // Most writers escape as JSON does. Other escapes stay as they are.
+    // Decode escape sequences as in JSON, which most loggers follow. Leave any other escapes unchanged.
     var json = JSONText()
     let isJSON = quoted.withUnsafeBytes { (try? json.parse($0)) != nil }
     let inner = Array(quoted.dropFirst().dropLast())

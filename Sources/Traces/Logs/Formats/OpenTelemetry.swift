@@ -13,7 +13,8 @@ struct OpenTelemetry {
     var origin: RecordOrigin
   }
 
-  /// The records that have arrived in any file. An exporter sends a batch again if it gets no acknowledgement.
+  /// The records seen so far in all files, used to detect duplicates. An exporter resends a batch if it gets no
+  /// acknowledgement.
   final class Delivered {
     fileprivate var records: Set<[String]> = []
   }
@@ -43,20 +44,22 @@ struct OpenTelemetry {
     "remoteEndpoint", "annotations", "tags",
   ]
 
-  /// An ordinary log line can have a trace id and tags too, but it also has fields of its own.
+  /// Whether a JSON object is a Zipkin span. An ordinary log line can have a trace id and tags too, but also has fields
+  /// that Zipkin does not define.
   private static func isZipkinSpan(_ value: LogValue) -> Bool {
     guard value["traceId"].kind == .string, value["id"].kind == .string else { return false }
     if value["localEndpoint"].kind == .object { return true }
     return value["tags"].kind == .object && (try? value.fields.allSatisfy { zipkinFields.contains($0.name) }) == true
   }
 
-  /// Zipkin's reporters send a list of spans, and its API returns a list of such lists.
+  /// Extracts the Zipkin spans from a list of spans, as reporters send it, or from a list of such lists, as the API
+  /// returns it.
   private static func zipkinSpans(in value: LogValue) -> [LogValue] {
     if value.kind == .array { return ((try? value.elements) ?? []).flatMap(zipkinSpans) }
     return value["traceId"].isPresent && value["id"].isPresent ? [value] : []
   }
 
-  /// Version 3 of Jaeger's API wraps a batch in `result`, and Tempo's in `trace`.
+  /// Removes the wrapper around a batch: `result` in version 3 of Jaeger's API, or `trace` in Tempo's.
   private static func unwrapped(_ root: LogValue) -> LogValue {
     ["result", "trace"].map { root[$0] }.first { $0["resourceSpans"].isPresent } ?? root
   }
@@ -72,13 +75,13 @@ struct OpenTelemetry {
 
     let times = entries[start...].map(\.nanoseconds)
     if times.contains(where: { $0 < latestTime }) { firstUnorderedLine = 0 }
-    // A single span is an element of a longer list.
+    // A lone Zipkin span comes from a longer list, whose spans can be in any order.
     if Self.isZipkinSpan(batch.root) { firstUnorderedLine = min(firstUnorderedLine, batch.line) }
     latestTime = max(latestTime, times.max() ?? 0)
   }
 
-  /// Removes the entries from an index on if all of them have arrived before. Log records have no ids, and two events
-  /// can have equal records, so only a whole list of them counts as a copy.
+  /// Removes the entries from `start` onwards if they are a resent batch. Log records have no ids, and distinct events
+  /// can look identical, so the whole list has to match.
   private mutating func removeCopies(from start: Int) {
     let added = Array(entries[start...])
     guard added.allSatisfy({ $0.origin.span != nil || $0.nanoseconds > 0 }) else { return }
@@ -116,7 +119,7 @@ struct OpenTelemetry {
         + (signal == "Spans" ? batch.root["batches"].elementsOrNone : [])
       {
         let resource = try Self.attributes(group["resource"]["attributes"])
-        // Versions before 0.15 call a scope an instrumentation library.
+        // Before OTLP 0.15, a scope was called an instrumentation library.
         for scope in try Self.elements(of: group, in: ["scope" + signal, "instrumentationLibrary" + signal]) {
           let start = entries.count
           for item in try Self.elements(of: scope, in: lists) {
@@ -129,8 +132,8 @@ struct OpenTelemetry {
     }
   }
 
-  /// The elements of the lists with these names. OTLP requires that unknown fields are ignored, but a known list
-  /// in Protobuf's spelling is an error, since its records would be lost.
+  /// The elements of the arrays with the given field names. Unknown fields are ignored, as OTLP requires, but a
+  /// snake_case spelling of a known field is an error, because its records would be lost.
   private static func elements(of owner: LogValue, in names: [String]) throws(LogError) -> [LogValue] {
     var elements: [LogValue] = []
     for (name, value) in try owner.fields {
@@ -214,7 +217,7 @@ struct OpenTelemetry {
   private mutating func add(zipkinSpan span: LogValue, line: Int) throws(LogError) {
     let endpoint = span["localEndpoint"]
     var resource: Members = []
-    // The port is left out, because one process uses several.
+    // Do not identify a process by its port, because one process can use several ports.
     for (name, field) in [("service.name", "serviceName"), ("ipv4", "ipv4"), ("ipv6", "ipv6")]
     where endpoint[field].isPresent {
       resource.append((name, endpoint[field].source))
@@ -229,7 +232,8 @@ struct OpenTelemetry {
     let id = "\(trace)/\(try span["id"].string)".lowercased()
     var origin = Self.origin(of: resource, nanoseconds: nanoseconds)
     if span["shared"].isPresent, (try? span["shared"].boolean) == true {
-      // The server's half of a call has the id of the client's half. A call that is retried has several such halves.
+      // In Zipkin, a server span shares the id of its client span, and retries create several server spans. Add the
+      // time to make the id unique.
       origin.span = "\(id) at \(nanoseconds)"
       origin.causes = [id]
     } else {
@@ -296,7 +300,7 @@ struct OpenTelemetry {
       unplaced.remove(span)
       stack += (waiting.removeValue(forKey: span) ?? []).reversed()
     }
-    // Keep the spans that wait for each other, so that the verifier reports their impossible order.
+    // Keep any spans whose parent links form a cycle, so that the verifier can report the cycle.
     entries = (sorted + waiting.values.joined().sorted { $0.nanoseconds < $1.nanoseconds }).reversed()
   }
 
@@ -325,6 +329,8 @@ struct OpenTelemetry {
     }
   }
 
+  /// Formats members as a JSON object.
+  ///
   /// - Parameter attributes: The number of leading members that are attributes. These are all kept, even if their names
   ///   repeat.
   private static func object(_ members: Members, attributes: Int = .max) -> String {
@@ -361,6 +367,7 @@ package struct RecordOrigin {
 }
 
 extension LogValue {
-  /// Unlike `try? string`, this builds no error. Finding the path for an error takes time linear in the batch.
+  /// The value as a string, or nil if it is not one. This is faster than `try? string`, which scans the whole batch to
+  /// build an error.
   fileprivate var stringIfPresent: String? { kind == .string ? try? string : nil }
 }

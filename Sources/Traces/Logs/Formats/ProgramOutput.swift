@@ -17,8 +17,8 @@ final class ProgramOutput {
   }
 
   let input: LogInput
-  /// The kind of envelope. It is nil until the first envelope, or until there have been too many plain lines for a
-  /// banner.
+  /// The format in which a container runtime or journald has wrapped the lines. Nil until a wrapped line, or enough
+  /// plain lines, have been seen.
   @exclusivity(unchecked) private(set) var wrapping: Wrapping?
   /// The number of the line that was read last. `isUnfinished` and `envelope` describe the same line.
   @exclusivity(unchecked) private(set) var number = 0
@@ -31,7 +31,7 @@ final class ProgramOutput {
 
   /// Lines that were put back, as a stack whose last element is read next.
   @exclusivity(unchecked) private var returned: [Line] = []
-  /// For each stream, the beginning of a long line that the runtime has cut into pieces.
+  /// For each output stream, the text so far of a long line that the container runtime has split into pieces.
   private var pieces: [String: Line] = [:]
   /// The time, stream and tag with which a container runtime begins its lines.
   private var criPrefixes: KnownPrefixes = KnownPrefixes()
@@ -111,7 +111,7 @@ final class ProgramOutput {
 
   // MARK: Envelopes
 
-  /// Whether the line that was read last is only the beginning of a container runtime's envelope.
+  /// Whether the last line was truncated inside the prefix that the container runtime adds.
   func isCutEnvelope(_ line: [UInt8]) -> Bool { envelope == nil && criPrefixes.begin(with: line) }
 
   static func wrapping(of bytes: UnsafeRawBufferPointer) -> Wrapping {
@@ -139,7 +139,8 @@ final class ProgramOutput {
     return parts
   }
 
-  /// - Returns: False if the line is not an envelope.
+  /// Extracts the program's output from a line that a container runtime or journald has wrapped. Returns false if the
+  /// line is not wrapped.
   private func unwrap(_ bytes: UnsafeRawBufferPointer) throws(LogError) -> Bool {
     var text: [UInt8]
     let stream: String
@@ -181,7 +182,7 @@ final class ProgramOutput {
     return true
   }
 
-  /// journald writes a message with control characters as an array of bytes.
+  /// The bytes of a journald message. It is a string, or an array of bytes if it contains control characters.
   private static func bytes(of message: LogValue) throws -> [UInt8] {
     guard message.kind == .array else { return Array(try message.string.utf8) }
     return try message.elements.map { UInt8(truncatingIfNeeded: try $0.integer) }
@@ -203,12 +204,13 @@ extension BidirectionalCollection<UInt8> {
 }
 
 extension UInt8 {
-  /// Zero bytes count as spaces, because a file that was truncated while it was being written contains them.
+  /// Whether the byte is white space. This includes NUL, which fills a log file that was truncated while it was being
+  /// written.
   var isSpace: Bool { self == 0x20 || self == 9 || self == 13 || self == 10 || self == 0 }
 
   var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }
 
-  /// Bytes beyond ASCII count as letters.
+  /// Whether the byte is an ASCII letter or part of a non-ASCII character.
   var isLetter: Bool { (self | 0x20) &- UInt8(ascii: "a") < 26 || self >= 0x80 }
 
   func isOne(of characters: StaticString) -> Bool { characters.withUTF8Buffer { $0.contains(self) } }

@@ -1,7 +1,8 @@
-/// Finds the end of a value in JSON or EDN by counting the brackets outside strings. The parser finds the mistakes.
+/// Finds the end of a value in JSON or EDN by counting the brackets outside strings. Syntax errors are left to the
+/// parser.
 @usableFromInline
 package struct BracketCounter {
-  /// Whether parentheses are brackets too, and a backslash also escapes outside strings.
+  /// Whether to follow EDN syntax, in which parentheses also nest and a backslash can occur outside strings.
   @usableFromInline let allowsEDN: Bool
   @usableFromInline var depth: Int = 0
   @usableFromInline var isInString: Bool = false
@@ -12,7 +13,7 @@ package struct BracketCounter {
   /// Whether the next byte is in a string, or escaped.
   @inlinable package var isQuoted: Bool { isInString || isEscaped }
 
-  /// - Returns: Whether the byte closes the outermost bracket.
+  /// Processes the next byte, and returns whether it closes the outermost bracket.
   @inlinable @inline(__always)
   package mutating func take(_ byte: UInt8) -> Bool {
     switch byte {
@@ -30,7 +31,7 @@ package struct BracketCounter {
   }
 }
 
-/// Parses decimal digits with an optional minus sign. It returns nil for any other text, and on overflow.
+/// Parses decimal digits with an optional minus sign. Returns nil for any other text, and on overflow.
 @inlinable
 package func decimalInteger(_ bytes: UnsafeRawBufferPointer) -> Int? {
   let isNegative = bytes.count > 0 && bytes[0] == UInt8(ascii: "-")

@@ -4,7 +4,7 @@ struct Timestamp {
   enum Extent {
     case full, withoutYear, withoutDate
 
-    /// The seconds after which such timestamps repeat.
+    /// The number of seconds after which a timestamp without a year or a date wraps around. Nil for a full date.
     var period: Double? {
       switch self {
       case .full: nil
@@ -40,9 +40,9 @@ private struct DateScanner {
     case dayFirst
     /// `Jan 31`: syslog, and `ctime`, which puts the year after the time.
     case monthFirst
-    /// `I0131` and `I20260131`, with or without the letter for the severity.
+    /// The glog format: `I0131` or `I20260131`, with or without the severity letter.
     case glog
-    /// log4j and Logback without a configuration.
+    /// No date, as in the default formats of log4j and Logback.
     case timeOnly
   }
 
@@ -126,12 +126,13 @@ private struct DateScanner {
     _ = skip(":")
     guard let minutes = rest.isEmpty ? 0 : digits(2), minutes < 60 else { return nil }
 
-    // Go adds the name of the zone, which can be a number, and the reading of its monotonic clock.
+    // Skip the extras that Go prints after the offset: the zone name, which can be numeric, and a monotonic clock
+    // reading.
     if skip(" ") { rest = skip("+-") ? rest.drop(while: \.isDigit) : rest.drop(while: \.isLetter) }
     return rest.isEmpty || rest.starts(with: " m=".utf8) ? sign * (hours * 60 + minutes) : nil
   }
 
-  /// Parses one of some words, and returns its position, from 1.
+  /// Parses one of the given words, and returns its 1-based position in the list.
   private mutating func word(among words: [String]) -> Int? {
     guard let index = words.firstIndex(where: { rest.starts(with: $0.utf8) }) else { return nil }
     rest = rest.dropFirst(words[index].utf8.count)

@@ -2,13 +2,13 @@ import DistCheckSystem
 
 /// A stream of bytes, from a file or from another source that is being decompressed or decoded.
 protocol ByteSource: AnyObject {
-  /// Waits for some bytes.
+  /// Reads into the buffer, blocking until some bytes are available.
   ///
   /// - Returns: The number of bytes read, which is 0 at the end, or nil if reading was stopped.
   func read(into buffer: UnsafeMutableRawBufferPointer) throws(LogError) -> Int?
 }
 
-/// The replacement for a file that has been closed.
+/// A placeholder that replaces a source once its file has been closed.
 final class ClosedSource: ByteSource {
   func read(into buffer: UnsafeMutableRawBufferPointer) -> Int? { 0 }
 }
@@ -100,7 +100,7 @@ final class FileSource: ByteSource {
 /// The creator of the pipe keeps it open, so that no bytes are lost between two readers.
 package struct Spool {
   var path: String
-  /// Whether another reader may follow.
+  /// Whether the input may have to be read again later.
   var isKept: Bool
 
   package init(path: String, isKept: Bool) {

@@ -7,7 +7,8 @@ final class Decompression: ByteSource {
     ("bzip2", Array("BZh91A".utf8)),
   ]
 
-  /// The program that decompresses a file with these first bytes. The file name is no guide, since pipes have none.
+  /// Chooses a decompression program from the file's magic bytes. The file extension is not used, because a pipe has
+  /// none.
   static func program(for beginning: [UInt8]) -> String? {
     signatures.first { beginning.starts(with: $0.bytes) }?.program
   }
@@ -17,11 +18,11 @@ final class Decompression: ByteSource {
   private var process: SystemProcess?
   /// The program's standard input; nil once the source has ended.
   private var input: Descriptor?
-  /// The reading end of that pipe. Keeping it open prevents a SIGPIPE in this process if the program exits early.
+  /// The read end of the decompressor's input pipe. Keeping it open prevents a SIGPIPE if the decompressor exits early.
   private let inputEnd: Descriptor
   private let output: Descriptor
   private let chunk = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 16, alignment: 1)
-  /// The part of the chunk that the program has not taken yet.
+  /// The range of the current chunk that has not been written to the decompressor yet.
   private var unsent = 0..<0
 
   init(_ source: any ByteSource, by program: String) throws(LogError) {

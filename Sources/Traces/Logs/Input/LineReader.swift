@@ -2,6 +2,8 @@
 public final class LineReader {
   private let input: LogInput
 
+  /// Opens a file for reading line by line.
+  ///
   /// - Parameters:
   ///   - path: A file, or a named pipe.
   ///   - name: The file's name in error messages.

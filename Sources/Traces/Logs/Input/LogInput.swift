@@ -8,9 +8,9 @@ public final class LogInput {
   public let name: String
   /// The number of the line that was read last, from 1.
   @exclusivity(unchecked) public private(set) var line = 0
-  /// Whether that line was the last of the file, and had no line feed.
+  /// Whether the most recent line ended the file without a newline.
   @exclusivity(unchecked) public private(set) var isUnfinished = false
-  /// The encodings that were undone to get the lines, such as `gzip` and `UTF-16`.
+  /// The compression formats and text encodings that were detected, such as `gzip` and `UTF-16`.
   private(set) var encodings: [String] = []
 
   private var source: any ByteSource
@@ -26,9 +26,11 @@ public final class LogInput {
   @exclusivity(unchecked) private var searched = 0
   private var isAtEnd = false
 
-  /// The greatest length of a line. A file with a longer line is not a log.
+  /// The maximum line length in bytes. A longer line is an error.
   static let longestLine = 64 << 20
 
+  /// Opens a file for reading.
+  ///
   /// - Parameters:
   ///   - path: A file, or a named pipe.
   ///   - name: The file's name in error messages.
@@ -108,7 +110,7 @@ public final class LogInput {
     return UnsafeRawBufferPointer(start: buffer.baseAddress! + start, count: stop - start)
   }
 
-  /// - Returns: False if reading was stopped.
+  /// Reads more bytes into the buffer. Returns false if reading was stopped.
   private func fill() throws(LogError) -> Bool {
     if !hasBegun { try recogniseEncodings() }
 
@@ -132,7 +134,8 @@ public final class LogInput {
     end += count
     isAtEnd = count == 0
 
-    // A pipe may not have delivered its first line feed yet.
+    // Detect carriage-return line endings only once enough input has arrived, because a pipe may not have delivered its
+    // first newline yet.
     if line == 0, isAtEnd || end == buffer.count || !waits && encodings.isEmpty,
       !buffer[..<end].contains(10), buffer[..<end].dropLast().contains(13)
     {

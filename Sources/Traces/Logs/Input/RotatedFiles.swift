@@ -21,7 +21,8 @@ package enum RotatedFiles {
     return groups.values.map { $0.sorted { $0.age < $1.age }.map(\.index) }.sorted { $0.min()! < $1.min()! }
   }
 
-  /// The name of a numbered file that is missing from a group, although the group has an older file.
+  /// Finds a gap in a series of rotated files, such as a missing `app.log.1` when `app.log.2` is given, and returns the
+  /// missing name.
   package static func firstMissing(among group: [String]) -> String? {
     guard let current = group.last.map(withoutCompression) else { return nil }
     let numbers = group.compactMap { name -> Int? in
@@ -30,10 +31,10 @@ package enum RotatedFiles {
     return stride(from: 1, to: numbers.max() ?? 0, by: 1).first { !numbers.contains($0) }.map { "\(current).\($0)" }
   }
 
-  /// Older files compare as less.
+  /// A sort key that puts older rotated files first.
   private enum Age: Comparable {
     case dated(String)
-    /// The number, negated.
+    /// The file's numeric suffix. It is negated, because a higher number means an older file.
     case numbered(Int)
     case current
   }
@@ -62,7 +63,7 @@ package enum RotatedFiles {
     guard let first = suffix.first, "-._".contains(first), digits.count >= 8, digits.hasPrefix("20"),
       suffix.allSatisfy({ $0.isNumber || "-._T".contains($0) })
     else { return nil }
-    // The date may be followed by a number without leading zeros, so pad each part.
+    // Pad each number with zeros, so that comparing the suffixes as strings puts 2 before 10.
     let parts = suffix.split { !$0.isNumber }.map { String(repeating: "0", count: max(0, 20 - $0.count)) + $0 }
     return .dated(parts.joined())
   }
