@@ -24,6 +24,10 @@ final class ModelJudge: Judge {
   /// run.
   var trustsSteps: Bool = false
   private let decoder: PlainDecoder
+  /// A decoder for each of the specification's views, or nil for a view without a layout.
+  private lazy var viewDecoders: [PlainDecoder?] = system.views.map { view in
+    view.layout.map { PlainDecoder($0, hasDefaults: true) }
+  }
   private let hasMapOfStructs: Bool
   private let results: ResultCheck
   private var initial: Int = 0
@@ -110,8 +114,7 @@ final class ModelJudge: Judge {
     let first = JSON(system.shownValue(of: system.initialStates[initial]))
     let isPartial = reply.fields.partial != nil
     var json = decoder.completed(reply.json(state), initial: first, isPartial: isPartial)
-    for (view, shown) in zip(system.views, first.members.suffix(system.views.count)) {
-      guard let own = view.layout.map({ PlainDecoder($0, hasDefaults: true) }) else { continue }
+    for case (let own?, let shown) in zip(viewDecoders, first.members.suffix(system.views.count)) {
       json = json.replacing(shown.key, by: own.completed(json[shown.key], initial: shown.value, isPartial: isPartial))
     }
     return json

@@ -8,6 +8,7 @@ struct EventShape {
     "data", "clientid", "operation",
   ]
 
+  /// The field names, normalised by `OperationRecords.Members.plain(_:)`.
   private var names: Set<String> = usualNames
   /// The bytes with which the first event begins, up to the end of its first field name.
   private var opening: [UInt8] = []
@@ -25,7 +26,7 @@ struct EventShape {
   }
 
   private static func names(in event: EventText) -> Set<String> {
-    Set(event.members(0).map { event.string($0.name).lowercased() })
+    Set(event.members(0).map { OperationRecords.Members.plain(event.string($0.name)) })
   }
 
   func opens(_ text: some Sequence<UInt8>) -> Bool { !opening.isEmpty && text.starts(with: opening) }
@@ -40,8 +41,8 @@ struct EventShape {
       let isQuoted = ["\":", "':", "\\\":"].contains { text[word.endIndex...].starts(with: $0.utf8) }
       guard isKeyword || isQuoted else { continue }
 
-      let name = String(decoding: word, as: UTF8.self).lowercased()
-      if names.contains(name) || names.contains(OperationRecords.Members.plain(name)) { found.insert(name) }
+      let name = OperationRecords.Members.plain(String(decoding: word, as: UTF8.self))
+      if names.contains(name) { found.insert(name) }
     }
     return found.count >= 2
   }
