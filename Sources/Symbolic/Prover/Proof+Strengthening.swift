@@ -136,7 +136,7 @@ extension Proof {
         guard confirm([(value, next)], for: [goal]) else { continue }
         result.notes.append(
           "\"\(system.properties[goal.number].name)\" relies on an inferred invariant of \(clauses) "
-            + "\(clauses == 1 ? "clause" : "clauses"), which distcheck cannot write with quantifiers")
+            + "\(clauses == 1 ? "clause" : "clauses"), which distcheck cannot print as a quantified lemma")
       case .run(let states):
         if let path = replay(through: states.map(formulas.words), breaking: goal.number) {
           refute(goal.number, by: path)

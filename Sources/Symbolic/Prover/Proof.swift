@@ -294,7 +294,8 @@ final class Proof {
       let states = wholeStates ?? trace.system.flatMap(replay)
     else {
       outcomes[index] = .untranslatable(
-        reason: "a run violates it, but the violation cannot be replayed; make actions depend only on the state",
+        reason:
+          "a run violates the property, but the violation cannot be replayed; make actions depend only on the state",
         line: system.properties[index].location.line)
       return
     }

@@ -395,7 +395,7 @@ package final class Campaign {
         finding = found
       }
       if first.kind == .hangs { finding.message = first.message }
-      if !isDone { finding.details.append("shrinking was cut short") }
+      if !isDone { finding.details.append("shrinking was stopped early, so a shorter failing run may exist") }
       if results.count < 3, !isStopped() {
         report.nondeterminism =
           report.nondeterminism ?? "the shrunk run fails in only \(results.count) of 3 fresh driver processes"

@@ -52,13 +52,13 @@ extension DriveReport {
     guard stopReason == nil else { return }
 
     if steps == 0 && !isReplay {
-      stopReason = "there was no step to request from the driver"
+      stopReason = "nothing was tested, because there was no step to request from the driver"
     } else if fieldsCompared.isEmpty, resultsCompared == 0, actions.allSatisfy({ $0.refused == 0 }),
       steps > 0 || !sessions[0].hasReportedState
     {
       stopReason = "the driver's replies to steps contain no state fields"
     } else if steps > 0, actions.allSatisfy({ $0.taken + $0.refused == 0 }) {
-      stopReason = "none of the replies corresponds to a step"
+      stopReason = "none of the driver's replies was matched to a step of the specification"
     } else if isThin, resultsCompared == 0,
       !system.properties.contains(where: { $0.kind == .always || $0.kind == .step || $0.refinement != nil })
     {
@@ -81,8 +81,8 @@ extension DriveReport {
     }
     if let path = all.lazy.compactMap(\.keptStruct).first {
       notes.append(
-        "structs that a reply omits, such as \(path.dropFirst()), were taken to be unchanged; "
-          + "if the code can lose them, make the map's values optional")
+        "structs that a reply omits, such as \(path.dropFirst()), were assumed to be unchanged; "
+          + "to detect lost entries, make the map's values optional")
     }
     if isThin, !system.isThin {
       notes.append("the driver lists its steps, so the actions of the specification were not used")

@@ -52,7 +52,7 @@ final class ResultCheck {
       return false
     }
     if step !== asked, step.arguments.count < decoders.count {
-      coverage.unchecked = "a reply names \(step.action) without the arguments that its Returns needs"
+      coverage.unchecked = "a reply names \(step.action) without the arguments that are needed to check its result"
       return false
     }
     guard step.arguments.count >= decoders.count else {
@@ -89,7 +89,7 @@ final class ResultCheck {
   }
 
   func difference(after step: Step, trace: Report.Trace?) -> Halt {
-    var finding = Finding(.difference, "the code differs in the result of \(step.title)")
+    var finding = Finding(.difference, "the code returns the wrong result for \(step.title)")
     finding.differences = Array(differences.prefix(20))
     finding.trace = trace
     return .found(finding)

@@ -60,7 +60,7 @@ final class ThinJudge: Judge {
     let actual = try reply.step(insteadOf: step) ?? step
     if !system.results.isEmpty, !actionHashes.contains(actual.actionHash) {
       coverage.unchecked =
-        "a reply names \(actual.action), which the driver has not listed, so it cannot be matched to a Returns"
+        "a reply names \(actual.action), which the driver has not listed, so its result cannot be checked"
     }
 
     for _ in 0..<words { states.append(states[states.count - words]) }

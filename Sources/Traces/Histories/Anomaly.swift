@@ -43,7 +43,7 @@ struct AnomalyList {
     let count = all.count
     all.removeAll { ["lost", "torn"].contains($0.name) && !$0.example.core.contains { history.span($0).isFinal } }
     if all.count < count {
-      gap = gap ?? "some elements seem lost, but the missing lines may have reads that return them"
+      gap = gap ?? "some elements appear to be lost, but reads in the missing part of the file may have returned them"
     }
   }
 

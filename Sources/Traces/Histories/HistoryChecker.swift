@@ -19,7 +19,7 @@ final class HistoryChecker {
     history.reliableParts.filter { $0.history.count > 0 }.map { (HistoryChecker($0.history), $0.isWhole) }
   private lazy var sortedByTime: HistoryChecker? = history.unusedTimes?.sorting(history).map(HistoryChecker.init)
 
-  fileprivate static let nothingRead: String = "nothing was read, so no result could have been wrong"
+  fileprivate static let nothingRead: String = "nothing was read, so the history has no results to check"
   private static let noBeginnings = "the file has only completions, and does not say when operations began"
   private static let noFinalRead =
     "no read is marked as final, so nothing shows whether the replicas converge; mark the last reads with "

@@ -114,7 +114,9 @@ extension HistoryReport {
     }
 
     isOpenDespiteGaps = isSelective ? !obstacles.isEmpty : obstacles.count == findings.count
-    if isOpenDespiteGaps, let hidden { notes.append("Accepting the gaps would not give a verdict: \(hidden).") }
+    if isOpenDespiteGaps, let hidden {
+      notes.append("Even if you accept the unchecked parts, there is no verdict: \(hidden).")
+    }
   }
 
   /// Infers the verdicts of undecided models from stronger and weaker models, as a run without `--model` would.

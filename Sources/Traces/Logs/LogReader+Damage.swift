@@ -1,7 +1,7 @@
 // Distinguishes truncated lines from unrelated text, and from events that the mapping cannot read.
 extension LogReader {
-  static let cutLine: String = "the line is only the beginning of an event"
-  static let joinedLines: String = "the line is the beginning of one event, followed by another"
+  static let cutLine: String = "the line contains an incomplete event"
+  static let joinedLines: String = "the line contains an incomplete event, followed by another event"
 
   func cutOff(_ reason: String, line: Int) -> LogError {
     var error = LogError("the last line is cut off: \(reason)", file: name, line: line).losing(events: 1)

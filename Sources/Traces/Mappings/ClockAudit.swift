@@ -32,7 +32,9 @@ struct ClockAudit {
       return "event \(first.upperBound) of \(process)"
     }
     guard !missing.isEmpty else { return nil }
-    return "the vector clocks count events that no line has, such as \(missing.prefix(3).joined(separator: ", ")); "
+    return
+      "the vector clocks refer to events that are not in the log, "
+      + "such as \(missing.prefix(3).joined(separator: ", ")); "
       + "if the mapping skips those lines, set event.process and event.clock before event.skip()"
   }
 }

@@ -28,7 +28,7 @@ extension LogVerification {
     report.notes += gaps.map(\.text)
 
     let duplicates = sources.flatMap(\.files).reduce(0) { $0 + ($1.reader?.duplicates ?? 0) }
-    if duplicates > 0 { report.notes.append("left out \(counted(duplicates, "record")) that the exporter sent again") }
+    if duplicates > 0 { report.notes.append("left out \(counted(duplicates, "record")) that the exporter sent twice") }
 
     if let possibleCause, report.verdict != .inconclusive {
       report.notes.append(possibleCause)
@@ -83,7 +83,7 @@ extension LogVerification {
     report.stopReason = "unchecked"
     if let broken = report.broken.take() {
       report.notes.append(
-        "the lines that were read violate \"\(broken.property)\" at \(broken.place.file):\(broken.place.line)")
+        "the readable part of the log violates \"\(broken.property)\" at \(broken.place.file):\(broken.place.line)")
     }
     if let fault = report.fault.take() {
       report.notes.append("at \(fault.place.file):\(fault.place.line), \(fault.part) fails: \(fault.message)")

@@ -170,7 +170,7 @@ final class ProcessVerification {
     let finished = events.finishedProcesses
     let hasEmptyLog = Set(frontier.map(\.source)).count < pass.sources.count
     if let name = finished.first(where: clocks.lacksEnd) ?? (hasEmptyLog ? events.unknownClockKeys.first : nil) {
-      return "the vector clocks count more events of \(name) than were logged"
+      return "the vector clocks refer to more events of \(name) than were logged"
     }
 
     // A missing parent span is no evidence of truncation, because its service may not have been sampled or exported.
@@ -241,7 +241,7 @@ final class ProcessVerification {
     pass.draft.ordering.isReduced = search.isReduced
     if search.isReduced {
       pass.draft.notes.append(
-        "reorderings of events that commuted in sample runs were skipped; pass --all-orders to try them too")
+        "some event orders were skipped, because the events commuted in sample runs; pass --all-orders to try them")
     }
     for case (_, .stuck(let event)) in impasse.processes
     where unfinished.contains(where: { $0 == (event.file, event.line) }) {
@@ -271,7 +271,7 @@ final class ProcessVerification {
       report.notes.append("to get a verdict, \(order), or \(hasRoom ? "pass --all-orders" : "raise --max-states")")
       if case .breaks(let property, let event?) = impasse.cause {
         report.notes.append(
-          "the best order found violates \"\(pass.follower.system.properties[property].name)\" "
+          "the event order that matches most of the log violates \"\(pass.follower.system.properties[property].name)\" "
             + "at \(event.file):\(event.line)")
       }
     }

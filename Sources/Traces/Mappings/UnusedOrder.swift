@@ -37,7 +37,7 @@ struct UnusedOrder {
 
   private mutating func note(_ clock: [String: Int], of event: RawEvent, line: Int) {
     if contradiction == nil, !event.isSkipped, clocks.hasMentioned(clock) {
-      contradiction = "the vector clocks of earlier lines already count the event in line \(line)"
+      contradiction = "the vector clocks of earlier lines already include the event in line \(line)"
     }
     if let process = event.process { clocks.noteLine(of: process, clock: clock) }
     for (name, tick) in clock { clocks.noteMention(of: name, tick: tick) }

@@ -49,7 +49,7 @@ struct DeadValueAnalysis {
     let isGrowing = translation.system.initialStates[0].withUnsafeBytes {
       network.list.isSet($0.baseAddress! + network.bytes.lowerBound)
     }
-    var reason = isGrowing ? "it is a growing network" : "it is part of a ghost field"
+    var reason = isGrowing ? "the network has no fixed capacity" : "it is part of a ghost field"
     if !isGrowing && SystemCircuit.ghostBytes(of: translation.system.layout).isDisjoint(with: network.bytes) {
       do { return try NetworkFormulas(network, translation) } catch { reason = error.reason }
     }

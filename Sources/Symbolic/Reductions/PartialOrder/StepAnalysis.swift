@@ -89,7 +89,7 @@ public struct StepAnalysis {
         sentences.append("the instances of each of these actions are analysed together, as one step: \(names)")
       }
       if probe.hasGivenUpValues {
-        sentences.append("the analysis took too long to find out which values occur together")
+        sentences.append("the analysis of reachable value combinations took too long, so the reduction may be weaker")
       }
       let open = undecided + (queries?.unanswered ?? 0)
       if open > 0 {

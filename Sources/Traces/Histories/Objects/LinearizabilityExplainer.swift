@@ -29,8 +29,8 @@ struct LinearizabilityExplainer {
     if unknown > 0 {
       summary +=
         objects.type == .stack
-        ? "; \(counted(unknown, "pop")) with unknown outcome cannot remove all the values on top in time"
-        : "; older values account for \(counted(unknown, "dequeue")) with unknown outcome"
+        ? "; \(counted(unknown, "pop")) with unknown outcome cannot have removed all the blocking values in time"
+        : "; removing older values uses up \(counted(unknown, "dequeue")) with unknown outcome"
     }
 
     var violation = Violation(core: historyIndices, summary: summary + least.caveat)

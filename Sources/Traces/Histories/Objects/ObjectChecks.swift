@@ -21,7 +21,9 @@ public struct ObjectChecks {
   public func verdict(
     of history: RecordedHistory, for model: ConsistencyModel, isStopped: () -> Bool = { false }
   ) -> Verdict {
-    guard let objects = ObjectHistory(history) else { return .unknown("the history has transactions") }
+    guard let objects = ObjectHistory(history) else {
+      return .unknown("this model does not apply to a history of transactions")
+    }
     if model.name == "linearizable" { return LinearizabilityCheck(objects: objects).verdict(isStopped: isStopped) }
     if model.name == "sequential" { return SequentialCheck(objects: objects).verdict(isStopped: isStopped) }
     guard Self.models.contains(model) else { return .unknown("\(model.name) does not apply to single objects") }

@@ -181,7 +181,7 @@ struct StackOrder {
         if values[number].orphan != nil, reach(number) > reach(lastOrphan) { lastOrphan = number }
       }
       let link = reach(lastKnown) > covered ? lastKnown! : lastOrphan!
-      precondition(reach(link) > covered, "the removed values cover the stretch")
+      precondition(reach(link) > covered, "the removed values must cover the whole interval")
       while chain.count > 1, reach(chain[chain.count - 2]) > values[link].putEnd { chain.removeLast() }
       if values[link].putEnd <= begin { chain = [] }
       chain.append(link)

@@ -118,7 +118,7 @@ struct Answers {
       if isSure {
         if !found.isEmpty, !function.isConditional {
           history.remarks.append(
-            "The replies to \(function.name) are taken to say whether it changed anything. See --ignore-reply.")
+            "The replies to \(function.name) are interpreted as whether it changed anything. See --ignore-reply.")
         }
         for (index, answer) in found { sure[index].take(answer, of: history.type) }
       } else if !found.isEmpty {
@@ -201,7 +201,7 @@ struct Answers {
 extension RecordedHistory {
   fileprivate mutating func leaveUnchecked(_ reply: String, to function: Function) {
     gaps.note(
-      "the reply \(reply) to \(function.name) has no known meaning; "
+      "the reply \(reply) to \(function.name) is not recognised; "
         + "if it is just an acknowledgement, pass --ignore-reply \(function.name)",
       acceptedBy: .init("--ignore-reply", "\(function.name)"))
   }

@@ -57,7 +57,9 @@ struct CSVEvents {
 
     // Pass on a complete row even if its event type is invalid, so that the parser can report the mistake.
     guard isEvent(cells) || cells.count == names.count && namesFunction(cells) else {
-      if events.shape.resembles(line) { return events.skipDamagedLine(first, "the event is not in CSV") }
+      if events.shape.resembles(line) {
+        return events.skipDamagedLine(first, "the line looks like an event, but is not a CSV row")
+      }
       return skip(cells, first, "the row is incomplete", &events)
     }
     guard cells.count <= names.count else {

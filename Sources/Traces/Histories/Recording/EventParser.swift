@@ -176,7 +176,7 @@ struct EventParser {
       }
       if let strict = records.withRefusals, case let orders = strict.orders() {
         let question =
-          "the model holds only if ok=false is not an answer from the store; "
+          "the model holds only if ok=false does not report a result, such as a missing key; "
           + "give such records an error or a status, or pass --ignore-reply FUNCTION"
         history.rivals.append(
           .init(

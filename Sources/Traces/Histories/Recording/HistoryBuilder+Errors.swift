@@ -36,7 +36,7 @@ extension HistoryBuilder {
     case (true, true): unknownErrors.append((error, possible, function, index))
     case (true, false): untestedErrors.append(error)
     case (false, false):
-      gaps.note("the operation in line \(line(of: index)) is answered with an error, but its invocation has no key")
+      gaps.note("the operation in line \(line(of: index)) returned an error, but its invocation does not name a key")
     }
     return nil
   }

@@ -67,7 +67,8 @@ extension HistoryBuilder {
     history.damage.lostValues.formUnion(skipped.lostUpdates.values(in: history))
     if namesProcesses == false, options.fields[.process] != ReadingOptions.absent, history.count > 1 {
       let question =
-        "the events name no process; \(processAdvice), or --field process=none if each operation has its own process"
+        "the events have no process field; \(processAdvice), "
+        + "or --field process=none if each operation has its own process"
       history.rivals.append(
         .init(history: history.inOneProcess, question: question, isEssential: !unused.names.isEmpty))
     }
@@ -86,7 +87,7 @@ extension HistoryBuilder {
     }
     if firstCompletion != nil { all.append("The file has only completions, so it does not say when operations began.") }
     if namesProcesses == false {
-      all.append("The events name no process, so each operation is treated as a separate process.")
+      all.append("The events have no process field, so each operation is treated as a separate process.")
     }
     if !options.ignored.isEmpty, ignoredCount > 0 {
       all.append(

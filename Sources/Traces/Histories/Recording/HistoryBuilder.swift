@@ -305,7 +305,7 @@ struct HistoryBuilder {
       namesProcesses = fields.process != nil
     }
     guard namesProcesses == (fields.process != nil) else {
-      throw error("some events name their process, and others do not", event.line)
+      throw error("some events have a process field, and others do not", event.line)
     }
 
     let process: Int32
@@ -318,7 +318,7 @@ struct HistoryBuilder {
       // Without process ids, each operation is its own process. Completions can then be matched to invocations only if
       // operations do not overlap.
       if begins, case .busy? = running.last, skipped.lastDamage?.place.event != eventIndex {
-        throw error("operations overlap, and the events name no process; \(processAdvice)", event.line)
+        throw error("operations overlap, and the events have no process field; \(processAdvice)", event.line)
       }
       process = processes.number(of: String(begins ? running.count : max(0, running.count - 1)))
     }

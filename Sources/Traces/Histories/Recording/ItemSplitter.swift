@@ -29,7 +29,7 @@ struct ItemSplitter {
   private var hasWholeLines = false
 
   static let longestEvent = 64 << 20
-  private static let notClosed: String = "the event is not closed"
+  private static let notClosed: String = "the event has no closing bracket"
 
   init(file: String) { self.file = file }
 

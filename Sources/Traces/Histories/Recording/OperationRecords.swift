@@ -132,7 +132,9 @@ struct OperationRecords {
     guard call <= end else { throw fail("the operation returns before it is called") }
 
     let isWhole = builder.workload == .object
-    guard field(.f) != nil || isWhole else { throw fail("the record does not name its function; pass --field f=NAME") }
+    guard field(.f) != nil || isWhole else {
+      throw fail("the record has no field for the operation name; pass --field f=NAME")
+    }
     let name = field(.f).map(event.shown) ?? "call"
     let function = isWhole ? nil : Function(named: builder.options.functions[name] ?? name)
 
@@ -441,7 +443,7 @@ struct OperationRecords {
           + "the client continues as a new process.")
     }
     if clientField == nil {
-      builder.remarks.append("The records name no client, so each operation is treated as a separate process.")
+      builder.remarks.append("The records have no client field, so each operation is treated as a separate process.")
     }
     if !unused.isEmpty {
       builder.remarks.append(

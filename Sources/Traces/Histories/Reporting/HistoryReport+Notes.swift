@@ -43,7 +43,7 @@ extension HistoryReport {
         enumerated(Lattice.objects.entries.filter { all.contains($0.model) && !set.contains($0.model) }.map(\.title))
       }
       notes.append(
-        "A session guarantee was broken: \(missing.joined(separator: ", or ")). The history does not tell which.")
+        "A session guarantee was broken: \(missing.joined(separator: ", or ")). The history does not show which one.")
     }
     return notes
   }

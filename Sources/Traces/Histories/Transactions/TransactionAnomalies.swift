@@ -44,7 +44,7 @@ struct TransactionAnomalies {
     if !list.all.contains(where: { $0.name == "G0" }), !relations.appends.cycle(isStopped: isStopped).isEmpty {
       add("G0", count: 1, explainer.appendCycle(isStopped: isStopped))
     }
-    if !isComplete { list.gap = "the search for cycles was cut short" }
+    if !isComplete { list.gap = "the search for dependency cycles was stopped early" }
   }
 
   private mutating func add(_ name: String, count: Int, _ example: Violation) {

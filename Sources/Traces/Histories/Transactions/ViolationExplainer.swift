@@ -24,7 +24,7 @@ struct ViolationExplainer {
     violation.anomaly = certainName(of: found.cycle, in: few, isStopped)
     if !found.otherwise.isEmpty {
       violation.summary +=
-        ". Another order of writes does not help: " + found.otherwise.map { reason($0, few) }.joined(separator: "; ")
+        ". The opposite order of writes also fails: " + found.otherwise.map { reason($0, few) }.joined(separator: "; ")
     }
     return violation
   }

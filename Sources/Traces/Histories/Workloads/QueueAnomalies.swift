@@ -59,7 +59,8 @@ struct QueueAnomalies {
     if queues.allSatisfy({ $0.lastTake < 0 }), list.all.isEmpty, !order.isEmpty, list.gap == nil,
       queues.allSatisfy(\.unknownTakes.isEmpty)
     {
-      list.showsNothing(because: "no dequeue returned an element or was required to, so there was nothing to check")
+      list.showsNothing(
+        because: "no dequeue returned an element or should have returned one, so there was nothing to check")
     }
     list.notes += latencies.note("no dequeue missed an element")
   }
@@ -125,7 +126,7 @@ struct QueueAnomalies {
     let missed = queue.left.filter { operations[$0.put].span.end < operations[last].span.begin }
     if missed.count < queue.left.count {
       list.notes.append(
-        "No drain began after the enqueue of \(counted(queue.left.count - missed.count, "element")), "
+        "The queue was not drained after enqueuing \(counted(queue.left.count - missed.count, "element")), "
           + "which may still be in the queue.")
     }
     let unknownTakes = queue.unknownTakes.count(where: {

@@ -204,12 +204,13 @@ struct SetAnomalies {
     }
 
     if list.all.isEmpty, !elements.contains(where: { $0.state.lastPresent != nil }) {
-      list.showsNothing(because: "no read returned an element or was required to, so there was nothing to check")
+      list.showsNothing(
+        because: "no read returned an element or should have returned one, so there was nothing to check")
     }
     list.notes += latencies.note("an element was in every read")
     if unread > 0, !reads.isEmpty {
       list.notes.append(
-        "No read began after the addition of \(counted(unread, "element")), so a loss would go unnoticed.")
+        "The set was not read after adding \(counted(unread, "element")), so a loss would go unnoticed.")
     }
   }
 }

@@ -47,7 +47,8 @@ struct SimpleAnomalies {
         list.add("out-of-bounds", witness: history.label(index), forbiddenBy: ["counter-bounds"]) {
           let bounds = least == most ? "only \(least)" : "\(least) to \(most)"
           return Violation(
-            core: [index], summary: "\(history.label(index)) returned \(found), but the adds allow \(bounds)")
+            core: [index],
+            summary: "\(history.label(index)) returned \(found), but the counter's updates allow \(bounds)")
         }
       }
     }

@@ -42,7 +42,7 @@ struct ITFTrace {
       guard bytes.trimmed.first == UInt8(ascii: "{") else {
         throw cutOff ?? LogError("the file is not an ITF trace: \(error.reason)", file: name)
       }
-      error.reason = "the trace breaks off here: \(error.reason)"
+      error.reason = "the trace is truncated here: \(error.reason)"
       error.isCutOff = true
       guard let intact = JSONFragment.closing(bytes.prefix(failure.place), afterElementOf: ["states"]) else {
         throw error

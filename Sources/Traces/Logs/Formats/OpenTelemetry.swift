@@ -105,7 +105,7 @@ struct OpenTelemetry {
     }
 
     if batch.root["data"].isPresent, let error = try batch.root["errors"].elementsOrNone.first {
-      throw error.error("the export reports an error")
+      throw error.error("the Jaeger export contains an error")
     }
     for trace in Self.jaegerTraces(in: batch.root) {
       for span in try trace["spans"].elementsOrNone {
@@ -273,7 +273,7 @@ struct OpenTelemetry {
       var spans: Set<String> = []
       if let duplicate = entries.first(where: { $0.origin.span.map { !spans.insert($0).inserted } == true }) {
         throw LogError(
-          "an earlier span has the same id but other content; remove one of them", file: file, line: duplicate.line)
+          "an earlier span has the same id but different content; remove one of them", file: file, line: duplicate.line)
       }
       sort()
     }
