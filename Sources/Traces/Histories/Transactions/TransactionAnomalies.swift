@@ -44,13 +44,15 @@ struct TransactionAnomalies {
     if !list.all.contains(where: { $0.name == "G0" }), !relations.appends.cycle(isStopped: isStopped).isEmpty {
       add("G0", count: 1, explainer.appendCycle(isStopped: isStopped))
     }
-    if !isComplete { list.gap = "the search for cycles was cut short" }
+    if !isComplete { list.gap = "the search for dependency cycles was stopped early" }
   }
 
   private mutating func add(_ name: String, count: Int, _ example: Violation) {
     list.add(name, count: count, forbiddenBy: modelsThatForbid(name)) { example }
   }
 
+  /// Searches the dependency graph for cycles, and adds them to the list of anomalies.
+  ///
   /// - Returns: Whether the search was complete.
   private mutating func addCycles(
     _ pattern: CyclePattern, _ suffix: String, _ edges: [Dependency], _ isStopped: () -> Bool
@@ -58,7 +60,7 @@ struct TransactionAnomalies {
     var edges = edges
 
     if pattern.name + suffix == "G0" {
-      // Read uncommitted lets a read see a transaction that aborts later.
+      // Use only transactions that are known to have committed. Under read uncommitted, being read does not prove that.
       func isCertain(_ transaction: Int) -> Bool {
         relations.transactions[Int(committed.historyIndices[transaction])].span.outcome == .ok
       }
