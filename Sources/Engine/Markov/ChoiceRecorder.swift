@@ -91,7 +91,7 @@ final class ChoiceRecorder {
     amounts.removeAll()
     stepAmounts.removeAll()
     longWeights = []
-    // An evaluation error may have left the pointer set.
+    // Reset the pointer, because an earlier evaluation error may have skipped the code that clears it.
     ce_current_draws().pointee.weights = nil
   }
 
@@ -132,8 +132,8 @@ final class ChoiceRecorder {
     rows.append(Row(marks: marks, end: instances.count))
   }
 
-  /// Checks that a rotation does not change any quantity. A goal that names an identity may be true in a single orbit,
-  /// which a sample would miss, so every state is checked.
+  /// Checks that rotating the identities does not change any quantity. Every state is checked, because a sample could
+  /// miss an asymmetric goal that is true in only one orbit.
   private func compareQuantities(under rotation: Permutation) {
     orbits?.permuter.permute(state, by: rotation, into: successors)
     let differing =

@@ -180,7 +180,7 @@ final class MarkovGraph {
     firstChoices.append(UInt32(truncatingIfNeeded: firstBranches.count &- 1))
   }
 
-  /// - Parameter amounts: The amounts of the state, or nil if no time passes in it.
+  /// - Parameter amounts: The state's reward values, or nil if no time passes in the state.
   @inline(__always)
   private func beginRewards(_ amounts: UnsafeMutablePointer<Fraction>?) {
     for k in rewards.indices {
@@ -209,7 +209,7 @@ final class MarkovGraph {
 
     for index in instances {
       let instance = recorder.instances[index]
-      // Probabilities sum to 1.
+      // Only rates need adding up. The probabilities of an action without a rate are known to sum to 1.
       var total = hasRate[instance.action] ? NumberPool.zero : NumberPool.one
       coverage[instance.action].taken &+= instance.end &- branch
       while branch < instance.end {

@@ -11,7 +11,7 @@ import DistCheckSystem
 /// Threads expand states and look up their successors. One thread then numbers the new states in their order, so the
 /// model is the same for any number of threads.
 package final class MarkovSearch {
-  /// The system with all the fields of its state.
+  /// The original system, before any fields are erased.
   let whole: TransitionSystem
   private(set) var graph: MarkovGraph
   /// Why states are left unexplored.
@@ -84,7 +84,7 @@ package final class MarkovSearch {
     faults.initialize(repeating: nil)
     defer { faults.deinitialize().deallocate() }
 
-    // Some states have thousands of successors, and the recorded rows should stay in the cache.
+    // Start with small batches, so that the results fit in the CPU cache even if states have thousands of successors.
     var share = 1
     var levelEnd = states.count
     var depth = 1
@@ -193,7 +193,7 @@ package final class MarkovSearch {
     return CheckResult.Fault(fault: EvaluationError(message: message, frames: [], isTrap: false), place: "symmetry")
   }
 
-  /// Numbers that are the same for all states of an orbit.
+  /// Summarises a state's weights and quantities. In a symmetric model, all states of an orbit have the same summary.
   private func signature(of packed: [UInt64], _ recorder: ChoiceRecorder) -> [Double] {
     recorder.removeAll()
     recorder.record(packed)

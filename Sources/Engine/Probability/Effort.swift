@@ -15,7 +15,7 @@ package struct Effort: Sendable {
   package var mostBranches = 50_000_000
   /// Uniformisation is always used if it needs no more than this number of steps.
   package var fewestStiffSteps: Double = 1000
-  /// How many threads square a matrix.
+  /// The number of threads to use for squaring matrices.
   package var threads: Int = 1
   /// Called periodically. Once it returns true, every answer is the interval found so far.
   package var isStopped: @Sendable () -> Bool = { false }
@@ -23,7 +23,7 @@ package struct Effort: Sendable {
   package init() {}
 }
 
-/// The work that is left for one attempt.
+/// The remaining work budget of one solver attempt.
 struct Budget {
   struct Spent: Error {}
 

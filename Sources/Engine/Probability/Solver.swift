@@ -18,7 +18,7 @@ package struct Solver: Sendable {
     case impossibleCondition
     /// The denominator of a long-run ratio can stay 0 forever, or is negative.
     case undefinedRatio
-    /// Rewards have both signs, and there are choices.
+    /// The model has nondeterministic choices, and both positive and negative rewards.
     case mixedSigns
     /// The question asks for the least sum of a negative reward, but only some schedulers reach the goal with
     /// probability 1.
@@ -33,7 +33,7 @@ package struct Solver: Sendable {
 
   let model: MarkovModel
   let starts: [Int]
-  /// Copies of a solver can have different efforts, and still share the analysis of the graph.
+  /// The precision and work limits. Changing them in a copy of the solver does not repeat the graph analysis.
   package var effort: Effort
   private let shared = Shared()
 

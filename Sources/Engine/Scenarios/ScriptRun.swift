@@ -77,7 +77,8 @@ package final class ScriptRun {
   }
 
   private func take(_ text: String, at location: SourceLocation) {
-    // A step of a pasted counterexample names one thread, so other threads count only if that one cannot take the step.
+    // Prefer an exact match of the action's name, so that a pasted counterexample replays on the same handler threads.
+    // Fall back to aliases, which match any thread.
     let usesAliases =
       system.actions.contains { $0.alias != nil }
       && candidates.allSatisfy { $0.execution.successors(matching: text, usesAliases: false).isEmpty }

@@ -13,8 +13,8 @@ struct AbstractionStack {
     self.systems = systems
   }
 
-  /// The erasure comes first. A `SearchPlan` allows at most one of the others, except that the reduction of calls
-  /// can follow the dropping of requests.
+  /// The abstractions to apply, starting with erasure. A `SearchPlan` allows at most one more, except that dropping
+  /// late requests can be combined with call reduction.
   static func abstractions(of system: TransitionSystem) -> [any Abstraction] {
     let candidates: [(any Abstraction)?] = [
       ErasedValues(of: system), system.abstractView, DroppedRequests(of: system),
@@ -30,7 +30,7 @@ struct AbstractionStack {
   /// The system after all abstractions.
   var searched: TransitionSystem { systems[systems.count - 1] }
 
-  /// Turns the result of searching the abstract system into a result about the whole one.
+  /// Converts the result of searching the abstract system into a result for the original system.
   ///
   /// - Returns: Nil if an abstraction has left out too much. It has been refined, and the search has to start again.
   func concreteResult(of abstract: CheckResult) -> CheckResult? {

@@ -5,8 +5,8 @@ import DistCheckStateSpace
 extension Checker {
   /// The prefix of a checkpoint's note about the erasure.
   private static let erasureNote = "erasure="
-  /// The markers at the end of the erasure note. Checkpoints written by 4f62dfaa lack all of them, those written by
-  /// c4f61c70 lack the last two, and those written by aa9174d5 lack the last.
+  /// Version markers at the end of a checkpoint's erasure note. Release 4f62dfaa wrote none, c4f61c70 wrote the first,
+  /// and aa9174d5 wrote the first two.
   private static let marks: [String] = ["calls", "services", "handlers"]
 
   /// Whether a checkpoint comes from a release whose search missed some behaviour of programs, such as certain orders
@@ -39,14 +39,14 @@ extension Checker {
     return checker
   }
 
-  /// Rebuilds the checker that `abstractly` uses on the leading rank, given the knowledge of that rank's abstractions.
+  /// Builds the same abstract checker as rank 0, from the data that rank 0's abstractions have learned.
   func abstracted(knowing knowledge: [UInt64]) -> Checker {
     system.knowledge = knowledge
     let stack = AbstractionStack(of: system)
     return stack.isEmpty ? self : abstracted(by: stack)
   }
 
-  /// Searches until no abstraction has to be refined, and shows the findings with whole states.
+  /// Repeats the search until no abstraction needs refining, and converts the traces back to the original system.
   ///
   /// - Parameter search: Gets the checker of the abstract system, and whether this is the first attempt.
   func abstractly<Failure>(
@@ -75,7 +75,7 @@ extension Checker {
   ///
   /// - Returns: The misuse of a ghost field, if a random walk finds one.
   private func prepareAbstractions() -> CheckResult.Fault? {
-    // A reduced search skips states in which a value would be read, so it cannot learn what to keep.
+    // Partial-order reduction may skip the states that read a value, so rely on static analysis to decide what to keep.
     if let relation = system.relation {
       if let accesses = relation.accesses {
         system.erasure?.keep(accesses)
@@ -90,7 +90,7 @@ extension Checker {
     return nil
   }
 
-  /// Restores the knowledge that the erasure had when a checkpoint was written.
+  /// Restores, from a checkpoint's notes, which ghost fields and locals must not be erased.
   func restoreErasure(from notes: [String]) {
     guard let note = notes.last(where: { $0.hasPrefix(Self.erasureNote) }) else { return }
     system.knowledge = note.dropFirst(Self.erasureNote.count).split(separator: ",").compactMap { UInt64($0) }

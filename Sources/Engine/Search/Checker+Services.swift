@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckStateSpace
 
-// Searches on behalf of other modules.
+// Entry points through which other modules run searches.
 extension Checker {
   /// The `SearchFunction` that is passed to other modules.
   package static func search(_ system: TransitionSystem, _ bounds: Bounds, threads: Int?) -> CheckResult {

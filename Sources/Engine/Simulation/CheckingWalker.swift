@@ -198,7 +198,7 @@ struct CheckingWalker {
     return workerState.pointee.length < depth ? firstEnding ?? \.exhausted : \.depth
   }
 
-  /// Repeats the steps of an earlier walk, which has checked them already.
+  /// Replays the steps of an earlier walk without checking them again.
   private func follow(_ path: Path, on number: Int) {
     for choice in path.choices {
       workerState.pointee.site = WalkSite(part: .action(choice.action))

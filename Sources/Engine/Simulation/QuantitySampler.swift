@@ -73,8 +73,8 @@ final class QuantitySampler {
     var per = 0.0
     if quantity.condition != nil { sample.condition = .unknown }
 
-    // The start of a long run depends on the initial state, so it is left out. Both ends are random, because with fixed
-    // ends all runs of a periodic chain would have the same error.
+    // Discard a warm-up period, which depends on the initial state. Randomise the start and the end of the measurement,
+    // so that runs of a periodic chain do not all have the same bias.
     let warmUp = kind == .longRun ? depth / 10 + random.below(depth / 5 + 1) : -1
     let end = kind == .longRun ? depth - random.below(depth / 5 + 1) : depth
     var nextTrapCheck = kind == .longRun || quantity.goal == nil && horizon.isFinite ? -1 : 64

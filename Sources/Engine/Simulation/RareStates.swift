@@ -6,7 +6,7 @@ import DistCheckRuntime
 /// A deep bug needs several unlikely events in a row. A walk that restarts from a rare value gets the first of them for
 /// free. Threads only read this table during a round of walks, and `Simulation` adds their sightings between rounds.
 final class RareStates {
-  /// The number of values that a restart samples from a random pair of fields. It chooses the rarest of them.
+  /// To choose a restart point, sample this many values of a random pair of fields, and take the rarest.
   private static let draws: Int = 8
   /// A pair with more values than this says little about progress, so its further values are ignored.
   private static let maxValuesOfPair: Int = 4096
@@ -42,7 +42,7 @@ final class RareStates {
   @exclusivity(unchecked) private var entriesOfPair: [[Int]] = []
   /// The pairs that have entries.
   @exclusivity(unchecked) private var pairs: [Int] = []
-  /// The size of everything that was added, measured in steps of a path.
+  /// The approximate memory use of the table, in units of one path step.
   private var load: Int = 0
   /// The table is emptied when its load exceeds this number, which bounds its memory.
   private let capacity: Int
@@ -60,7 +60,7 @@ final class RareStates {
       if entries[other].count < entries[rarest].count { rarest = other }
     }
 
-    // A restart counts as a sighting, so that a dead end does not stay attractive.
+    // Count the restart as a visit, so that walks do not keep restarting from the same dead end.
     sightings.seen.append(Int32(rarest))
     return entries[rarest].path
   }

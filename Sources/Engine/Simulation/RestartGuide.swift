@@ -3,7 +3,7 @@ import DistCheckRuntime
 
 /// Connects one thread's walks with `RareStates`: it chooses where they restart, and collects what they see.
 final class RestartGuide {
-  /// One walk in this many does not restart, so every execution remains possible.
+  /// Every n-th walk starts from an initial state instead of a rare one, so that every execution remains possible.
   private static let freshInterval: Int = 8
   /// The maximum number of random steps after a restart. Longer walks mostly drift back to common values.
   static let maxSteps: Int = 30
@@ -33,13 +33,13 @@ final class RestartGuide {
     fields.move(to: state)
   }
 
-  /// Counts the values that the last of the choices has produced. Clears the state's padding.
+  /// Records the field values that the walk's latest step has produced. Clears the state's padding.
   func step(to state: UnsafeMutablePointer<UInt64>, initial: Int, choices: UnsafeBufferPointer<Path.Choice>) {
     packing.clearPadding(state)
     rare.observe(fields, changes: fields.move(to: state), initial: initial, choices: choices, in: &sightings)
   }
 
-  /// Returns the sightings, and resets them.
+  /// Returns the field values recorded since the last call, and clears the record.
   func takeSightings() -> RareStates.Sightings {
     defer { sightings = RareStates.Sightings() }
     return sightings

@@ -38,7 +38,7 @@ public struct Simulation {
       return SimulationResult(system, options, WalkStatistics(system))
     }
 
-    // The other strategies promise certain probabilities for their walks, which restarts would change.
+    // Only swarm walks restart. Restarts would distort the probabilities that the other strategies guarantee.
     let rare = options.restarts && options.strategy == .swarm ? RareStates(capacity: rareStateCapacity) : nil
     let ledger = WalkLedger(system, walks: options.walks, hasRounds: rare != nil)
     let clock = SimulationClock(start: start, timeout: options.timeout)

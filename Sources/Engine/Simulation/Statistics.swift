@@ -22,7 +22,7 @@ package enum Statistics {
   /// The indices of two sorted samples between which a quantile lies. The indices can be out of range.
   package static func ranks(ofQuantile level: Double, _ count: Double, _ error: Double) -> (Int, Int) {
     let all = 0...Int(count)
-    // The limits grow with the number of successes.
+    // Binary search works here, because the confidence limits increase with the number of successes.
     func first(_ holds: (Double) -> Bool) -> Int {
       var low = all.lowerBound
       var high = all.upperBound + 1

@@ -39,7 +39,7 @@ final class WalkLedger: @unchecked Sendable {
 
   private let contents: Mutex<Contents>
   private let claimed = Atomic(0)
-  /// The lowest batch with a finding.
+  /// The number of the earliest batch that has found a violation or an error.
   private let firstFinding = Atomic(Int.max)
   private let limit: Int
   /// The first batch after the current round. It changes only while no thread is walking.

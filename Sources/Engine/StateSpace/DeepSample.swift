@@ -3,10 +3,10 @@ import DistCheckRuntime
 
 /// Adds states from deep in the state space to the first states of a breadth-first search.
 ///
-/// A field's cost shows only in states that differ in nothing else, and random walks hardly ever meet two such states.
-/// So each probe explores a small part of the system to its full depth, such as two clients and one key. It starts from
-/// a state of a random walk, and at first takes only the steps that change nothing but networks. Whenever it runs out
-/// of steps, it lets a few more bits of the state vary.
+/// Measuring a field's cost needs pairs of states that differ only in that field, and random walks rarely find such
+/// pairs. So each probe fully explores a small part of the system, such as two clients and one key. It starts from a
+/// state on a random walk, and at first takes only steps that change nothing but networks. Whenever it runs out of
+/// steps, it lets a few more bits of the state vary.
 final class DeepSample {
   /// Each probe contributes at most about `1 / minProbes` of the sample.
   private static let minProbes: Int = 5
@@ -47,7 +47,8 @@ final class DeepSample {
     var probes: [[Int]] = []
     var remaining = count
     while probes.count < Self.maxProbes && remaining > 0 {
-      // A late start reaches late phases of the protocol. An early start leaves more ways to reach similar states.
+      // Alternate between starting late in a walk, which reaches the protocol's later phases, and starting early, which
+      // finds more pairs of similar states.
       let isLate = probes.count % 2 == 0
       let origin = isLate ? frontier.lowerBound + random.below(frontier.count) : 0
       let trail = walk(from: states.state(origin))
@@ -123,7 +124,7 @@ final class DeepSample {
         if evaluating({ system.isWithinConstraint(successor) }) {
           found.append(system.canonical(Array(UnsafeBufferPointer(start: successor, count: state.count))))
         }
-        // A state can have millions of successors.
+        // Count the successors as they are generated, because a single state can have millions.
         count += 1
         return count < 10_000
       }

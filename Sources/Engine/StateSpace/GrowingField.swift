@@ -10,7 +10,7 @@ struct GrowingField {
   private let sizes: PooledSizes
   private let initial: PooledSizes.Table
 
-  /// A collection with fewer elements is not the one that has been growing.
+  /// The minimum length at which a collection is suspected of growing without bound.
   private static let longCount: Int = 20
 
   var name: String { names.isEmpty ? "the state" : names.joined(separator: ".") }

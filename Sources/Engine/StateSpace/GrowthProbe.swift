@@ -36,7 +36,7 @@ package final class GrowthProbe {
       scan.deallocate()
     }
 
-    // After an evaluation error, the search will end by itself.
+    // Report no growth after an evaluation error, because the same error will end the search.
     let probe = GrowthProbe(system)
     return unlessFailing { probe.climb(scan, until: limit) }
   }
@@ -80,7 +80,8 @@ package final class GrowthProbe {
   private func remark(on state: [UInt64], depth: Int, _ initial: PooledSizes.Table) -> String {
     let field = GrowingField(in: system.layout, at: state, initial: initial)
     let advice = field.condition.map { "func constraint(_ s: State) -> Bool { \($0) }" }
-    // Reflection does not tell whether a field is private, as the fields of production types often are.
+    // A nested field may be private, which reflection cannot detect. Warn that the suggested constraint could not read
+    // it.
     let access = advice != nil && field.name.contains(".") ? " (which cannot read private fields)" : ""
     return "\(field.name) seems to grow without end: it was still growing after \(depth - 1) steps; "
       + "limit it with a guard, or with a state constraint\(access)\(advice.map { ": \($0)" } ?? "")"
@@ -91,7 +92,7 @@ package final class GrowthProbe {
 final class PooledSizes {
   typealias Fields = [(offset: Int, type: PooledType)]
 
-  /// The sizes of contents, by their types and numbers.
+  /// A cache of the sizes of pool entries, keyed by type and entry number.
   typealias Table = [ObjectIdentifier: [UInt64: Int]]
 
   private(set) var known: Table

@@ -50,7 +50,7 @@ package struct OutcomeAnalysis {
 
     let isOpen = reachable.map { $0.nonzeroBitCount > 1 }
     let decisions = decisions(reachable, graph)
-    // There is only a choice if some step rules out a goal.
+    // The goals are competing outcomes only if some step makes one of them unreachable.
     let isChoice = decisions.contains { $0.decides > 0 }
     return Outcomes(
       states: graph.count - graph.outside.count, statesOutsideConstraint: graph.outside.count,
@@ -111,7 +111,7 @@ package struct OutcomeAnalysis {
     return decisions.filter { $0.steps > 0 }
   }
 
-  /// Looks for a fair behaviour that begins with an open choice and never decides it.
+  /// Looks for a fair behaviour in which at least two outcomes stay reachable forever.
   private func undecided(_ isOpen: [Bool], _ graph: StateGraph) -> Trace? {
     // Several threads read this set, so it is an immutable copy.
     let open = Set(isOpen.indices.filter { isOpen[$0] }.map { graph.states.state($0) })
@@ -145,18 +145,18 @@ extension TemporalProperty {
 extension StateGraph {
   private static let maxWork = 500_000_000
 
-  /// A step between two open states, reversed.
+  /// A reversed edge between two states in which the outcome is still undecided.
   private struct Predecessor: GraphEdge {
     var targetNode: Int
     var step: Int
   }
 
-  /// Counts the pairs of an open state and an enabled step that is not a fault. `open` counts the pairs for which some
-  /// path ends with the step, does not take it earlier, and leaves the choice open.
+  /// Counts the enabled steps, other than faults, in all undecided states. `open` counts the steps that can be delayed
+  /// so that the outcome is still undecided after them.
   func postponable(_ isOpen: [Bool]) -> (pairs: Int, open: Int)? {
     let nodes = isOpen.indices.filter { isOpen[$0] }
     var numbers: [[UInt8]: Int] = [:]
-    // For each open state, its steps. A target is the position of another open state, or nil if the state is not open.
+    // The steps of each undecided state. `target` is the index of the next undecided state, or nil if the step decides.
     var steps: [[(step: Int, target: Int?)]] = []
     let positions = Dictionary(uniqueKeysWithValues: zip(nodes, nodes.indices))
     for node in nodes {

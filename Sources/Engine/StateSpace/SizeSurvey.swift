@@ -201,7 +201,7 @@ package final class SizeSurvey {
     return !field.isOfStore && !owned.map(\.field).covers(field.name)
   }
 
-  /// Whether, in a sample of the pairs, both states have the same successors apart from the field.
+  /// Whether states that differ only in this field also have the same successors, ignoring the field. Tests a sample.
   private func behaveAlike(_ twins: [(Int, Int)], ignoring field: Field) -> Bool {
     func successors(_ index: Int) -> Set<UInt64> {
       let steps = scan.steps(from: states.state(index))

@@ -10,7 +10,7 @@ extension StateDiagram {
     self.init()
     let graph = try Self.graph(system, limit)
 
-    // A field of an optional has no line in a state in which the optional is nil.
+    // Look for each field in all states, because a field inside an optional is absent wherever the optional is nil.
     for field in fields {
       let isKnown = (0..<graph.count).contains {
         graph.value(of: $0).lines().contains { Self.belongs($0.path, to: field) }

@@ -16,7 +16,7 @@ package final class Tour {
   @exclusivity(unchecked) private var marks: [Int32]
   @exclusivity(unchecked) private var searches: Int32 = 0
   @exclusivity(unchecked) private var queue: [(state: Int, edge: Int, from: Int)] = []
-  /// No state before this one has a transition left.
+  /// All transitions from states with lower numbers have been taken.
   private var first = 0
 
   /// - Parameters:
@@ -74,8 +74,8 @@ package final class Tour {
     }
   }
 
-  /// Marks a transition as untaken again, because a run did not get that far. Each run uses up one transition of the
-  /// first state, so the tour still ends.
+  /// Marks a transition as not taken, because a run ended before reaching it. Transitions from states up to `first` are
+  /// not retried, which guarantees that the tour ends.
   package func giveBack(_ edge: Int, of state: Int) {
     guard state > first, !isLeft[edge] else { return }
     isLeft[edge] = true

@@ -9,7 +9,7 @@ import DistCheckRuntime
 /// section 2.23 ff.).
 struct Automorphisms {
   private let identityCount: Int
-  /// For each identity, the first identity of its kind.
+  /// For each identity, the index at which the identities of its kind begin.
   private let base: UnsafeMutablePointer<UInt8>
   /// The identity that is singled out at each level, on the current path and on the best path.
   private let path: UnsafeMutablePointer<UInt8>

@@ -28,7 +28,7 @@ package struct Canonicalizer {
   /// nil before its first use. The whole buffer is empty if the group has no tables.
   private let orders: UnsafeMutableBufferPointer<Orders?>
   private let samples: UnsafeMutablePointer<(count: Int, next: Int)>
-  /// The maximum number of orders to try if fingerprints leave several.
+  /// The maximum number of permutations to try when several identities have equal fingerprints.
   private let mostOrders: Int
   /// Whether some kind has no sort key, and so needs signatures.
   private let isGeneral: Bool
@@ -136,7 +136,7 @@ package struct Canonicalizer {
       for k in 0..<count where !(omitted?[k] ?? false) { canonicalize(states + k &* words, number: k) }
       return packing.pack(states, into: packed, count: count, omitted: omitted)
     }
-    // Most steps do not change the order of the identities.
+    // Pack first: most successors are already canonical, and then need not be packed again.
     if !arePacked { packing.pack(states, into: packed, count: count, omitted: omitted) }
     fingerprints.take(of: packed, count: count)
     for k in 0..<count {
@@ -149,7 +149,7 @@ package struct Canonicalizer {
   /// - Returns: False if the state is known to be unchanged.
   @discardableResult
   private func canonicalize(_ state: UnsafeMutablePointer<UInt64>, number: Int) -> Bool {
-    // Elements of lists are sorted by their bytes.
+    // Clear the padding, because it would affect the byte order by which list elements are sorted.
     for word in 0..<permuter.words { state[word] &= mask[word] }
     if !orders.isEmpty {
       let ranking = fingerprints.ranking(number)
@@ -218,8 +218,8 @@ package struct Canonicalizer {
     return !least.pointee.isIdentity
   }
 
-  /// Tests that the tables have found the same form as the interpreted program. The samples are dense at first, and
-  /// then thin out.
+  /// Checks on a sample that the lookup tables give the same canonical form as the interpreter. The sampling rate
+  /// decreases over time.
   @inline(never)
   private func checkTables(_ found: UnsafePointer<UInt64>, _ number: Int) {
     samples.pointee.next += min(1024, 1 + samples.pointee.next / 16)
@@ -251,7 +251,7 @@ package struct Canonicalizer {
 
   // MARK: Kinds with sort keys
 
-  /// Sets the images of a kind's identities to their positions in the order of their keys.
+  /// Computes the permutation that sorts one kind of identities by their keys.
   ///
   /// - Returns: Whether they are in that order already.
   private func sort(_ kind: Kind, _ state: UnsafePointer<UInt64>) -> Bool {
@@ -360,7 +360,7 @@ package struct Canonicalizer {
   /// - Returns: The level at which to continue: this one, or an earlier one if everything below that is already known.
   private func explore(_ state: UnsafePointer<UInt64>, level: Int, _ isFirst: inout Bool) -> Int {
     guard let (kind, range) = signatures.ambiguousClass(level: level, group) else {
-      // `findExchangeable` has overwritten the images of the kinds with sort keys.
+      // Sort these kinds again, because `findExchangeable` has overwritten their part of the permutation.
       for k in 0..<kinds.count where kinds[k].hasKey { _ = sort(kinds[k], state) }
       arrange(level: level)
       permuter.permute(state, into: candidate)
@@ -404,7 +404,7 @@ package struct Canonicalizer {
     return 0
   }
 
-  /// Sets the images to the positions in the order of signatures.
+  /// Computes the permutation that sorts the identities by their signatures.
   private func arrange(level: Int) {
     for kind in kinds where !kind.hasKey {
       let base = kind.base

@@ -16,7 +16,7 @@ struct Fingerprints {
   private let packing: UnsafeMutableBufferPointer<ce_field>
   private let fields: UnsafeMutableBufferPointer<ce_field>
   private let packed: UnsafeMutablePointer<UInt64>
-  /// For each identity, the first identity of its kind.
+  /// For each identity, the index at which the identities of its kind begin.
   private let bases: UnsafeMutableBufferPointer<Int>
   /// The number of identities of each kind.
   private let counts: UnsafeMutableBufferPointer<Int>
@@ -89,7 +89,7 @@ struct Fingerprints {
     take(of: packed, count: 1)
   }
 
-  /// Whether the identities of a state are in the only order that their fingerprints allow.
+  /// Whether a state's identities are already sorted by fingerprint, with no ties.
   @inline(__always)
   func isSorted(_ state: Int) -> Bool {
     var inversions = 0

@@ -1,8 +1,8 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Tests whether the images of a state satisfy the same properties, and whether their steps are exactly the images of
-/// its steps. Each thread needs its own instance.
+/// Tests whether permuted copies of a state (its *images*) satisfy the same properties as the state, and have
+/// correspondingly permuted successors. Each thread needs its own instance.
 ///
 /// This is stricter than symmetry requires, but nearly every symmetric specification passes. The test needs no
 /// canonical form, and allocates nothing.
@@ -16,7 +16,7 @@ struct ImageComparison {
     /// The permutation, in the format that `Permuter` uses.
     var identities: UnsafePointer<UInt8>
     var table: UnsafePointer<PermutationTable>?
-    /// The expected sum of the hashes of the image's steps.
+    /// The checksum that the permuted state's steps must have if the specification is symmetric.
     var steps: UInt64 = 0
   }
 
@@ -34,7 +34,7 @@ struct ImageComparison {
   /// The permuted copies of the state. The distinct ones come first, followed by those that equal the state or an
   /// earlier copy.
   private let images: UnsafeMutablePointer<Image>
-  /// The state, followed by its images.
+  /// The original state, followed by its permuted copies.
   private let states: UnsafeMutablePointer<UInt64>
   private let scratch: UnsafeMutablePointer<UInt64>
 
@@ -109,7 +109,7 @@ struct ImageComparison {
     var distinct = 0
     var total = 0
     for index in 0..<count {
-      // With few identities, the random permutation is often one of the generators.
+      // Skip duplicate permutations. With few identities, the random one often equals a generator.
       let identities = permutations + index * length
       let isListed = (0..<total).contains { earlier in
         (0..<length).allSatisfy { images[earlier].identities[$0] == identities[$0] }

@@ -72,7 +72,7 @@ package final class ValuePermuter {
 }
 
 extension Symmetry {
-  /// For each identity, the first identity of its kind.
+  /// For each identity, the index at which the identities of its kind begin.
   var baseOfEach: [Int] { zip(bases, kinds).flatMap { repeatElement($0, count: $1.count) } }
 
   /// The swaps of adjacent identities, which generate all permutations.

@@ -48,12 +48,12 @@ struct PermutationTable {
   let lookups: UnsafeMutableBufferPointer<Lookup>
   let conditionalLookups: UnsafeMutableBufferPointer<Lookup>
   let calls: UnsafeMutableBufferPointer<Call>
-  /// The bytes in which two images with equal fingerprints can differ, the most significant first. The list ends before
-  /// the first word with a byte that needs more than a single lookup.
+  /// The bytes that can break a tie between permuted states with equal fingerprints, most significant first. The list
+  /// stops at the first word that cannot be computed by single lookups.
   let leadingBytes: UnsafeMutableBufferPointer<Lookup>
   let areLeadingBytesAll: Bool
 
-  /// Turns a copy of a state into its image. The state's padding must be cleared.
+  /// Applies the permutation to `copy`, which must start as a copy of the state with its padding cleared.
   @inline(__always)
   func apply(to copy: UnsafeMutableRawPointer, of state: UnsafeRawPointer, _ permuter: Permuter) {
     @inline(__always)
@@ -76,8 +76,7 @@ struct PermutationTable {
     }
   }
 
-  /// Whether this permutation's image of a state is less than the other's, or nil if only the whole images can decide
-  /// that.
+  /// Whether this permutation gives a smaller state than the other one, or nil if the leading bytes do not decide that.
   @inline(__always)
   func precedes(_ other: PermutationTable, in state: UnsafeRawPointer) -> Bool? {
     let source = state.assumingMemoryBound(to: UInt8.self)

@@ -95,7 +95,7 @@ final class PermutationTables {
     var isInMap: [Bool]
     var replacements: [[Lookup]]
     var calls: [PermutationTable.Call] = []
-    /// The first byte that a call writes, or that several cases of an enum replace.
+    /// The offset of the first byte that cannot be computed by a single move or lookup.
     var firstOpaqueByte: Int
 
     init(program: [SymmetryOperation], images: [UInt8], bytes: Int) {

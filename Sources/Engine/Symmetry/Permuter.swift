@@ -37,7 +37,7 @@ struct Permuter {
 
   func deallocate() { memory.deallocate() }
 
-  /// Writes the image of a state under `images`. The state's padding must be cleared.
+  /// Applies the permutation in `images` to a state. The state's padding must be cleared.
   func permute(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
     if let compiled { permute(state, into: target, by: compiled[images]) } else { interpret(state, into: target) }
   }
@@ -50,7 +50,7 @@ struct Permuter {
     table.pointee.apply(to: target, of: state, self)
   }
 
-  /// Writes the image of a state under `images`, without tables.
+  /// Like `permute`, but interprets the program instead of using lookup tables.
   func interpret(_ state: UnsafePointer<UInt64>, into target: UnsafeMutablePointer<UInt64>) {
     target.update(from: state, count: words)
     run(0, programCount, UnsafeRawPointer(state), UnsafeMutableRawPointer(target))
@@ -280,7 +280,7 @@ struct Permuter {
     }
   }
 
-  /// The ordinal of the image of a value that contains identities.
+  /// Permutes the identities in a value, and returns the ordinal of the result.
   private func image(
     of ordinal: Int, _ operation: UnsafeMutablePointer<SymmetryOperation>, _ first: Int, _ end: Int
   ) -> Int {

@@ -324,7 +324,8 @@ private struct SignatureWalk {
     return sum
   }
 
-  /// Calls the body with a walk over the elements' program, the end of that program, each element, and its hash.
+  /// Calls the body for each element of a pooled value. The body also gets the element's hash, and the walk and end
+  /// index with which to process the element.
   private func forEachPooledElement(
     _ operation: UnsafeMutablePointer<SymmetryOperation>, _ field: UnsafeRawPointer,
     _ body: (SignatureWalk, _ end: Int, _ element: UnsafeRawPointer, _ hash: UInt64) -> Void

@@ -116,7 +116,7 @@ public struct Symmetry {
       return true
     }
 
-    // Six bits are left for the number of the identity.
+    // The key may have at most 58 bits, because sorting appends the identity's six-bit index.
     return visit(0..<operations.count, nil) && width <= 58 ? parts : nil
   }
 }

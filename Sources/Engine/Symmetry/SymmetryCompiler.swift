@@ -74,7 +74,7 @@ struct SymmetryCompiler {
 
   private mutating func emitMap(_ layout: Layout, count: Int, value: Layout, at offset: Int) {
     guard let domain = layout.domain, domain.layout.contains(anyOf: active) else {
-      // The keys are not permuted.
+      // The keys contain no interchangeable identities, so each value is permuted in place.
       if count <= 64 {
         for k in 0..<count { emit(value, at: offset + k * value.stride) }
       } else {
@@ -132,7 +132,7 @@ struct SymmetryCompiler {
         operation.value = condition.value
         add(operation) {
           $0.emit(payload, at: offset)
-          // The plain bytes of this case that overlap the identities of other cases.
+          // A signature also needs this case's ordinary data in the bytes where other cases store identities.
           if $0.isSignature { $0.emitPlain(payload, at: offset, within: touched) }
         }
       } else {
@@ -293,7 +293,7 @@ struct EnumerationConditions {
     }
   }
 
-  /// Whether every case with identities is recognised.
+  /// Whether every enum case that contains identities can be recognised from a single byte.
   func fit(_ kinds: [Layout.IdentityKind]) -> Bool {
     cases.indices.allSatisfy { !(cases[$0].payload?.contains(anyOf: kinds) ?? false) || byCase[$0] != nil }
   }

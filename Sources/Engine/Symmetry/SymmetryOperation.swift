@@ -97,7 +97,8 @@ final class SymmetryTables {
     var isSorted: Bool = false
   }
 
-  /// The content that a pooled field refers to, with the program for its elements. Nil if it has no identities.
+  /// The pool entry that a field refers to, and the program that permutes its elements. Nil if it contains no
+  /// identities.
   func elements(of operation: UnsafePointer<SymmetryOperation>, at field: UnsafeRawPointer)
     -> (content: PooledContent, program: ElementProgram)?
   {

@@ -67,7 +67,7 @@ private struct SymmetryValidation {
 }
 
 extension Layout {
-  /// A kind whose identities a value treats differently, or nil if no swap changes the value. The value has `words`
+  /// A kind of identity under which the value is not symmetric, or nil if no swap changes it. The value has `words`
   /// words.
   public func kindThatMatters(in value: [UInt64], among kinds: [IdentityKind]) -> IdentityKind? {
     SymmetryValidation(kinds: kinds).kindThatMatters(in: value, of: self)

@@ -1,5 +1,5 @@
 extension BuchiAutomaton {
-  /// Removes the initial state if runs only begin or wait there.
+  /// Removes the automaton's initial state if runs only pass through it or idle in it.
   ///
   /// A run *waits* in a state if it can stay there on any letter, but staying forever is not accepting. Such a run may
   /// as well begin later. Transitions back to that state can then be dropped, because the run could have stayed until
@@ -33,7 +33,8 @@ extension BuchiAutomaton {
     }
   }
 
-  /// Finds other states and cubes that together accept the same words as a state that is on no cycle.
+  /// Finds guarded entries into other states that together accept the same words as `initial`, which must not be on a
+  /// cycle.
   private func cover(of initial: Int, _ simulation: SimulationRelation, atoms: UInt64) -> [Entry]? {
     let edges = states[initial]
     /// The transitions of a candidate, restricted to its cube.

@@ -12,7 +12,7 @@ extension BuchiAutomaton {
     }
   }
 
-  /// Uses as few marks as the most demanding component needs, and none in components that are not accepting.
+  /// Minimises the number of acceptance marks, and removes all marks from components that are not accepting.
   ///
   /// Within a component, a mark is redundant if all transitions have it, or if every transition with some other mark
   /// has it too. Components can reuse the same mark numbers, because a run ends up in only one of them.

@@ -100,7 +100,7 @@ extension FormulaTable {
       if case .next(let waiting) = nodes[left] { return next(fixpoint(waiting, inner, least: least)) }
     }
 
-    // f U (g ∧ h) = h ∧ (f U g) if h is steady, and likewise for ∨
+    // f U (g ∧ h) = h ∧ (f U g) if h has the same value at all positions, and likewise for ∨
     for conjunctive in [true, false] {
       let parts = parts(right, conjunctive: conjunctive)
       let steady = parts.filter(isSteady)
@@ -122,7 +122,7 @@ extension FormulaTable {
     return subsumes(part, negation, conjunctive)
   }
 
-  /// One formula for two parts of a conjunction, or of a disjunction. The comments give the rules for ∧.
+  /// Tries to merge two operands of a conjunction or disjunction into one formula. The comments give the rules for ∧.
   private mutating func merged(_ first: ID, _ second: ID, _ conjunctive: Bool) -> ID? {
     switch (nodes[first], nodes[second]) {
     case (.next(let first), .next(let second)):

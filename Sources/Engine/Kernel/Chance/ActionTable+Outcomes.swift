@@ -3,7 +3,8 @@ internal import CDistCheckEngine
 /// Presents each combination of an action's instance and an outcome of its draws as one instance of a new action. To a
 /// search, a draw is then a choice like any other.
 ///
-/// An ordinal has the instance in its high bits and the outcome in the rest, so most ordinals are not enabled.
+/// The high bits of an ordinal select the instance, and the low bits select the outcome. Few bit patterns are real
+/// outcomes, so most ordinals are disabled.
 package final class OutcomeTable {
   private let action: ActionTable
   private let words: Int
@@ -34,8 +35,8 @@ package final class OutcomeTable {
   /// The original instance that an ordinal belongs to.
   package func instance(of ordinal: Int, in state: UnsafeRawPointer) -> Int { ordinal >> bits(in: state) }
 
-  /// Whether an instance receives a message and leaves a duplicate behind. A network that only grows does not count:
-  /// there every message stays, even for the first instance.
+  /// Whether an instance receives a message and leaves a duplicate in flight. This is false on a `.growing` network,
+  /// where receiving never removes a message.
   fileprivate func isDuplication(_ ordinal: Int, in state: UnsafeRawPointer) -> Bool {
     guard let takesMessage = action.takesMessage else { return false }
     return !takesMessage(state, instance(of: ordinal, in: state)) && takesMessage(state, 0)
@@ -150,7 +151,7 @@ package final class OutcomeTable {
 }
 
 extension ActionTable {
-  /// The name of the last argument of a step that draws.
+  /// The label under which a trace shows a step's random draws, after its other arguments.
   package static let drawn = "drew"
 
   /// The action with a step for each outcome of its draws.
@@ -180,8 +181,8 @@ extension ActionTable {
     return action
   }
 
-  /// Fails if a step with a rate is a duplicating receipt. Such a receipt is a second instance, which would double the
-  /// rate, and the specification does not say how likely it is.
+  /// Raises an evaluation error if an action with a rate receives a message and leaves a duplicate in flight. The
+  /// specification does not say how likely duplication is, and counting both cases would double the rate.
   package func refuseRatedDuplication(_ ordinal: Int, in state: UnsafeRawPointer) {
     guard let outcomes, outcomes.isDuplication(ordinal, in: state) else { return }
     specificationFailure(

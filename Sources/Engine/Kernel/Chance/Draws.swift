@@ -43,7 +43,8 @@ package struct Draws {
       specificationFailure("the draws of one step have too many outcomes; spread them over several steps")
     }
     var option = own.pointee.wanted &>> left & (1 &<< bits &- 1)
-    // This outcome number is out of range. Run the last valid outcome before it instead, to find out where to continue.
+    // The requested option does not exist. Take the last option instead, so that this run still finds the next valid
+    // outcome.
     if option >= count {
       option = Int64(count &- 1)
       own.pointee.wanted = -1
@@ -54,7 +55,7 @@ package struct Draws {
     return Int(truncatingIfNeeded: option)
   }
 
-  /// Multiplies the weight of the outcome.
+  /// Multiplies the probability of the current outcome by a fraction.
   @inlinable @inline(__always)
   package func weigh(_ numerator: Int, _ denominator: Int) {
     let top = own.pointee.weight.numerator.multipliedReportingOverflow(by: Int64(numerator))

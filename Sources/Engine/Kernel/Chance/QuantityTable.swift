@@ -7,7 +7,7 @@ package struct Question: Codable, Equatable, Sendable {
     /// The expected total reward until the goal or the bound is reached. With neither, the sum runs until the system
     /// stops.
     case sum
-    /// The expected value in the first goal state that a run reaches, or in the state at the bound.
+    /// The expected value of a state function, either when a run first reaches the goal or at the time bound.
     case value
     case longRun = "long-run"
     /// The shortest time within which the goal is reached with a probability of at least `bound`.
@@ -41,9 +41,10 @@ package struct Question: Codable, Equatable, Sendable {
   package var kind: Kind
   /// The bound, as the text of a fraction.
   package var bound: String?
-  /// Whether the quantity is a share of time, and so at most 1.
+  /// Whether the quantity is a fraction of the total time, and therefore at most 1.
   package var isShare = false
-  /// Whether the specification's code computes the amounts, so that unexplored states may have negative ones.
+  /// Whether unexplored states might have negative rewards. They might if the specification's code computes the
+  /// rewards.
   package var mayBeNegative = false
   package var schedulers = Scheduler.allCases
   package var claims: [Claim] = []
@@ -96,7 +97,7 @@ package struct QuantityTable {
   package var goal: ((UnsafeRawPointer) -> Bool)?
   package var condition: ((UnsafeRawPointer) -> Bool)?
   package var value: ((UnsafeRawPointer) -> Fraction)?
-  /// The reward that is summed or averaged, or that a bound counts instead of time.
+  /// The reward to sum or average. If the quantity has a bound, this reward can replace time as the bounded measure.
   package var reward: RewardTable?
   package var per: RewardTable?
 

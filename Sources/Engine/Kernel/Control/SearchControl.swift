@@ -12,7 +12,7 @@ package struct SearchControl {
   private let gap = CacheLineGap()
   /// The bound on distinct states.
   package var maxStates = UInt64.max
-  /// Nonzero if the workers should come to a rendezvous once they have finished their blocks.
+  /// Nonzero if the workers should pause after their current blocks, for example to let the store grow.
   @usableFromInline package var rendezvous: UInt64 = 0
   @usableFromInline var stop: UInt64 = 0
   @usableFromInline var left: UInt64 = 0
@@ -43,7 +43,7 @@ package struct SearchControl {
 extension StopReason {
   private static let requested: [StopReason] = [.maxDepth, .maxStates, .timeout, .interrupt, .memory, .disk]
 
-  /// A positive code for a reason that can be requested.
+  /// A nonzero number that encodes this stop reason in `SearchControl`.
   package var code: UInt64 { UInt64(Self.requested.firstIndex(of: self)! + 1) }
 
   /// Returns nil for the code 0.

@@ -10,8 +10,8 @@ import DistCheckSystem
 /// of it.
 package final class Watchdog {
   private static let tick = 50
-  /// The number of ticks after a request to stop at which workers abandon their work. An evaluation may also run that
-  /// long.
+  /// The grace period, in watchdog ticks, between a stop request and the workers abandoning their work. A single
+  /// evaluation gets the same time to finish.
   private static let patience = 8
 
   private let shared: UnsafeMutablePointer<Shared>

@@ -110,7 +110,7 @@ public final class FaultLimits: @unchecked Sendable {
     return totalOffset == nil && counterOffsets[kind] == nil && budget.limit(of: fault) > 0
   }
 
-  /// The expansion of an action, changed to charge its faults to the budget.
+  /// Wraps an action's `expand` function so that its faults count against the fault budget.
   package func limiting(_ action: ActionTable, offset: Int) -> ActionTable.Expand {
     let expand = action.expand
     let words = (counters.count + 7) / 8
@@ -136,7 +136,7 @@ public final class FaultLimits: @unchecked Sendable {
       }
     }
 
-    // The closure reads only captured values, which avoids reference counting across threads.
+    // Copy these values into locals, so that threads do not contend for reference counts in the closure below.
     let isAlwaysFault = action.isFaulty == nil
     let isFaulty = action.isFaulty ?? { _, _ in true }
     let hasOutcomes = action.outcomes != nil

@@ -21,7 +21,7 @@ struct CaseConditions {
     }
   }
 
-  /// The byte that identifies the largest number of the cases that `matters` selects.
+  /// The tag byte that distinguishes the most enum cases, counting only the cases for which `matters` is true.
   func best(where matters: (Int) -> Bool) -> (byte: Int, mask: UInt8, values: [Int: UInt8])? {
     bytes.max { $0.values.keys.count(where: matters) < $1.values.keys.count(where: matters) }
   }

@@ -45,7 +45,8 @@ struct ClearingCompiler {
   private mutating func emitMap(count: Int, _ value: Layout, at offset: Int, keeping kept: [UInt8]) {
     let parts = (0..<count).map { part(kept, $0 * value.stride, value.size) }
     guard let first = parts.first, parts.allSatisfy({ $0 == first }) else {
-      // An enclosing enum keeps its tag in only some of the map's values.
+      // An enclosing enum stores its tag in some of the map's values but not in others, so one loop cannot clear them
+      // all.
       for k in 0..<count { emit(value, at: offset + k * value.stride, keeping: parts[k]) }
       return
     }
@@ -87,7 +88,8 @@ struct ClearingCompiler {
     if bodies.contains(where: { !$0.layouts.isEmpty }) { return false }
     if bodies.allSatisfy({ $0.program.isEmpty }) { return true }
 
-    // The cases that the byte does not distinguish share a program. So they must be a single case, or have no payload.
+    // Choose a tag byte to switch on. All cases that it cannot identify share the default branch, which works only if
+    // they need no clearing, have no payload, or are a single case.
     guard let condition = conditions.best(where: { !bodies[$0].program.isEmpty }) else { return false }
     let identified = condition.values.keys.sorted()
     let rest = enumeration.cases.indices.filter { condition.values[$0] == nil }
@@ -149,7 +151,7 @@ struct ClearingCompiler {
   ) -> ce_blank? {
     guard size <= 16 else { return nil }
     func selected(_ body: ClearingCompiler) -> ce_blank_case? {
-      // The bytes after the enum are kept.
+      // Start with masks that keep every bit, so that the bytes after the enum are not cleared.
       var result = ce_blank_case(mask: .max, absent: 0, last: .max, width: 1)
       var widths: Set<UInt8> = []
 
@@ -218,7 +220,7 @@ struct ClearingCompiler {
     }
   }
 
-  /// Merges the instructions for optionals of one, two or four bytes, as far as they fit in eight bytes.
+  /// Combines the instructions that clear small optionals (one, two or four bytes) within the same eight-byte word.
   private mutating func gatherOptionals(size: Int) {
     let flat = program.prefix { $0.isFlat }
     let single = flat.flatMap { instruction in
@@ -247,7 +249,7 @@ struct ClearingCompiler {
       }
     }
 
-    // Keep the loops if too few optionals share a word.
+    // Skip this optimisation if it adds instructions and combines fewer than two optionals per word on average.
     if spreads.count > flat.count && spreads.count * 2 > single.count { return }
     program.replaceSubrange(0..<flat.count, with: spreads + others)
     let moved = Int32(spreads.count + others.count - flat.count)
@@ -301,7 +303,7 @@ extension ce_blank {
     return keep
   }
 
-  /// Whether the instruction is self-contained.
+  /// Whether the instruction works on its own, without jumps or nested instructions.
   fileprivate var isFlat: Bool { code == CE_KEEP_WHEN || code == CE_SELECT }
 
   /// Whether the instruction clears the payload of a nil optional: some bytes that are followed by a tag byte of 1.

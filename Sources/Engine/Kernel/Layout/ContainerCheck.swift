@@ -1,5 +1,5 @@
 extension Layout {
-  /// Checks that a state, as an effect has left it, can be stored faithfully. Returns the flaw if it cannot.
+  /// Checks that a state produced by an effect can be stored without losing information. Returns the problem, if any.
   package func flaw(of state: [UInt64], _ packing: Packing) -> Flaw? {
     var canonical = state
     canonical.withUnsafeMutableBytes { bytes in

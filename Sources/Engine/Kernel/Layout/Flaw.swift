@@ -1,5 +1,5 @@
-/// A broken assumption of the search. Either the specification is not deterministic, is not symmetric although it
-/// claims to be, or leaves bytes that are not canonical; or distcheck has a bug.
+/// A violation of an assumption that the search relies on. The cause is either a bug in distcheck, or a specification
+/// that is nondeterministic, is wrongly declared symmetric, or writes invalid bytes.
 package struct Flaw: Equatable {
   /// Where the flaw is, such as `action RMPrepare`, `property "consistent"` or `state`.
   package var place: String

@@ -33,7 +33,7 @@ private func mark(_ mask: UnsafeMutableRawPointer, bits: Int) {
 }
 
 extension Layout.Enumeration {
-  /// Marks the bits that are set when any case is injected with a payload of all ones or of all zeros.
+  /// Marks the bits that an enum can use. Finds them by building each case with a payload of all ones and of all zeros.
   func markSignificantBits(in mask: UnsafeMutableRawPointer, size: Int) {
     withUnsafeTemporaryAllocation(byteCount: max(size, 1), alignment: 16) { scratch in
       for (tag, alternative) in cases.enumerated() {

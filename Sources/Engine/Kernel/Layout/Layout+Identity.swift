@@ -8,7 +8,8 @@ extension Layout {
     public var count: Int
     /// The identifier of the Swift type.
     public let type: ObjectIdentifier
-    /// The text before an identity's number, unless another kind has the same prefix. Nil if it is never renamed.
+    /// The prefix of identity names, such as `n` in `n0`. It is replaced if two kinds share it. Nil if it is never
+    /// replaced.
     package var prefix: String?
 
     public init(name: String, count: Int, type: Any.Type) {

@@ -2,7 +2,7 @@ extension Layout {
   /// Marks a part of a state that lowering, the search or traces treat specially.
   package enum Feature: Equatable {
     case ghost
-    /// Counters of one Swift type are compared with each other.
+    /// A `Counter`. The identifier is its Swift type, because only counters of the same type can be compared.
     case counter(ObjectIdentifier)
     case processes
     case perRequest
@@ -10,7 +10,7 @@ extension Layout {
     /// lists the lines that assert.
     case line([String: UInt64], assertions: [String])
     case service
-    /// The body of a method's message, shown with a name.
+    /// The body of a request or reply, which traces label with the given name.
     case named(String)
     /// An enum that is shown as just its payload, if it has one.
     case untagged
@@ -57,7 +57,7 @@ extension Layout {
 
   /// A location in a state that can hold a value.
   package struct Site {
-    /// The declared field, without keys and positions: `nodes.log.term`.
+    /// The path of the field without map keys or list indices, such as `nodes.log.term`.
     package var field: String
     package var offset: Int
     package var layout: Layout
@@ -150,7 +150,8 @@ extension Layout {
     return layout
   }
 
-  /// The layout of renumbered states, in which a counter is at most the number of sites of its kind.
+  /// The layout of states whose counters have been renumbered by rank. No counter then exceeds the number of counters
+  /// of its type.
   package var withRankedCounters: Layout {
     let counters = sites(where: \.isCounter)
     guard !counters.isEmpty else { return self }
@@ -161,7 +162,7 @@ extension Layout {
     }
   }
 
-  /// The layout of successors that are not renumbered yet.
+  /// The layout of successor states before their counters are renumbered.
   package var withFreshCounters: Layout {
     changingFeatures { part, _ in
       if part.feature?.isCounter ?? false { part.kind = .ordinal((0...255).map { .integer($0) }) }

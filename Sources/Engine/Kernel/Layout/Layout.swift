@@ -12,7 +12,7 @@ public struct Layout {
   public var identity: IdentityKind?
   /// The element type of a subset, or the key type of a map. Nil if the keys are just positions.
   public var domain: Domain?
-  /// Explains an empty value in reports: `nothing explains the answers`.
+  /// The text with which reports explain an empty value, such as "no order of the operations explains the responses".
   public var emptyMeans: String?
   package var feature: Feature?
 
@@ -30,7 +30,7 @@ public struct Layout {
     /// A count and a run of elements. The slots beyond the count are zero.
     case list(List)
     case packet(from: Field, to: Field, body: Field)
-    /// A value with an internal part that readers do not need. Only the second field is shown.
+    /// A value with an internal field that reports omit. Only the second field is shown.
     case hidden(Field, behind: Field)
   }
 

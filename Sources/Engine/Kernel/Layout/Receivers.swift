@@ -30,7 +30,8 @@ package struct Receivers {
       let field = network.list.element.storedFields.first { Self.fieldNames.contains($0.name) }
       let variables = field.map { Self.variables(indexedBy: $0.layout, in: system.layout, at: 0) } ?? []
 
-      // Under symmetry, the image of a receiver is known only if it is a plain identity.
+      // Fall back to a single receiver if the address is unusable. With symmetry, that includes a compound address that
+      // contains interchangeable identities.
       guard let field, let domain = variables.first?.layout.domain, domain.count <= Self.nodeLimit,
         field.layout.identity != nil || !system.isSymmetric || !field.layout.contains(anyOf: system.interchangeable)
       else {

@@ -1,7 +1,7 @@
 /// The type of a `Value`: the structure that all values of a layout share, without byte offsets.
 package indirect enum Shape {
   case integer
-  /// An integer of which a search keeps only the order relative to the other counters of its kind.
+  /// A `Counter`. The search stores only its order relative to other counters, not its value.
   case counter
   case boolean
   /// A value that is known only by its printed form.

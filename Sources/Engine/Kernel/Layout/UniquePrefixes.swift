@@ -32,7 +32,7 @@ package struct UniquePrefixes {
     return layout.renaming(compoundKeys: false) { kind, index in prefixes[kind.type].map { .identity($0.long, index) } }
   }
 
-  /// Whether a text names an identity by a long prefix.
+  /// Whether the text contains an identity name with a long prefix, such as `reader0`.
   package func occur(in text: String) -> Bool {
     prefixes.values.contains { names in (0...9).contains { text.contains("\(names.long)\($0)") } }
   }
@@ -51,7 +51,8 @@ package struct UniquePrefixes {
     renamed.arguments = { state, ordinal in
       let values = action.arguments(state, ordinal)
       if shapes.isEmpty && action.fault != nil {
-        // A lost or replayed message is not a parameter, so look for its renamed form in the state.
+        // A fault that loses or replays a message has no parameter types to guide the renaming. Look up the renamed
+        // message in the state instead.
         let elements = layout.value(at: state).parts().flatMap(\.value.elements)
         return values.map { value in elements.first { shortening($0) == value } ?? value }
       }
@@ -62,14 +63,14 @@ package struct UniquePrefixes {
     if let actor = action.actor, kinds.count == 1, let names = prefixes[kinds[0].type] {
       renamed.actor = {
         let name = actor($0, $1, $2)
-        // An optional identity may be nil.
+        // Keep the name unchanged if it has no number, as happens when the actor is nil.
         return Int(name.trimmingPrefix(names.short)).map { "\(names.long)\($0)" } ?? name
       }
     }
     return renamed
   }
 
-  /// The value with the short prefixes, which a scenario may also use.
+  /// The value with short identity names, such as `r0` for `reader0`. Scenarios may use either form.
   func shortening(_ value: Value) -> Value {
     value.replacingIdentities(.unknown) { prefix, index, _ in
       .identity(prefixes.values.first { $0.long == prefix }?.short ?? prefix, index)
@@ -78,7 +79,7 @@ package struct UniquePrefixes {
 }
 
 extension TransitionSystem {
-  /// A copy of the system with the short names, which do not depend on its other kinds of identities.
+  /// A copy of the system that uses short identity names such as `r0`, even if two kinds then look alike.
   package var withShortPrefixes: TransitionSystem {
     guard !prefixes.isEmpty else { return self }
     func shortened(_ layout: Layout) -> Layout {
@@ -116,7 +117,7 @@ extension Value {
       case (.record(let fields), _): fields.map(\.shape)
       case (.packet(let from, let to, let body), _): [from, to, body]
       case (.map(_, let key, let value), _): [key, value]
-      // An array or a dictionary is a variant whose payload has the elements.
+      // Arrays and dictionaries are wrapped in a `.variant`, so pass the same shape on to the payload.
       case (.collection, .variant), (.dictionary, .variant): [shape]
       case (.dictionary(let key, let value), _): [key, value]
       case (.collection(let element, _), _): [element]

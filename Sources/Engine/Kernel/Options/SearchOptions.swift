@@ -21,7 +21,7 @@ public struct SearchOptions: Equatable, Sendable {
     /// Stores four or eight bytes per state, plus a table of the parts that states share.
     case compact
 
-    /// A state of at most this many bits is its own key in compact storage.
+    /// The largest state size, in bits, that compact storage can use directly as a hash table key.
     package static let compactKeyBits: Int = 56
   }
 
@@ -95,7 +95,7 @@ public struct SearchOptions: Equatable, Sendable {
   /// Whether the search may drop late requests that change nothing. Dropping them changes the state counts, so it is
   /// off unless the command turns it on.
   package var dropsLateRequests: Bool = false
-  /// Whether a program with calls takes its private steps together with the step before them.
+  /// Whether to merge steps that other processes cannot observe into the preceding step, in programs with calls.
   package var mergesCalls: Bool = false
   /// Whether the search of a program with calls skips the states that an earlier state covers; see `Covering`.
   package var coversStates: Bool = false

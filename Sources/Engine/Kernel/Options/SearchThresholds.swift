@@ -2,7 +2,7 @@
 /// and use them to stop searches midway.
 @usableFromInline
 package struct SearchThresholds: Equatable, Sendable {
-  /// The capacity of an expander's block.
+  /// The maximum number of source states that a worker expands in one block.
   @inlinable package static var mostSources: Int { 512 }
   @inlinable package static var mostSuccessors: Int { 512 }
 
@@ -10,12 +10,12 @@ package struct SearchThresholds: Equatable, Sendable {
   /// looking them up.
   package var sources = 64
   package var successors = Self.mostSuccessors
-  /// The smallest block or level for which the guard filter is used. With the filter, an expander takes as many states
-  /// as the filter has room for.
+  /// The minimum number of states in a block or level for which the guard filter is used. When it is used, blocks grow
+  /// to the filter's capacity.
   package var leastSieved = 128
-  /// A deep level with at most this many states skips the usual work between levels.
+  /// In a deep search, levels with at most this many states skip the usual bookkeeping between levels.
   package var narrowLevel = 24
-  /// A deep level that is expected to take less time than this is not worth waking other workers for.
+  /// In a deep search, a single worker explores any level that is expected to take less time than this.
   package var leastSharedWork = Duration.microseconds(150)
   /// The number of stored states at which the first periodic liveness check runs, and the factor by which that number
   /// grows.
@@ -23,8 +23,8 @@ package struct SearchThresholds: Equatable, Sendable {
   package var periodicCheckFactor = 8
   /// The number of stored states at which several workers start to check a temporal property together.
   package var leastShared = 1 << 12
-  /// The number of pairs of a node and a set of marks that the search for a shortest loop may visit. After that, loops
-  /// are built greedily.
+  /// The work limit for finding a counterexample's shortest loop, counted in visited (node, mark set) pairs. Beyond
+  /// this limit, the loop is built greedily.
   package var loopPairs = 1 << 20
   /// The number of explored states after which a reduced search checks whether the reduction pays off.
   package var reductionTrial = 4096
@@ -37,7 +37,7 @@ package struct SearchThresholds: Equatable, Sendable {
 
   /// The number of states that a worker takes at a time.
   package var saturationChunk: Int = 32
-  /// The budget for learning which messages are equivalent, in trial receipts per expanded state.
+  /// The budget for learning which messages are equivalent, as the number of trial deliveries per expanded state.
   package var learningEffort: Int = 8
 
   // MARK: Distributed searches
@@ -60,14 +60,14 @@ package struct SearchThresholds: Equatable, Sendable {
 
   package func batchStates(width: Int) -> Int { max(1, batchBytes / 8 / width) }
 
-  /// The number of credits to use. The default is enough to keep every worker of the other rank supplied with batches.
+  /// The number of batches that may be in flight to another rank. The default keeps all of that rank's workers busy.
   package func credits(workers: Int, ranks: Int) -> Int { credits ?? max(8, 4 * workers / ranks) }
 
   /// Shrinks the batches and caches until they fit into the given memory, or hold only one state each.
   ///
   /// - Returns: The bytes that they take on one rank if all batches are open and all credits are used.
   package mutating func fitBatches(into memory: Int, workers: Int, ranks: Int, width: Int) -> Int {
-    // The sender keeps four steps and an index with each state. While a batch is in flight, each side has a copy.
+    // For each state, the sender also records four steps and an index. Both ranks hold a copy of a batch in flight.
     let kept = 8 * width + 36
     let inFlight = credits(workers: workers, ranks: ranks) * (kept + 16 * width)
     let bytesPerState = (ranks - 1) * (workers * (kept + 8 * width) + inFlight)

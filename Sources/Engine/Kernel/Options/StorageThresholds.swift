@@ -11,8 +11,7 @@ public struct StorageThresholds: Equatable, Sendable {
   /// The maximum number of slots in the state table. States that do not fit are spilled to disk, if spilling is
   /// enabled.
   public var mostTableSlots = Int.max / 16
-  /// The number of lines, from 1 to 8, that a table of half words tries for a state before it puts the state in an
-  /// overflow list.
+  /// The number of cache lines, from 1 to 8, that a table with 32-bit slots probes before it uses its overflow list.
   package var lineAttempts = 8
   /// The number of slots that a worker moves at a time while a table grows.
   public var stripeSlots = 1 << 16
@@ -31,7 +30,7 @@ public struct StorageThresholds: Equatable, Sendable {
   public var nodeChunk = 64
   /// The maximum number of nodes, which can be at most 2 to the power of 28.
   public var nodeLimit = 1 << Self.nodeBits
-  /// The number of states at which a sample first chooses the tree's split points, and the factor by which that number
+  /// The state count at which tree compression is first tuned on a sample, and the factor by which that count then
   /// grows.
   public var firstReshape = 1 << 14
   public var reshapeFactor = 8
@@ -39,10 +38,10 @@ public struct StorageThresholds: Equatable, Sendable {
   public var sampleBits = 1 << 22
   /// New split points are adopted if they reduce the store to at most this fraction of its memory.
   public var reshapeGain = 0.9
-  /// The fraction of the running time that choosing split points may take, and a fixed time that it may always take.
+  /// The time budget for tuning tree compression: a fraction of the running time, and a fixed allowance.
   public var reshapeShare = 0.1
   public var reshapeGrace = Duration.milliseconds(100)
-  /// The number of states at which trees are first compared with uncompressed states.
+  /// The state count at which the store first checks whether tree compression saves memory.
   public var firstReview = 1 << 15
   /// The store switches to uncompressed states if trees take more than `reviewRatio` times as much memory overall, and
   /// more than `reviewRatioOfNew` times as much for the states added since the last comparison.

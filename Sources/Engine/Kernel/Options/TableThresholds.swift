@@ -5,22 +5,21 @@ package struct TableThresholds: Equatable, Sendable {
   /// The minimum numbers of stored states and of states in a level before `auto` tries the cache.
   package var leastStates = 2048
   package var leastLevel = 192
-  /// The time that the cache may always lose before it is abandoned, and the fraction of a search's time that it may
-  /// lose.
+  /// The slowdown to tolerate before turning the transition cache off: a fixed time, and a fraction of the search time.
   package var grace = Duration.milliseconds(30)
   package var mostLoss = 0.05
   /// The cache is cleared when it has more rows than this.
   package var mostRows = Int.max
-  /// The maximum number of values in one part.
+  /// The maximum number of distinct values that the cache can number for one part of the state.
   package var mostValues = 1 << 24
-  /// The maximum numbers of bits in a numbered state and in a projection's key.
+  /// The size limits, in bits, of a state in the cache's encoding and of a cache lookup key.
   package var numberBits = 126
   package var projectionBits = 44
-  /// A numbered state with more bits than this is stored as two nodes. The limit can be at most 55.
+  /// If a state's encoding in the cache has more bits than this, it is stored in two halves. The limit is at most 55.
   package var directBits = 55
   /// At least one explored state in every `comparisonInterval` is compared with the compiled code.
   package var comparisonInterval = 4096
-  /// Every n-th action is left to the compiled code from the start.
+  /// For tests: every n-th action bypasses the transition cache and always runs as compiled code.
   package var directInterval: Int = .max
   /// Whether all rows are checked whenever the cache is maintained.
   package var checksInvariants: Bool = false

@@ -1,4 +1,4 @@
-/// Something that a search can do, or that a model can bring to it. A `SearchPlan` turns each feature on or off.
+/// An optional search technique, or a model trait that affects the search. A `SearchPlan` turns each feature on or off.
 ///
 /// The order of the cases is the order in which a plan decides. A feature can only be turned off by earlier ones.
 package enum SearchFeature: Int, CaseIterable, Sendable {

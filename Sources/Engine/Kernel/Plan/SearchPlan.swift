@@ -10,7 +10,7 @@ package struct SearchPlan: Sendable {
     package let feature: SearchFeature
     let rule: SearchRule
 
-    /// - Parameter name: The words with which the user has asked for a feature, if they are not its usual option.
+    /// - Parameter name: Returns the name to show for a feature, or nil to use the feature's usual command-line option.
     package func message(naming name: (SearchFeature) -> String? = { _ in nil }) -> String {
       let names = [cause, feature].map { name($0) ?? $0.option ?? $0.title }
       let advice = rule.advice.map { "; \($0)" } ?? ""
@@ -48,7 +48,7 @@ package struct SearchPlan: Sendable {
     SearchFeature.allCases.filter(wishes.wanted.contains).map { PlanEntry(feature: $0.title, reason: reasons[$0]) }
   }
 
-  /// A system without the reductions that are off.
+  /// Returns a copy of the system without the reductions that this plan has turned off.
   package func restricting(_ system: TransitionSystem) -> TransitionSystem {
     var system = system
     if !isOn(.partialOrder) { system.relation = nil }

@@ -8,7 +8,7 @@ package struct SearchRule: Sendable {
     case turnsOff
     /// Like `turnsOff`, but the command refuses to search if both conflicting features were requested explicitly.
     case refuses
-    /// Only an explicit request for a cause turns the features off. Two explicit requests are refused.
+    /// Like `refuses`, but the rule applies only if the conflicting feature was requested explicitly.
     case refusesExplicitRequests
     /// The features stay on, but the search may have to give them up.
     case limits
@@ -22,7 +22,7 @@ package struct SearchRule: Sendable {
   /// A further feature that has to be on for the rule to apply.
   package private(set) var condition: SearchFeature?
   package let effect: Effect
-  /// A clause that can follow "because" or a colon.
+  /// The explanation for the user, phrased so that it can follow "because" or a colon.
   package let reason: String
   /// Advice to show with a refusal. Nil if the only remedy is to drop one of the two options.
   package private(set) var advice: String?
@@ -109,7 +109,7 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.partialOrder], with: [.symmetry], if: .laterStart, .turnsOff,
       "symmetry and --from can lead to states that the analysis has not covered"),
-    // If one instance of a field is reset and another is not, the states of an orbit get different successors.
+    // Resetting a dead field for one process but not for another would give symmetric states different successors.
     SearchRule(
       [.deadFields, .deadMessages], with: [.symmetry], .turnsOff, "removing dead values could break the symmetry"),
     // Losing a dead message uses up part of the fault budget, which can lead to a deadlock.

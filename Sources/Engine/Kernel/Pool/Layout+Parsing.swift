@@ -9,7 +9,7 @@ extension Layout {
     case .pooled(let type)? where type.form == .text:
       let isCharacter = typeName == "Character"
       guard !isCharacter || text.count == 1 else { return false }
-      // The null character is stored as the empty content.
+      // A `Character` cannot be empty, so the empty pool entry represents the null character.
       PooledContent(text: isCharacter && text == "\0" ? "" : text).store(at: target, size: size)
     case .floatingPoint? where size == 4:
       guard let number = Float(text) else { return false }

@@ -32,7 +32,7 @@ package struct PooledContent {
     self = text.withUTF8 { PooledContent(bytes: $0.baseAddress, size: $0.count) }
   }
 
-  /// Returns nil if no content has this number.
+  /// Looks up a pool entry by its number. Returns nil if there is no such entry.
   @inlinable
   package init?(number: UInt64) {
     guard let header = ce_find_content(ce_shared_pool(), number) else { return nil }
@@ -56,7 +56,7 @@ package struct PooledContent {
 // MARK: Checkpoints
 
 extension PooledContent {
-  /// Writes all contents of this process.
+  /// Writes every entry of this process's value pool to a checkpoint.
   package static func saveAll(to writer: inout CheckpointWriter) throws(FileError) {
     // Another search in this process may add contents meanwhile, so both passes start from the same pool entry.
     let newest = ce_earlier_content(ce_shared_pool(), nil)

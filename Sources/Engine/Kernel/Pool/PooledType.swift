@@ -3,28 +3,28 @@ import Synchronization
 
 /// Describes how to interpret the contents of a type whose values are kept in the pool.
 ///
-/// A content is a run of elements that have an ordinary layout, and may refer to further contents. A type can contain
-/// itself, so the layouts of its elements are computed on demand.
+/// A pool entry is a sequence of elements with an ordinary layout, which may refer to other entries. Types can be
+/// recursive, so element layouts are computed on demand.
 package final class PooledType: Equatable {
   package enum Form: Equatable {
-    /// The bytes are UTF-8.
+    /// A string, stored as UTF-8.
     case text
     case sequence
-    /// The elements are sorted by their bytes.
+    /// A set, stored with its elements sorted by their bytes.
     case set
     /// A set whose elements are records of a key and a value.
     case dictionary
-    /// The tag is 1 plus the index of the case. The only element is the payload, if the case has one.
+    /// An enum. The entry's tag is the case index plus 1, and its single element is the payload, if there is one.
     case cases([String], isOptional: Bool)
-    /// The only element represents the value.
+    /// A value that is stored as a single element of another type.
     case wrapper
-    /// The only element has the stored properties of an object that never changes.
+    /// An immutable object, stored as a single element that holds its stored properties.
     case object
-    /// The tag is the number of a type's name, and the only element has that type.
+    /// An existential. The entry's tag identifies the dynamic type, and its single element is the value.
     case existential
-    /// The content distinguishes values, but cannot be displayed.
+    /// A value that can be compared, but not displayed.
     case opaque
-    /// The value is not part of the state, and has no number.
+    /// A value that the search ignores. It has no pool entry.
     case ignored
   }
 
@@ -49,7 +49,7 @@ package final class PooledType: Equatable {
   package var isSorted: Bool { form == .set || form == .dictionary }
   package var isCollection: Bool { isSorted || form == .sequence }
 
-  /// The tags of the contents that can have elements. Those of an existential are not known in advance.
+  /// The tags of the pool entries that can have elements. An existential's tags are not known in advance.
   package var tags: [UInt64] {
     switch form {
     case .sequence, .set, .dictionary: [0]
@@ -59,7 +59,7 @@ package final class PooledType: Equatable {
     }
   }
 
-  /// The layout of the elements of a content, or nil if it has none.
+  /// The element layout of a pool entry with this tag, or nil if such an entry has no elements.
   package func element(tag: UInt64 = 0) -> Layout? {
     var known: Layout?
     lock.withLock { _ in known = elements[tag] }
@@ -70,13 +70,13 @@ package final class PooledType: Equatable {
     return made
   }
 
-  /// The addresses of a content's elements.
+  /// The addresses of the elements of a pool entry.
   package func addresses(in content: PooledContent) -> [UnsafeRawPointer] {
     guard let element = element(tag: content.tag) else { return [] }
     return stride(from: 0, to: content.size, by: element.stride).map { content.bytes + $0 }
   }
 
-  /// Makes a content from the bytes of its elements, which need not be canonical or sorted.
+  /// Creates a pool entry from the bytes of its elements, which need not be canonical or sorted.
   package func content(tag: UInt64 = 0, elements: [[UInt8]]) -> PooledContent {
     guard let layout = element(tag: tag), !elements.isEmpty else { return PooledContent(tag: tag, bytes: nil, size: 0) }
 
@@ -99,7 +99,7 @@ package final class PooledType: Equatable {
 }
 
 extension Layout {
-  /// The layout of a pooled field. Its first eight bytes hold the number of its content, and the others are padding.
+  /// The layout of a pooled field. The first eight bytes hold the number of a pool entry, and the rest is padding.
   package init(typeName: String, size: Int, stride: Int, pooled: PooledType) {
     let nothing = Layout(typeName: typeName, size: 0, stride: 1, kind: .record([]))
     let number = Layout(typeName: "number", size: 8, stride: 8, kind: .integer(isSigned: false))

@@ -7,7 +7,7 @@ package final class PoolUsage: Sendable {
 
   package init() { _ = ce_take_added_bytes() }
 
-  /// Counts the contents that the calling thread has recently added.
+  /// Adds the size of the calling thread's new pool entries to the total.
   package func collect() {
     let added = ce_take_added_bytes()
     if added > 0 { bytes.add(added, ordering: .relaxed) }

@@ -30,7 +30,7 @@ extension Value {
     if case .variant(Self.doubleName, .name(let text)) = self { Double(text) } else { nil }
   }
 
-  /// The text of one of these four kinds of values as a Swift literal; nil for other values.
+  /// The Swift literal for a string, array, dictionary or floating-point number. Nil for other values.
   package var standardLiteral: String? {
     if let elements = asArray { return Value.sequence(elements).description }
     if let entries = asDictionary { return entries.isEmpty ? "[:]" : Value.map(entries).description }

@@ -163,7 +163,7 @@ public struct CheckResult {
   public var unfinished: String?
   package var remarks: [(location: SourceLocation, text: String)] = []
   package var omissions: [Omission] = []
-  /// The quantities, which a search does not compute.
+  /// The model's probabilistic quantities. The command computes them after the search.
   package var questions: [Question] = []
   /// The number of steps taken, if this is the result of a scenario instead of a search.
   package var scenarioSteps: Int?

@@ -1,6 +1,6 @@
 /// How much the threads of a search held each other up. After resuming from a checkpoint, only the resumed part counts.
 public struct Contention: Equatable, Sendable {
-  /// How often all threads were woken and awaited, either for a level or to change the store.
+  /// The number of times that all threads were synchronised, either to explore a level or to reorganise the store.
   public var meetings: Int
   /// The time in which threads had no work, added up over all of them.
   public var idleSeconds: Double

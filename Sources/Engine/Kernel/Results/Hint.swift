@@ -1,4 +1,4 @@
-/// The smallest change that would have let a rejected line pass.
+/// The smallest change to a log that would make trace validation accept a rejected line.
 public struct Hint: Equatable {
   public enum Kind: Equatable {
     /// Leave out the line.

@@ -52,11 +52,11 @@ public struct Outcomes {
   /// The valences, starting with those that have the most outcomes.
   public var valences: [Valence]
   public var decisions: [Decision]
-  /// `pairs` counts the pairs of a state with an open choice and a step that is enabled there. `open` counts those in
-  /// which the step can be postponed until it leaves the choice open (lemma 3 of the paper). Nil if there are too many
-  /// pairs to examine.
+  /// Statistics for lemma 3 of Fischer, Lynch and Paterson. `pairs` counts the enabled steps in undecided states.
+  /// `open` counts those steps that can be delayed so that the outcome is still undecided after them. Nil if there are
+  /// too many to examine.
   public var postponable: (pairs: Int, open: Int)?
-  /// A fair behaviour in which a choice stays open forever.
+  /// A fair behaviour in which the outcome is never decided.
   public var undecided: Trace?
 
   public init(

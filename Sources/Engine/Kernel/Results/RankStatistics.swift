@@ -3,7 +3,7 @@ public struct RankStatistics: Codable, Equatable, Sendable {
   /// The number of distinct states that the rank owns.
   public var states: Int
   public var bytesSent: Int
-  /// The time spent waiting for other ranks, at the ends of levels and for credits.
+  /// The time spent waiting for other ranks to finish a level or to accept more states.
   public var secondsWaited: Double
   public var peakMemoryBytes: Int
   public var threads: Int

@@ -25,7 +25,7 @@ public struct Rejection {
 
   /// A step that the line may stand for, and the reason why it does not fit.
   public struct Candidate: Equatable {
-    /// The step, such as `RMPrepare(2)`. It has no arguments if none is determined.
+    /// The step's title, such as `RMPrepare(2)`. The arguments are omitted if they are unknown.
     public var title: String
     public var reason: Reason
     public var location: SourceLocation?
@@ -44,7 +44,7 @@ public struct Rejection {
     case notEnabled
     /// The step's parameter has no possible value, for example because there is no message.
     case noInstance
-    /// The first field that does not agree.
+    /// The first field whose logged value differs from its value in the specification.
     case field(name: String, logged: String, specified: String)
     case fault(String)
   }

@@ -1,7 +1,7 @@
 /// The results that a `Report` copies unchanged from a `CheckResult`. Add new results here.
 ///
-/// The released members stay stored in both types. If they were forwarded, a program could no longer read one while it
-/// changes another.
+/// Existing public properties remain stored properties of both types. Forwarding them to this struct would cause
+/// overlapping-access errors in code that reads one property while modifying another.
 package struct SearchFacts: Equatable, Sendable {
   /// The decisions of the search's `SearchPlan`.
   package var plan: [PlanEntry] = []
@@ -12,9 +12,9 @@ package struct SearchFacts: Equatable, Sendable {
   package var tables: TableStatistics?
   /// The number of distinct states if messages are ignored. Set only by a search with any number of messages.
   package var coreCount: Int?
-  /// The fields that the search has reset where they were dead.
+  /// The fields that the search reset in states where their values could no longer be read.
   package var deadFields: [String] = []
-  /// The networks whose dead messages the search received immediately.
+  /// The networks from which the search immediately removed messages that could no longer have an effect.
   package var deadMessages: [String] = []
   /// The services and methods whose late requests the search dropped.
   package var droppedRequests: [String] = []

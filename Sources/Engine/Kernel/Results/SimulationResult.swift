@@ -5,10 +5,11 @@ public struct SimulationResult {
     /// Where the property is declared. Nil for the deadlock check, which has no declaration.
     public var location: SourceLocation?
     public var kind: CheckResult.Property.Kind
-    /// `violated` if a violation was found, `holds` for a `sometimes` that was reached, and otherwise `inconclusive`.
+    /// The verdict is `violated` after a violation, `holds` for a `Sometimes` property that was reached, and otherwise
+    /// `inconclusive`.
     public var verdict: CheckResult.Property.Verdict
     public var trace: Trace?
-    /// For a `sometimes`, the number of walks that reached it.
+    /// For a `Sometimes` property, the number of walks that reached its goal.
     public var walks: Int
   }
 
@@ -18,7 +19,7 @@ public struct SimulationResult {
     public var isOptional: Bool
     /// The number of states on walks in which at least one instance was enabled.
     public var enabled: Int
-    /// The number of steps that took an instance.
+    /// The number of times that a walk took this action.
     public var taken: Int
     package var isImplicit = false
   }

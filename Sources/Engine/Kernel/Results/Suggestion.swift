@@ -1,6 +1,6 @@
 /// Another way to check a model whose search is too large.
 package struct Suggestion: Equatable, Sendable {
-  /// What the user gains and gives up.
+  /// The description of the suggestion, such as "check a smaller model".
   package var effect: String
   /// The options to add to the command line.
   package var options: [String]

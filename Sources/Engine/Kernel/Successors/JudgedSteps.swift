@@ -4,8 +4,8 @@ import DistCheckRuntime
 /// Enumerates the steps of single states, and evaluates conditions on each step, without reference counting. Each
 /// thread needs its own.
 ///
-/// With counters, a step property takes all steps of its source again (`judgingSteps`). Here the conditions see each
-/// successor before it is renumbered, so every step is taken once.
+/// If the state has counters, evaluating a step property normally recomputes all successors of the source state
+/// (`judgingSteps`). This type avoids that by evaluating the conditions before the counters are renumbered.
 package struct JudgedSteps {
   private final class Action {
     let expand: ActionTable.Expand
@@ -18,7 +18,7 @@ package struct JudgedSteps {
   }
 
   private static var capacity: Int { 16 }
-  /// Whether the caller has to renumber the successors.
+  /// Whether the caller still has to renumber the counters in each successor.
   package let areUnnumbered: Bool
   private let memory: ScratchMemory = ScratchMemory()
   private let actions: UnsafeMutableBufferPointer<Unmanaged<Action>>

@@ -3,7 +3,8 @@
 /// The graph serves small, single-threaded explorations. They expand states in the order of their numbers, which is
 /// breadth-first. Each exploration defines its own successors, and stores the other edges itself if it needs them.
 package final class NumberedGraph {
-  /// An initial state has the depth 0, and its index among the initial states as its ordinal.
+  /// How a state was first reached. For an initial state, the depth is 0 and the ordinal is its index in
+  /// `initialStates`.
   private typealias Origin = (parent: Int32, action: Int32, ordinal: UInt32, depth: Int32)
 
   package let states: StateSet

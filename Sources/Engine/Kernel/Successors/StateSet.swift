@@ -21,7 +21,7 @@ package final class StateSet {
   @usableFromInline
   package struct Note: BitwiseCopyable {
     var hash: UInt64
-    /// The state's node in the history.
+    /// The index of the history node that records how trace validation reached this state.
     @usableFromInline package var node: Int32
     /// The property that was violated on the way to this state, or -1 for none.
     package var broken: Int32

@@ -10,7 +10,7 @@ struct StepMatch {
 
   static func with(_ packing: Packing, _ body: (StepMatch) -> Bool) -> Bool {
     let words = packing.stateWords
-    // Swift takes memory of up to 1024 bytes from the stack.
+    // Limit the buffer to 1,024 bytes if possible, because Swift allocates larger temporary buffers on the heap.
     let room = max(1, min(8, 128 / words - 2))
     return withUnsafeTemporaryAllocation(of: UInt64.self, capacity: (2 + room) * words) { states in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: room) { ordinals in

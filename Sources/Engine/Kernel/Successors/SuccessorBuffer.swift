@@ -1,7 +1,7 @@
 /// The buffer into which an action writes its successors.
 ///
-/// The engine owns the memory and fills in the fields; the typed shell, inlined into the compiled specification, writes
-/// one state after another. Nothing is allocated while states are explored.
+/// The engine allocates the buffer, and the compiled specification appends states to it. Exploring states therefore
+/// allocates no memory.
 @frozen
 public struct SuccessorBuffer {
   /// Where the next successor goes: `stride` bytes, aligned for any state.
@@ -28,8 +28,7 @@ public struct SuccessorBuffer {
   public mutating func commit(ordinal: Int) {
     next += stride
     room &-= 1
-    // An action with more than 2³² instances is refused before the search, or fails in the state where it has that
-    // many.
+    // Truncation is safe, because an action with more than 2³² instances has already been reported as an error.
     ordinals.pointee = UInt32(truncatingIfNeeded: ordinal)
     ordinals += 1
   }

@@ -18,7 +18,7 @@ package struct SuccessorScan {
     self.system = system
     words = system.layout.words
     successors = .allocate(capacity: Self.capacity * words)
-    // A successor's last word may hold bytes that the specification never writes.
+    // Zero the buffer, because the specification may never write the trailing bytes of a state's last word.
     successors.initialize(repeating: 0, count: Self.capacity * words)
     ordinals = .allocate(capacity: Self.capacity)
   }

@@ -33,7 +33,7 @@ extension ActionTable {
     if arguments.isEmpty { return holds(0, .max) }
     switch identity {
     case .ordinals(_, let counts):
-      // The first parameter changes fastest.
+      // An ordinal is a mixed-radix number in which the first parameter is the least significant digit.
       var first = 0
       var distance = 1
       for (argument, count) in zip(arguments, counts()) {
@@ -44,7 +44,7 @@ extension ActionTable {
     case .bytes(_, let limit, let write):
       return withUnsafeTemporaryAllocation(byteCount: max(8, limit), alignment: 8) { bytes in
         guard let bytes = bytes.baseAddress else { return false }
-        // A disabled ordinal may not be an instance at all, and then has no arguments. So test `holds` first.
+        // Call `holds` before reading the arguments, because a disabled ordinal may have none.
         let count = instanceCount(state)
         return sequence(first: 0) { ordinal(after: $0, in: state) }.lazy.prefix { $0 < count }.contains { instance in
           holds(instance, instance + 1)

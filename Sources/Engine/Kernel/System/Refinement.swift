@@ -44,7 +44,7 @@ extension Refinement {
   /// reports that, because a search would meet it first. Otherwise the predicate checks only steps.
   public func predicate(from initialStates: [[UInt64]], _ layout: Layout) -> PropertyTable.Predicate {
     let packing = Packing(layout)
-    // A mapping that fails here fails again in the search, which reports where.
+    // Ignore evaluation errors in the mapping. The search will hit them again, and report their location.
     let wrong = initialStates.map { packing.canonical($0) }.filter { state in
       unlessFailing { begins(in: state) } != true
     }

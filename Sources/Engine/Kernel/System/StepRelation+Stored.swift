@@ -1,5 +1,6 @@
 extension StepRelation {
-  /// A relation as plain data, for the cache. None of its actions may be divided into kinds.
+  /// A `StepRelation` in a form that can be cached on disk. It cannot represent `Division.kinds`, which holds a
+  /// closure.
   package struct Stored: Codable {
     fileprivate struct Condition: Codable {
       /// The word, the first bit and the length of each run of bits.

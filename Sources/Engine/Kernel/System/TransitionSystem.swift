@@ -8,12 +8,13 @@ public struct TransitionSystem {
   /// Remarks for the report about parts of the specification that have no effect, or an unexpected one.
   package var remarks: [(location: SourceLocation, text: String)] = []
   package var omissions: [Omission] = []
-  /// The form of this system in release 4f62dfaa. Set only if that release missed some of its steps.
+  /// This system as release 4f62dfaa built it, for accepting old replay tokens. Nil unless that release lacked some
+  /// steps.
   package var released: ReleasedForm?
-  /// Whether release aa9174d5 gave this system's handlers or threads a different meaning, although it had the same
-  /// actions.
+  /// Whether the semantics of this system's handlers or threads have changed since release aa9174d5.
   package var hasCorrectedHandlers: Bool = false
-  /// Recomputes which idle threads may take a request, after fairness has changed. Returns whether any of them now may.
+  /// Updates which idle handler threads may take a request after a fairness change. Returns whether the choice is now
+  /// unrestricted for some handler.
   package var chooseIdleThreads: ([ActionTable]) -> Bool = { _ in false }
   /// Describes how to interpret the bytes of a state.
   public var layout: Layout
@@ -72,7 +73,7 @@ public struct TransitionSystem {
   package var poolUsage: PoolUsage?
   /// The view that a search should apply.
   package var abstractView: AbstractView?
-  /// Tests the view near a state. Set only after a view has been applied to the system.
+  /// Checks that the `View` is sound around the given state. Nil unless a view has been applied.
   package var flawOfView: (([UInt64]) -> Flaw?)?
   /// Recomputes the states of an execution with counters that keep growing instead of being renumbered. Returns nil if
   /// they grow too large. Set only if counters are renumbered.
@@ -81,13 +82,13 @@ public struct TransitionSystem {
   package var renumber: ((UnsafeMutableRawPointer) -> Void)?
   /// The scenario or replay token whose last state replaces the specification's initial states, if any.
   package var start: String?
-  /// The titles of the steps that lead to that state.
+  /// The titles of the steps that lead from an initial state to the state that `start` names.
   package var earlierSteps: [String] = []
   /// The specification with its constants, and the model's modifiers, as Swift source code.
   package var declaration: String?
   package var modifiers: [String] = []
-  /// The names that tokens and checkpoints use for the first constants. They come from the specification that lists the
-  /// model.
+  /// The names under which replay tokens and checkpoints record the size parameters. They come from the specification
+  /// whose `models` list contains this model.
   package var storedSizeNames: [String] = []
 
   public init(
@@ -243,14 +244,16 @@ public struct ActionTable {
   /// For a step of a program or a service, returns the offset in the state of the message that an instance receives, if
   /// any. Any other message that the instance removes is dropped.
   package var messageOffset: ((_ state: UnsafeRawPointer, _ ordinal: Int) -> Int?)?
-  /// For a server, the layout of a record of a request's caller and target. Together they form the parameter
-  /// `Fairness.caller`.
+  /// For a server action, the layout of the (caller, target) pair by which `.eachCaller` fairness distinguishes
+  /// requests.
   package var connection: Layout?
-  /// Whether this is a crash before a reply, which release c4f61c70 lacked. Such actions come last.
+  /// Whether the action crashes a server just before it replies. These actions were added after release c4f61c70, so
+  /// they come last to keep old replay tokens valid.
   package var isCrashBeforeReply: Bool = false
   /// For a crash before a reply, the name of the role's ordinary crash. `taken` and rewards count both under that name.
   package var crashName: String?
-  /// Whether release aa9174d5 also lacked this crash. Such actions come after the other crashes before a reply.
+  /// Whether this crash action was added after release aa9174d5. Such actions come after all other crashes before a
+  /// reply.
   package var isAddedCrash: Bool = false
   /// A fault that each instance injects in addition to `fault`. Both count against the fault budget.
   package var secondFault: FaultKind?
@@ -374,7 +377,7 @@ public struct PropertyTable {
   public var isTemporal: Bool { if case .temporal = predicate { true } else { false } }
   /// The abstract specification and the mapping, if the predicate checks a refinement.
   public var refinement: Refinement?
-  /// For a step property that has to retake steps, the predicate as the specification wrote it.
+  /// The original predicate of a step property, if lowering has wrapped it in one that recomputes the successors.
   package var writtenPredicate: Predicate?
 
   public init(

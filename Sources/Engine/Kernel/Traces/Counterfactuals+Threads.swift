@@ -12,7 +12,7 @@ extension Counterfactuals {
     let idle = daemons.filter { !awaited.isEmpty && bytes(of: $0, in: own) == bytes(of: $0, in: initial) }.map(\.offset)
     let threads = awaited + daemons
 
-    // Try single parts for all threads first, because trying pairs of parts can use up the time limit.
+    // Try changing one field at a time for all threads first, because trying pairs of fields can use up the time limit.
     let simple = threads.map {
       condition(for: $0, by: idle.contains($0.offset) ? plainParts : parts, triesPairs: false)
     }
@@ -51,8 +51,8 @@ extension Counterfactuals {
     }
   }
 
-  /// The parts other than program counters and message lists. Saying that an idle server could take a request would
-  /// explain nothing.
+  /// The parts of the state that an explanation may mention. Program counters and message lists are excluded, because
+  /// "an idle server could take a request" is not a useful explanation.
   private var plainParts: [Part] {
     parts.filter { part in
       switch part.layout.kind {

@@ -19,7 +19,7 @@ final class Counterfactuals {
   /// For each group, the values that its parts had during the execution.
   private var values: [[[UInt8]]] = []
   private var budget = 20_000
-  /// How many trials may be spent on pairs of parts.
+  /// The remaining budget for trials that change two parts of the state at once.
   private var pairs = 5_000
   /// A time limit, because an evaluation may not terminate in an unreachable state.
   private let limit = EvaluationLimit(.milliseconds(500))
@@ -107,11 +107,11 @@ final class Counterfactuals {
 
   // MARK: Properties
 
-  /// The indices of the parts in which a different value alone could make a predicate true.
+  /// The indices of the state parts that can each make the predicate true when only that part is changed.
   func decisiveParts(_ holds: @escaping (UnsafeRawPointer) -> Bool) -> [Int] {
     let decisive = parts.indices.filter { index in
       let part = parts[index]
-      // The element that a set is missing may not occur in any state of the trace.
+      // Also try adding elements to a set, because the missing element may not occur anywhere in the trace.
       let larger = part.layout.additions(to: bytes(of: part, in: own))
       let whole = larger.count > 1 ? part.layout.fewValues : []
       return (others(than: part) + larger + whole).contains { isTrue([(part, $0)], holds) }
@@ -223,7 +223,7 @@ final class Counterfactuals {
       return (0..<part.layout.elementCount(of: own)).map { (part, part.layout.removing($0, from: own)) }
     }
     let known = parts.flatMap { part in others(than: part).map { (part, $0) } }
-    // The guard may wait for a value that no state of the execution had.
+    // Also try values that do not occur in the trace, because the guard may be waiting for one of them.
     let possible = parts.flatMap { part in
       part.layout.fewValues.filter { $0 != bytes(of: part, in: own) && !values[part.group].contains($0) }.map {
         (part, $0)

@@ -15,8 +15,8 @@ struct FirstLayout {
     case .enumeration(var enumeration):
       let payloads = enumeration.cases.map { $0.payload.map { FirstLayout($0) } }
       alignment = payloads.compactMap { $0?.alignment }.max() ?? 1
-      // Only today's tag placement is supported, and moves cannot depend on the case. So a token is refused if the enum
-      // had a different size, or if an initial state has a non-empty list inside an enum.
+      // Enums are converted only approximately. An old token is rejected if the enum's size has changed, or if an
+      // initial state has a non-empty list inside an enum.
       for (tag, payload) in payloads.enumerated() {
         guard let payload, payload.moves != nil, payload.layout.size <= current.size else { continue }
         enumeration.cases[tag].payload = payload.layout

@@ -23,8 +23,7 @@ public struct Interaction: Equatable, Sendable {
   public var sent: [Message] = []
   /// The messages that the step takes from a network, or reads there.
   public var received: [Message] = []
-  /// Messages that nobody will read, because the step has ended their call, withdraws them, or is a crash or a
-  /// partition.
+  /// Messages that the step discards unread, because it ends their call, withdraws them, or is a crash or a partition.
   package var dropped: [Message] = []
 
   public init() {}
@@ -113,7 +112,7 @@ private struct Conversation {
     return process == sender ? Interaction.server : process
   }
 
-  /// The oldest copy in flight that matches the letter, or nil if the letter comes from the initial state.
+  /// The index of the oldest matching message in flight, or nil if the message was already in the initial state.
   private func flight(of letter: InteractionFinder.Letter) -> Int? {
     let copies = inFlight.indices.lazy.filter { index in
       let other = inFlight[index].letter

@@ -11,14 +11,14 @@ package struct InteractionFinder {
     var canBeReceived = true
     /// Whether the message is still on the network after the step that receives it.
     var stays = false
-    /// Whether the step has sent the message again, which puts it after all other messages.
+    /// Whether the step received this message and sent it again, which makes it the newest message.
     var isPutBack: Bool = false
     var connection: [Int]?
     /// The offset of the message's network in the state, if that is known.
     var network: Int?
     /// The number of copies on that network just before this one is removed.
     var copies: Int = 0
-    /// The number of identical messages that were sent earlier on the same connection, and are skipped.
+    /// The number of identical, older messages on the same connection that this message overtakes.
     var olderCopies: Int = 0
 
     var isUnaddressed: Bool { canBeReceived && message.sender == nil && message.receiver == nil }
@@ -119,7 +119,7 @@ package struct InteractionFinder {
     own?.network = action.networkOffset
 
     var others = exchange.received
-    // The network can look unchanged, because the step has sent the message again.
+    // If the step receives a message and sends it again, comparing the two states does not reveal the receipt.
     let isTaken = step.takesMessage && step.state != nil && action.messageOffset == nil
     if let index = others.firstIndex(where: { own?.isCopy(of: $0) ?? false }) {
       let removed = others.remove(at: index)
@@ -128,7 +128,7 @@ package struct InteractionFinder {
     } else if let own, own.message.sender == nil, isTaken {
       exchange.sent.append(own)
     } else {
-      // A packet keeps its sender.
+      // The message is still in flight. Even if the step has sent it again, the diagram shows its original sender.
       own?.stays = true
       own?.isPutBack = isTaken
     }
@@ -139,11 +139,12 @@ package struct InteractionFinder {
     let involved = owners + step.arguments.flatMap { processes(in: $0) }
     func isDropped(_ letter: Letter) -> Bool {
       if step.fault == .crash || step.fault == .partition { return true }
-      // The step has ended the call that the message belongs to.
+      // A service message that disappears without being received belongs to a call that this step has ended.
       if action.messageOffset != nil && step.envelopesBefore.contains(where: { $0.value == letter.value }) {
         return true
       }
-      // The sender withdraws the message. A loss is not a withdrawal, but counts as a receipt without a receiver.
+      // Otherwise a message counts as dropped only if its sender withdraws it. Lost messages are recorded separately,
+      // as received by nobody.
       guard let named, let receiver = letter.message.receiver, ![.loss, .overflow].contains(step.fault) else {
         return false
       }
@@ -186,7 +187,7 @@ package struct InteractionFinder {
 
     switch (part.layout.kind, part.before, part.after) {
     case (.hidden(_, let shown), _, _):
-      // The messages of a network get the offset of the network.
+      // Identify a network by its own offset, not by the offset of its message list.
       let isList = if case .list = shown.layout.kind { true } else { false }
       compare((shown.layout, part.offset + (isList ? 0 : shown.offset), part.before, part.after), &exchange, &owners)
     case (.record(let fields), .record(let old), .record(let new)):

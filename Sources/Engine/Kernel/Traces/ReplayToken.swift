@@ -104,7 +104,8 @@ public struct ReplayToken: Equatable, CustomStringConvertible {
 }
 
 extension TransitionSystem {
-  /// A system as release 4f62dfaa built it, without the ends of connections and without its last actions.
+  /// The differences in how release 4f62dfaa built this system: it did not mark closed connections, and had fewer
+  /// actions.
   package struct ReleasedForm {
     package let layout: Layout
     package let actionCount: Int
@@ -144,7 +145,7 @@ extension TransitionSystem {
   /// A hash of the constants, actions, fairness, layout and initial states. It distinguishes systems in which the same
   /// choices would mean different things.
   public var fingerprint: UInt32 {
-    // Leave out hidden fields, because an execution is the same whatever else the fault budget allows.
+    // Leave out the hidden fault counters, so that a token stays valid under a different fault budget.
     let layout = ownLayout ?? layout
     return fingerprint(
       layout, ownLayout.map { Packing($0) } ?? packing, initialStates.lazy.map { Array($0.prefix(layout.words)) })
@@ -165,7 +166,7 @@ extension TransitionSystem {
     return false
   }
 
-  /// Tries the fingerprint of each release.
+  /// Whether the token's fingerprint matches this system as the current or any earlier release built it.
   private func hasFingerprint(of token: ReplayToken) -> Bool {
     if token.fingerprint == fingerprint { return true }
     if beforeHandlerCorrections?.hasFingerprint(of: token) == true { return true }

@@ -13,7 +13,7 @@ package struct Script {
 
   package init(_ items: [(item: Item, location: SourceLocation)]) { self.items = items }
 
-  /// The script for a system whose states are of another type.
+  /// A copy of the script without its checks, which cannot run on a different state type.
   package var withoutChecks: Script {
     var script = Script(items.filter { if case .step = $0.item { true } else { false } })
     script.lacksChecks = lacksChecks || script.items.count < items.count

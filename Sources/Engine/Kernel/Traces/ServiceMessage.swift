@@ -27,7 +27,7 @@ struct ServiceMessage {
           var bytes = UnsafeRawBufferPointer(start: state + offset + caller.offset, count: caller.layout.size).map {
             Int($0)
           }
-          // The last byte of a request's caller holds the marks of its envelope.
+          // In a request, the last byte holds flags such as "late", and is not part of the connection's address.
           let marks = isRequest ? bytes.removeLast() : 0
           messages.append(
             ServiceMessage(
@@ -49,7 +49,7 @@ extension InteractionFinder.Exchange {
     let new = step.envelopesAfter.filter { gone.firstIndex(where: $0.isCopy).map { gone.remove(at: $0) } == nil }
     if let own = step.envelopesBefore.first(where: { $0.offset == step.receivedOffset }), !received.isEmpty {
       received[0].connection = own.connection
-      // Within a connection, every late request is older than every current request.
+      // Late requests on a connection were sent before the current one, so the current request overtakes them.
       received[0].olderCopies = own.isLate ? 0 : step.envelopesBefore.count { $0.isLate && $0.isCopy(of: own) }
     }
 

@@ -1,7 +1,8 @@
 import DistCheckRuntime
 
 extension Trace {
-  /// The library's bookkeeping, and the fields that neither change nor decide a violated property.
+  /// The fields that a counterexample can omit: the library's bookkeeping, and fields that never change and do not
+  /// affect a violated property.
   ///
   /// Compiled code does not reveal what it reads. So a field counts as read if a different value changes the result of
   /// a predicate in the first or last step, or in any step of a lasso. A field that differs among the initial states is
@@ -10,7 +11,7 @@ extension Trace {
     guard system.start == nil else { return [] }
     let bookkeeping = TracePresentation(self).bookkeeping
     let properties = system.properties.filter { names.contains($0.name) }
-    // Deadlocks, traps and refinements depend on all guards.
+    // For a deadlock, an evaluation error or a refinement, any field that a guard reads may be relevant.
     guard properties.count == names.count, properties.allSatisfy({ [.always, .step, .temporal].contains($0.kind) })
     else {
       return bookkeeping
@@ -71,7 +72,7 @@ extension Counterfactuals {
     return system.initialStates.count > 1000 || system.initialStates.contains { bytes(of: part, in: $0) != first }
   }
 
-  /// The parts that affect a predicate only in combination, as far as random values reveal them.
+  /// The parts of the state that affect a predicate only when changed together. They are found by trying random values.
   fileprivate func affectingTogether(_ holds: @escaping (UnsafeRawPointer) -> Bool, _ parts: [Part]) -> [Part] {
     let isTrueNow = isTrue([], holds)
     let samples = parts.map { ($0, $0.layout.samples) }.filter { $1.count > 1 }

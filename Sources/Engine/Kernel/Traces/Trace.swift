@@ -168,7 +168,7 @@ extension TransitionSystem {
   static func verbatimTitle(_ action: String, _ arguments: [Value]) -> String {
     switch arguments.count {
     case 0: action
-    // A message that is a struct has one pair of parentheses.
+    // Format a single argument like an enum payload, so that a struct does not get a second pair of parentheses.
     case 1: "\(Value.variant(action, arguments[0]))"
     default: "\(action)(\(arguments.map(\.description).joined(separator: ", ")))"
     }

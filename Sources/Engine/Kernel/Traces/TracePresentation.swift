@@ -4,7 +4,7 @@ package struct TracePresentation: Equatable, Sendable {
   package var irrelevant: [String] = []
   /// The fields that the library keeps for itself, such as program counters.
   package var bookkeeping: [String] = []
-  /// Pairs of a program counter and one of its lines that is an `Assert`.
+  /// The locations of `Assert` statements, each as a pair of a program counter field and a line name.
   package var assertions: [[String]] = []
   package var networks: [String] = []
   /// Pairs of a process and one of its roles.

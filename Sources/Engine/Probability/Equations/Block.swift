@@ -91,7 +91,7 @@ struct Block<Number: Weight> {
       ofEntry[$0]
     }
 
-    // The choices that lead to repaired states. The policy's own choices are tried first.
+    // Work lists of choices that lead to an exit or a goal. Choices that the policy already makes are tried first.
     var kept: [Int] = goals.map { policy[$0] }
     var others: [Int] = []
     func offer(_ choice: Int) {

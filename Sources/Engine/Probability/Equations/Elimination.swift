@@ -91,8 +91,8 @@ struct Elimination<Number: Weight> {
     isEliminated[state] = true
     order.append(Int32(state))
 
-    // The roundings of each entry: one for each level of the sum, and one each for the exit, a division, a
-    // multiplication and an addition.
+    // Count the rounding errors per entry: one for each level of the pairwise sum, and one each for the exit weight,
+    // the division, the multiplication and the addition.
     let roundingsPerEntry = Int.bitWidth - pivot.entries.count.leadingZeroBitCount + 4
     roundings += roundingsPerEntry
     for predecessor in predecessors[state] where !isEliminated[Int(predecessor)] {

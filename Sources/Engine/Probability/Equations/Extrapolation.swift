@@ -1,8 +1,8 @@
-/// Anderson acceleration (Anderson 1965; Walker and Ni 2011). The next guess is the combination of the latest results
-/// whose changes cancel best. It proves nothing, but needs far fewer sweeps if values converge slowly.
+/// Anderson acceleration (Anderson 1965; Walker and Ni 2011). The next guess is the combination of recent iterates that
+/// minimises the residual. The guess still has to be verified, but it saves many sweeps when convergence is slow.
 struct Extrapolation {
   private static let memory = 6
-  /// The differences between successive results, and between their changes.
+  /// The differences between successive iterates, and between their residuals.
   private var results: [[Double]] = []
   private var changes: [[Double]] = []
   /// The scalar products of `changes`.

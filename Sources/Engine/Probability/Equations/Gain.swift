@@ -64,7 +64,7 @@ private struct RelativeValueIteration {
   let earned: [Double]
   let per: [Double]
   let optimum: Optimum
-  /// The number of roundings by which the numbers of a choice can differ from the exact ones.
+  /// A bound on the error in a choice's coefficients, as a number of floating-point rounding steps.
   let roundings: Int
   var bias: [Double]
   var bounds: Enclosure = Enclosure(lower: 0, upper: .infinity)
@@ -109,7 +109,7 @@ private struct RelativeValueIteration {
     return (best, largest * Double(roundings + 8) * 0x1p-52 + Rounding.tiny)
   }
 
-  /// - Precondition: The block is a chain.
+  /// - Precondition: Each state of the block has exactly one choice.
   func eliminate(_ budget: inout Budget) throws(Budget.Spent) -> Enclosure {
     try budget.spend(30 * block.targets.count)
     let wide = block.map(WideDouble.init)

@@ -4,7 +4,7 @@ struct IntervalSolution {
   private let optimum: Optimum
   private let effort: Effort
   private let components: OrderedComponents
-  /// The number of roundings by which a sum over the branches of a choice can be off.
+  /// A bound on the error in a sum over a choice's branches, as a number of floating-point rounding steps.
   private let roundings: Int
   private let precision: Double
   /// An upper bound on all values.
@@ -87,7 +87,8 @@ struct IntervalSolution {
     let high = block.origins.map { constant(of: Int($0), in: component, upper) }.map { $0 == 0 ? 0 : rounding.up($0) }
 
     var found = solve(block, constants: low)
-    // Values grow at most in proportion to the constants, so one solution usually gives both bounds.
+    // Scaling the constants by a factor scales the solution by at most that factor. So if `low` and `high` are close,
+    // the upper bound follows without solving again.
     let ratio = zip(low, high).reduce(1) { $1.1 == 0 ? $0 : max($0, ($1.1 / $1.0).nextUp) }
     if ratio <= 1 + effort.precision {
       found.upper = found.upper.map { ($0 * ratio).nextUp }

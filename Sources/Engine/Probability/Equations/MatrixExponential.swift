@@ -15,7 +15,7 @@ final class MatrixExponential {
   /// The values of the states after some time, with bounds on their errors.
   struct Column {
     fileprivate var values: [Double]
-    /// The bound on the change of √(−ln p).
+    /// A bound on how far rounding has changed √(−ln p), for any probability p.
     fileprivate var drift = 0.0
     /// The bound on the probability that was lost by truncation.
     fileprivate var loss = 0.0
@@ -34,7 +34,7 @@ final class MatrixExponential {
     }
   }
 
-  /// The time of the first matrix. It is a power of two, so that every time splits exactly.
+  /// The time interval that the first matrix covers. It is a power of two, so dividing a time by it is exact.
   let step: Double
   private let size: Int
   private let pool: WorkerPool
@@ -42,7 +42,7 @@ final class MatrixExponential {
   private var entries: [ce_matrix_entry] = []
   private let mean: Double
   private let terms: Int
-  /// The number of roundings by which an entry of the first matrix can be off.
+  /// A bound on the error in an entry of the first matrix, as a number of floating-point rounding steps.
   private let roundings: Int
   /// The matrices for the time `step`, twice that time, and so on.
   private var powers: [[Double]] = []
@@ -69,7 +69,7 @@ final class MatrixExponential {
     roundings = terms * (rows.map(\.count).max()! + 10)
   }
 
-  /// The time of the last matrix, or 0 if there is no matrix yet.
+  /// The time interval that the last matrix covers, or 0 if there is no matrix yet.
   var longest: Double { powers.isEmpty ? 0 : scalbn(step, powers.count - 1) }
 
   /// Adds the matrix for twice the longest time so far, or for `step` if there is no matrix yet.

@@ -24,15 +24,15 @@ final class StiffChain {
 
   /// Bounds for times beyond the period that the last matrix covers.
   private struct Tail {
-    /// For each start, the probability of not having been absorbed yet.
+    /// For each start state, the probability that a run has not been absorbed yet.
     var alive: MatrixExponential.Column
     /// For each start state, the expected value contributed by runs that have already been absorbed.
     var absorbed: MatrixExponential.Column
     /// The mean value of the runs that have not been absorbed.
     var value: Enclosure
-    /// The rate at which those runs are absorbed.
+    /// The rate at which the remaining runs are absorbed.
     var hazard: Enclosure
-    /// The rate at which their absorption adds value.
+    /// The rate at which the expected value grows as the remaining runs are absorbed.
     var gain: Enclosure
     /// Whether the bounds differ only by rounding, so that a longer period cannot improve them.
     var isSettled: Bool
@@ -109,8 +109,8 @@ final class StiffChain {
     let rounding = Rounding(count: rows.map(\.count).max()! + 8)
     var isSettled = true
 
-    // Whichever state a run was in one period ago, its mean is now between the smallest and the largest mean of any
-    // state.
+    // Bounds the mean value of the runs that are not yet absorbed, by taking the minimum and the maximum over all
+    // states in which a run could have been one period earlier.
     func mean(_ value: (Int) -> Double) -> Enclosure {
       let all = (0..<transientCount).map(value)
       guard let most = all.max(), most > 0 else { return Enclosure(0) }

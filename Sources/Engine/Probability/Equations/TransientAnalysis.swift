@@ -6,8 +6,8 @@ final class TransientAnalysis {
   private let greatest: Double
   private let effort: Effort
   private let uniformised: Uniformisation
-  /// The non-absorbing states that are reachable from the starts. The list stops at one more than a `StiffChain` can
-  /// have.
+  /// The non-absorbing states that are reachable from the start states. The list is cut off once it exceeds
+  /// `StiffChain.mostStates`.
   private var transient: [Int] = []
   private var stiff: StiffChain?
   /// The work that uniformisation has taken so far.
@@ -62,7 +62,8 @@ final class TransientAnalysis {
     guard prefersSquaring(for: end) else {
       return uniformised.expected(values, from: start, time: time, accumulates: true, effort)
     }
-    // Such a slow leak changes the chain by less than 2⁻⁴⁰, and the state that it leaks into accumulates the integral.
+    // Compute the integral as the probability of reaching an extra absorbing state. The rate into that state is so low
+    // that it changes other probabilities by less than 2⁻⁴⁰.
     let leak = 0x1p-41 / end.binade
     return scaled(chain(leak: leak).expected(from: start, time: end, isComplement: false, effort), by: greatest / leak)
   }

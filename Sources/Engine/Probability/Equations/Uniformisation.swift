@@ -10,7 +10,7 @@ struct Uniformisation {
   /// For each state, the probability that a step stays in it. The entry is negative for an absorbing state.
   private let staying: [Double]
   let rate: Double
-  /// The number of roundings by which one step can be off.
+  /// A bound on the error of one step, as a number of floating-point rounding steps.
   private let roundings: Int
 
   init(_ model: MarkovModel, isAbsorbing: (Int) -> Bool) {
@@ -99,7 +99,7 @@ struct Uniformisation {
       for state in 0..<count {
         let share = shares[state]
         shares[state] = 0
-        // Smaller shares are far below `Rounding.tiny`, and are slow to multiply.
+        // Skip negligible probabilities. They are far below `Rounding.tiny`, and multiplying them is slow.
         guard share > 0x1p-1000 else { continue }
         value += share * values[state]
         next[state] += share * abs(staying[state])

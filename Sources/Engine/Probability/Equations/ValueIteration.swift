@@ -29,7 +29,7 @@ struct ValueIteration {
     var isAbandoned: Bool { stalls > 60 || threshold < 1e-16 }
   }
 
-  /// - Parameter roundings: The number of roundings by which the numbers of a choice can differ from the exact ones.
+  /// - Parameter roundings: A bound on the error in a choice's coefficients, as a number of rounding steps.
   init(_ block: Block<Double>, constants: [Double], _ optimum: Optimum, roundings: Int, precision: Double) {
     self.block = block
     self.constants = constants
@@ -48,7 +48,7 @@ struct ValueIteration {
     while true {
       var change = Double.infinity
       var before = Double.infinity
-      // The remaining growth is about the sum of a geometric series.
+      // Iterate until the remaining error, estimated as a geometric series, is below the threshold.
       while change > 0 && !(change < before && change <= threshold * (1 - change / before)) {
         if sweeps >= 16, shortcut != nil || change > 0.6 * before, let upper = try extrapolate(&budget) { return upper }
         try budget.spend(sweepWork)

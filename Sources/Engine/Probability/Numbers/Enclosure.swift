@@ -1,4 +1,4 @@
-/// An interval that is proved to contain a number, and the number itself where it is known.
+/// An interval that is guaranteed to contain a number, together with the exact number if it is known.
 package struct Enclosure: Equatable, Sendable {
   package var lower: Double
   package var upper: Double
@@ -81,13 +81,13 @@ package struct Enclosure: Equatable, Sendable {
     a.exact.map { Enclosure(-$0) } ?? Enclosure(lower: -a.upper, upper: -a.lower)
   }
 
-  /// - Precondition: Neither is infinite.
+  /// - Precondition: Both operands are finite.
   static func - (a: Enclosure, b: Enclosure) -> Enclosure {
     if let a = a.exact, let b = b.exact { return Enclosure(a - b) }
     return Enclosure(lower: (a.lower - b.upper).nextDown, upper: (a.upper - b.lower).nextUp)
   }
 
-  /// - Precondition: Neither is negative or infinite, and the divisor is not zero.
+  /// - Precondition: Both operands are finite and non-negative, and the divisor is not zero.
   static func / (a: Enclosure, b: Enclosure) -> Enclosure {
     if let a = a.exact, let b = b.exact { return Enclosure(a / b) }
     return Enclosure(

@@ -6,7 +6,7 @@ package struct NumberTable: Sendable {
   /// Every table begins with the numbers 0 and 1.
   package static let zero: Index = 0
   package static let one: Index = 1
-  /// The number of roundings by which an approximation can differ from its fraction.
+  /// A bound on the error of converting a fraction to `Double`, as a number of rounding steps.
   static let roundings = 2
 
   package private(set) var exact: [Rational] = [0, 1]

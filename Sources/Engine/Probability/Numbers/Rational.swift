@@ -143,7 +143,7 @@ package struct Rational: Hashable, Sendable {
         swap(&x, &y)
       }
 
-      // The two factors have different signs.
+      // Computes a linear combination of the two numbers. The coefficients must have opposite signs.
       func combination(_ ofA: Int, _ ofB: Int) -> BigUInt {
         let left = a.multiplied(byWord: ofA.magnitude)
         let right = b.multiplied(byWord: ofB.magnitude)

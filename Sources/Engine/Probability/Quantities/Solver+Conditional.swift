@@ -2,8 +2,8 @@ extension Solver {
   /// The conditional probability of reaching the goal, given that the condition is reached before or after it. Only
   /// schedulers that reach the condition with positive probability count.
   ///
-  /// A run that will never reach the condition starts again, which makes this a plain probability (Baier, Klein,
-  /// Klüppelholz, Märcker 2014).
+  /// Runs that can no longer reach the condition are restarted, which reduces the problem to an unconditional
+  /// probability (Baier, Klein, Klüppelholz, Märcker 2014).
   package func probability(of goal: [Bool], given condition: [Bool], _ optimum: Optimum) throws(Refusal) -> Enclosure {
     let isPossible = attractors.canReach(condition).contains
     guard starts.contains(where: { isPossible[$0] }) else { throw .impossibleCondition }

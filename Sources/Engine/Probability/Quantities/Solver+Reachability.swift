@@ -93,7 +93,7 @@ extension Solver {
 
   /// The states from which some fair scheduler misses the goal with positive probability.
   ///
-  /// - Parameter delays: Further states that count as missing it.
+  /// - Parameter delays: Additional states in which the goal counts as missed.
   private func canMiss(_ goal: [Bool], _ fairness: FairChoices?, or delays: [Bool]? = nil) -> Attractors.Region {
     let attractors = attractors
     guard let traps = fairness?.canStay(attractors, avoiding: goal) else { return attractors.canMiss(goal) }

@@ -1,6 +1,6 @@
 import DistCheckGraphs
 
-// Questions about a given number of steps. The best scheduler can differ for each number.
+// Step-bounded queries. The optimal scheduler can depend on the number of steps.
 extension Solver {
   /// For each number of steps from 0 to `limit`, the probability of reaching the goal within that many steps.
   ///

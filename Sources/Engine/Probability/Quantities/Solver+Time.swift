@@ -20,7 +20,8 @@ extension Solver {
 
     var ever: Enclosure?
     return { time in
-      // After a much shorter time, the probability may already be as high as it can ever get.
+      // Try much shorter times first. If the probability has already converged by then, the full time need not be
+      // solved.
       var shorter = Double(Self.manySteps) / model.numbers.approximate.max()!
       while 16 * shorter < time.bounds.lower {
         let early = within(Rational(exactly: shorter))

@@ -84,7 +84,7 @@ extension ConditionCompiler {
       let patterns = try elements.map { syntax throws(Mistake) in try pattern(syntax, element) }
       return { scopes, value in
         let values = value.elements
-        // The literal of a set can name an element twice.
+        // Compare sets by mutual inclusion instead of by size, because a set literal may repeat an element.
         if kind == .set {
           return patterns.allSatisfy { matches in values.contains { matches(scopes, $0) } }
             && values.allSatisfy { value in patterns.contains { $0(scopes, value) } }

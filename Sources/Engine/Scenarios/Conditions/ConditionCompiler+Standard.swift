@@ -6,7 +6,7 @@ extension ConditionCompiler {
     if case .string? = (try? expression(syntax))?.shape.unwrapped { true } else { false }
   }
 
-  /// Quotes can also enclose the name of a field. Where a string is expected, they enclose a literal.
+  /// Compiles a string operand. Quoted text is a string literal here, although elsewhere it can be a field name.
   func string(_ syntax: ConditionSyntax) throws(Mistake) -> Expression {
     if case .quoted(let text) = syntax { return Expression(shape: .string) { _ in .string(text) } }
     guard isString(syntax) else { throw Mistake(reason: "\(syntax) is not a quoted string") }

@@ -6,7 +6,7 @@ import DistCheckKernel
 /// overflow.
 struct ConditionCompiler {
   typealias Mistake = FieldCondition.Mistake
-  /// The state, and then the parameters of the closures around an expression.
+  /// The values in scope: the state, followed by the parameters of the enclosing closures.
   typealias Scopes = [Value]
   typealias Test = (Scopes) -> Bool
 

@@ -4,7 +4,7 @@ indirect enum ConditionSyntax: CustomStringConvertible {
 
   case integer(Int)
   case decimal(Double)
-  /// A name can consist of several words.
+  /// An identifier, which may consist of several words.
   case name(String)
   /// Quoted text. It is read as a string where one is expected, and otherwise as a name.
   case quoted(String)
@@ -81,7 +81,7 @@ struct ConditionParser {
   private var tokens: ArraySlice<Token> = []
   private var depth = 0
 
-  /// Each operator comes before any operator that is a prefix of it.
+  /// Longer operators come first, so that `<=` is not read as `<`.
   private static let signs = ["&&", "||", "==", "!=", "<=", ">=", "->", "??"] + "<>!+-*/%.,:?()[]{}→".map(String.init)
   private static let comparisons = ["==", "!=", "<", "<=", ">", ">=", "contains"]
   /// The operators, from the lowest precedence to the highest.

@@ -4,7 +4,8 @@ import DistCheckRuntime
 import DistCheckSaturation
 import DistCheckSystem
 
-/// Checks a system with any number of messages in flight. It runs a saturated search, and judges what that finds.
+/// Checks a system with any number of messages in flight. It runs a `SaturatedSearch`, and confirms each finding by
+/// replaying it in the original system.
 final class AnyMessagesCheck {
   /// The number of findings of one property that may fail to replay before the property is given up.
   private static let attemptLimit: Int = 8
@@ -99,7 +100,7 @@ final class AnyMessagesCheck {
   }
 
   private func confirm(_ finding: SaturationFinding, of index: Int) {
-    // Findings at one depth tend to fail for the same reason, so some attempts are kept for later.
+    // Limit the replay attempts per depth, because findings at the same depth tend to fail for the same reason.
     guard unconfirmed[index, default: []].count(where: { $0.depth == search.depth }) < 2 else { return }
 
     let property = system.properties[index]
@@ -188,7 +189,7 @@ final class AnyMessagesCheck {
   // MARK: The result
 
   private func test(_ samples: SaturationSamples, after ending: SaturatedSearch.Ending) {
-    // A replayed violation does not rely on symmetry.
+    // Skip the symmetry test after a violation, because the replay has already confirmed the counterexample.
     var flaw = samples.flawOfSpecification(testsSymmetry: result.violated.isEmpty)
     if flaw == nil && ending == .inconsistent {
       flaw = Flaw(
@@ -269,7 +270,8 @@ final class AnyMessagesCheck {
 
     for (index, action) in system.actions.enumerated() {
       result.actions[index].coverage = search.coverage(of: index)
-      // The search does not receive dead messages, so it cannot tell that such an action is never enabled.
+      // Suppress the "never enabled" warning for actions that receive. This search skips messages that have no effect,
+      // so their coverage is incomplete.
       if system.network(of: action) != nil { result.actions[index].isOptional = true }
     }
   }

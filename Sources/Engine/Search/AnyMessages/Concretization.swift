@@ -16,7 +16,7 @@ struct Concretization {
 
   private struct Node: Hashable {
     var state: [UInt64]
-    /// The stages whose advance has not been taken.
+    /// The stages of the outline that have not been completed yet.
     var stages: [Int]
   }
 
@@ -99,7 +99,7 @@ struct Concretization {
 
   // MARK: Shortening
 
-  /// Leaves out moves and duplicates for as long as the finding is still confirmed.
+  /// Shortens an execution by removing steps and message duplications that are not needed to reproduce the finding.
   func shortened(_ given: [NetworkMove]) -> (moves: [NetworkMove], path: Path)? {
     guard var best = replay(given) else { return nil }
     var index = best.moves.count - 1
@@ -118,7 +118,7 @@ struct Concretization {
     return best
   }
 
-  /// Takes those of the moves that are enabled, until the finding is confirmed.
+  /// Replays the moves, skipping any that are disabled, and stops once the finding is reproduced.
   private func replay(_ moves: [NetworkMove]) -> (moves: [NetworkMove], path: Path)? {
     var state = initial
     var taken: [NetworkMove] = []

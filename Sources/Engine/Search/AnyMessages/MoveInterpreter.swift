@@ -47,7 +47,7 @@ final class MoveInterpreter {
     return unlessFailing { [self, choice] in scan.successor(of: state, choice) }.map { (choice, system.canonical($0)) }
   }
 
-  /// The core without the counters of the fault budget, which losses and duplicates change.
+  /// The state without its messages and fault counters, so that losing or duplicating a message does not change it.
   func ownCore(of state: [UInt64]) -> ArraySlice<UInt64> {
     networks.core(of: state).prefix((system.ownLayout ?? system.layout).words)
   }
@@ -77,7 +77,7 @@ final class MoveInterpreter {
     return finding.error == nil ? result : message == finding.error?.message
   }
 
-  /// The instance that has the evaluation error of a finding.
+  /// The action instance that reproduces the finding's evaluation error.
   func failingChoice(_ finding: SaturationFinding, in state: [UInt64]) -> Path.Choice? {
     guard case .action(let action) = finding.part, mayContinue(from: state) else { return nil }
     let count = unlessFailing { [self] in system.actions[action].instanceCount(state) } ?? 0

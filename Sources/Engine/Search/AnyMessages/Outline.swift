@@ -4,7 +4,7 @@ import DistCheckSaturation
 /// A step, named in a way that does not depend on the other messages in flight.
 struct NetworkMove: Hashable {
   var action: Int
-  /// The instance, if the step takes no message.
+  /// The ordinal of the action instance. Used only if the step does not consume a message.
   var ordinal: Int = 0
   /// The record of the message that the step receives or loses.
   var message: [UInt64]?
@@ -14,25 +14,25 @@ struct NetworkMove: Hashable {
 
 /// A path of a saturated search, with all the ways to follow it.
 ///
-/// The search only remembers the cores of a path. The outline adds the steps between them, and the steps that the
-/// search has taken at once because they only send messages.
+/// The search records only the *cores* along a path, which are states without their messages. The outline adds the
+/// steps between those cores, and the send-only steps that the search took implicitly.
 struct Outline {
   struct Option {
     var move: NetworkMove
     var sent: [[UInt64]]
   }
 
-  /// The steps in one core of the path.
+  /// The steps that are possible at one point of the path.
   struct Stage {
     /// The steps that only send messages.
     var sends: [Option] = []
-    /// The steps that lead to the next core.
+    /// The steps that lead to the next stage of the path.
     var advances: [Option] = []
   }
 
   let initial: Int
   private(set) var stages: [Stage] = []
-  /// The messages whose receipt fails in the last core.
+  /// The messages that cause an evaluation error when they are received at the end of the path.
   private var failing: Set<[UInt64]> = []
 
   /// Fails if no initial state leads along the path, which can only happen if the system is not symmetric.

@@ -1,8 +1,8 @@
 /// Optimisations for deep and narrow state graphs. The bookkeeping between two levels takes as long as exploring dozens
 /// of states, and waking the other workers takes as long as exploring hundreds.
 extension BreadthFirstSearch {
-  /// Levels at multiples of this depth are explored in the ordinary way, which checks the bounds. That includes every
-  /// larger power of two.
+  /// Levels whose depth is a multiple of this number always get the full bookkeeping, including the check of the
+  /// bounds.
   private static var levelsAtOnce: Int { DepthLabel.exact + 1 }
 
   /// Lets the first worker explore consecutive narrow levels, as long as there is no other work to do between them.

@@ -72,7 +72,7 @@ extension BreadthFirstSearch {
 
     if let failure = peers?.readFailure ?? spiller?.readFailure { result.noteNoTraces(failure, findings) }
     total.stopping.add(to: &result, system)
-    // A signal can arrive after all the work is done.
+    // Ignore a stop request that arrived after the search had finished.
     if result.verdict == .holds { result.stopReason = nil }
     result.peakMemory = result.ranks.dropFirst().reduce(MachineMemory.peak) { $0 + $1.peakMemoryBytes }
     return result

@@ -34,7 +34,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   let thresholds: SearchThresholds
   /// The average time spent on one state of the previous level.
   private(set) var workPerState = Duration.zero
-  /// How many rendezvous there have been.
+  /// The number of times that all workers have paused for maintenance.
   var rendezvousCount = 0
   /// Whether the search was abandoned, in which case it does no further work.
   var isAbandoned = false
@@ -71,7 +71,7 @@ final class BreadthFirstSearch<Store: StateStore> {
   var isExplored = false
   /// Whether another search has taken over this search's workers.
   private var isTakenOver = false
-  /// The work of the current rendezvous, for progress reports.
+  /// The maintenance work for which the workers are currently paused. Progress reports show it.
   private var activity: Progress.Activity?
 
   /// - Parameter connect: In a distributed search, connects the workers with the other ranks.
@@ -190,7 +190,7 @@ final class BreadthFirstSearch<Store: StateStore> {
 
   /// Whether no behaviour returns to a state that it has left.
   var isAcyclic: Bool {
-    // Beyond `DepthLabel.exact`, a label stands for several levels.
+    // Depth labels wrap around after `DepthLabel.exact`, so they cannot show that a deeper graph is acyclic.
     isExplored && isAcyclicSoFar && counters.statesOutsideConstraint == 0 && depth < DepthLabel.exact
   }
 
@@ -247,7 +247,7 @@ final class BreadthFirstSearch<Store: StateStore> {
     if isStopped || isFollowedByChecks { writeCheckpoint() }
   }
 
-  /// Cancels a migration, because there is not enough memory for both the uncompressed states and the trees.
+  /// Keeps tree compression, because there is not enough memory to convert the store to uncompressed states.
   func stayWithTrees() where Store == CompactStore {
     rebuilder?.needsMigration = false
     store.endReview()

@@ -213,7 +213,7 @@ final class LivenessRound<Store: NumberedStore> {
   /// every state only if there is none.
   private func retractIfNoFairBehaviour() {
     guard search.counters.statesOutsideConstraint > 0, liveness.isAnythingHeld, !liveness.isViolated else { return }
-    // Every behaviour violates the property `false`.
+    // To look for any fair behaviour, search for a violation of the property `false`.
     guard let automaton = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
     else {
       return liveness.takeBack(because: .stopped)

@@ -19,7 +19,7 @@ final class TableSupervisor {
 
   var tables: TransitionTables? { store.shared.pointee.tables }
 
-  /// The memory budget for rows. Rows may use no more memory than the states, unless there are few states.
+  /// The memory budget for cached transitions. Except in small searches, they may use no more memory than the states.
   private var rowBytes: Int { min(search.bounds.memory / 16, max(48 << 20, store.table.byteCount)) }
 
   /// The transition cache must never make a search run out of memory, and turning it off needs room for the states in
@@ -50,7 +50,7 @@ final class TableSupervisor {
   func endLevel() { trial.note(work: workDone) }
 
   func beginLevel(size: Int) {
-    // At first, every state is tested for symmetry.
+    // Early timings are misleading with symmetry, because each of the first states gets an expensive symmetry test.
     let isTypical = !search.system.isSymmetric || search.storedStates >= 10_000
     guard trial.beginLevel(size: size, storedStates: search.storedStates, work: workDone, isTypical: isTypical) else {
       return maintain()
@@ -143,7 +143,7 @@ final class TableSupervisor {
   func forEachCandidate(before targets: [[UInt64]], depth: Int, part: Int, _ body: (UnsafePointer<UInt64>) -> Void) {
     guard let keys = store.probe(worker: part).partKeys, !search.keeps(depth), store.shared.pointee.unmoved == nil
     else { return search.forEachState(depth: depth, part: part, of: search.pool.count, body) }
-    // If a target is not stored, it is outside the state constraint, or a bound kept it out.
+    // Some targets may be missing from the store, because of the state constraint or a search limit.
     let numbered = targets.compactMap { keys.worker.numbers(of: $0) }
     let storedCount = numbered.count { keys.table.find(keys.key(of: $0, adds: false)).label != 0 }
 

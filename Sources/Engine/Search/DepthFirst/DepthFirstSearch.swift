@@ -152,7 +152,7 @@ final class DepthFirstSearch {
   }
 
   private func expand(_ entry: Entry) {
-    // All deeper entries have left the stack, so the rest of the path is explored.
+    // Everything deeper than this entry has been explored, so backtrack to its depth.
     let depth = Int(entry.depth)
     path.removeSubrange((depth - 1)...)
     path.append(entry.number)

@@ -18,7 +18,7 @@ final class BatchExchange {
 
   private struct Peer {
     var credits: Int
-    /// Batches that wait for a credit.
+    /// The batches that cannot be sent until the destination has answered earlier ones.
     var backlog: [[UInt64]] = []
     /// Counts of batches in the current level.
     var made = 0

@@ -47,8 +47,8 @@ final class Courier: WorkerFeature {
     return true
   }
 
-  /// Loads received states into the block. Each state gets its own run, which later shows whether the state belongs to
-  /// the next level.
+  /// Loads received states into the block. Each gets its own `SuccessorRun`, whose count later shows whether the state
+  /// belongs to the next level.
   private func beginReceived(_ states: UnsafePointer<UInt64>, count: Int, depth: Int) {
     let block = workspace.block
     block.packed.update(from: states, count: count * workspace.packing.width)

@@ -109,7 +109,7 @@ final class Router {
       if entry[0] != 0 && equal(entry + 2, state, width: width) {
         if entry[1] < Answer.earlierLevel {
           let batch = UnsafeMutablePointer<Batch>(bitPattern: UInt(truncatingIfNeeded: entry[0])).unsafelyUnwrapped
-          // Reserve one step for each state that the batch still has room for.
+          // Record the step only if that leaves room for one step per state in a full batch.
           if batch.pointee.stepCount < stepCapacity &- capacity {
             note(action, to: Int(truncatingIfNeeded: entry[1]), in: batch)
             continue

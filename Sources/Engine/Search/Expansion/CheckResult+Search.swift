@@ -9,7 +9,7 @@ extension CheckResult {
     stopReason = .constraint
   }
 
-  /// Keeps the verdicts of findings whose paths could not be read back from disk.
+  /// Reports the verdicts without traces, because the states on their paths could not be read from disk.
   mutating func noteNoTraces(_ failure: FileError, _ findings: Findings) {
     diskFailure = failure
     stopReason = .disk

@@ -35,7 +35,7 @@ struct ErrorRecovery: WorkerFeature {
     switch workerState.pointee.site {
     case .none: preconditionFailure("an evaluation error outside the specification: \(fault.message)")
     case .choosing:
-      // All steps of this source state will be taken instead, which finds the one that fails.
+      // Skip partial-order reduction for this state. Expanding it fully will find the step that fails.
       workerState.pointee.site = .none
       workerState.pointee.source += 1
     case .expanding: recoverExpanding(fault, sieved)
@@ -87,7 +87,8 @@ struct ErrorRecovery: WorkerFeature {
 
       do {
         try catchingEvaluationErrors {
-          // The buffer is local, because jumping out would leave a captured variable marked as exclusively accessed.
+          // Use a local buffer. An evaluation error exits by a long jump, which would leave Swift's exclusive-access
+          // marker set on a captured variable.
           var buffer = SuccessorBuffer(
             next: UnsafeMutableRawPointer(block.successors + count * words), room: 1, stride: words * 8,
             ordinals: block.ordinals + count)

@@ -12,7 +12,7 @@ extension Expander {
     let block = block
     let labels = block.labels
     let newCount = findNewKeys(count: workerState.pointee.count)
-    // Count the successors at the next depth. Each run first gets the running total, and then its own share.
+    // Count each run's successors at the next depth: first store running totals, and then take their differences.
     var deeper = 0
     var before = 0
     for k in 0..<workerState.pointee.count {

@@ -24,7 +24,7 @@ final class Expander<Store: StateStore> {
   let probe: UnsafeMutablePointer<Store.Probe>
   let recent = RecentKeys()
   private let workspace: WorkerBlock
-  // The inner loops read these without going through the workspace.
+  // Copies of workspace fields, which save an indirection in the inner loops.
   let system: TransitionSystem
   let packing: Packing
   let block: SuccessorBlock

@@ -27,7 +27,7 @@ struct FindingsReport {
       deadlock = nil
     }
 
-    // A flaw makes all other findings meaningless.
+    // A failed self-check, such as nondeterminism, invalidates all other findings.
     if let (flaw, position) = findings.flaw { return refuse(flaw, at: position, in: &result) }
 
     let positions =

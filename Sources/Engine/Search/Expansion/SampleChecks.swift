@@ -57,7 +57,7 @@ final class SampleChecks: WorkerFeature {
     workerState.pointee.unfinished = StateEvaluation.name(of: part, in: workspace.system)
   }
 
-  /// Evaluates some of the first states once more.
+  /// Re-evaluates some early states, to detect results that change over time.
   func checkDeterminismAgain() {
     if let (flaw, position) = determinism.examineAgain() { workerState.pointee.findings.note(flaw, at: position) }
   }
@@ -100,7 +100,7 @@ final class SampleChecks: WorkerFeature {
     }
   }
 
-  /// Tests the reduction on the first states, on each level that is narrow, and on a sample of the rest.
+  /// Tests partial-order reduction on the first states, on all states of small levels, and on a sample of the rest.
   func checkReduction() {
     guard let reductionCheck else { return }
     let stored = workerState.pointee.storedBefore

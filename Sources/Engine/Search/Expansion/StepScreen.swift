@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// Evaluates the step properties of a specification with counters once for each source.
+/// Speeds up step properties in specifications with counters, by evaluating them only once per source state.
 ///
 /// For each successor, such a property retakes all steps of the source state, and holds if they all satisfy the
 /// predicate that the specification wrote. So if every step of a source passes, its successors need no further

@@ -52,7 +52,8 @@ final class TabledExpansion: WorkerFeature {
     if count > 0 { expander.begin(sources, count: count, depth: workerState.pointee.depth) }
   }
 
-  /// Explores the block, hands it over, or keeps it and asks for a rendezvous. Only an explored block is counted.
+  /// Explores the block with the transition cache. If that is not possible, falls back to the compiled code or asks the
+  /// workers to pause for maintenance. Counters change only if the block was explored.
   func advance(_ expander: Expander<some StateStore>) {
     guard let keys = expander.probe.pointee.partKeys else { return }
     let count = sourceCount
@@ -154,7 +155,7 @@ final class TabledExpansion: WorkerFeature {
     var first = 0
     var inserted = 0
     while first < count {
-      // Under a bound, new states are counted one by one.
+      // With a state limit, insert new states one at a time and skip the known ones.
       if isBounded && labels[first] != 0 {
         first += 1
         continue
@@ -184,7 +185,7 @@ final class TabledExpansion: WorkerFeature {
     let first = exploredStates
     while nextComparison < first + sourceCount {
       let source = nextComparison - first
-      // The sample is dense at first, so that a small search has one too.
+      // Compare often at first, so that even a small search is tested.
       nextComparison += min(keys.tables.comparisonInterval, 1 + nextComparison / 4)
       expander.begin(sources + source, count: 1, depth: workerState.pointee.depth)
       if !samples.samplesSymmetryOften { samples.checkSymmetry(isSample: true) }

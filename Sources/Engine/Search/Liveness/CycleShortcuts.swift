@@ -3,11 +3,11 @@ import DistCheckKernel
 /// The facts that tell the liveness check that a step is not on any cycle. Each fact says that all steps respect some
 /// order.
 struct CycleShortcuts {
-  /// Every step leads to the next level.
+  /// Whether every step leads to the next breadth-first level, which rules out all cycles.
   var isAcyclic: Bool = false
-  /// No step clears a rising bit, or sets a falling one.
+  /// For each word of a packed state, the bits that steps only ever set (`rising`) or only ever clear (`falling`).
   var oneWayBits: [(rising: UInt64, falling: UInt64)] = []
-  /// No step moves a part of the state to an earlier strongly connected component of that part's values.
+  /// The strongly connected components of each state part's values. A step between components cannot be on a cycle.
   var partComponents: PartComponents?
 
   /// Tests the facts on the steps that the compiled code takes from a sample of the stored states.

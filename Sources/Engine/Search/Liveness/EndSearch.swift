@@ -98,7 +98,7 @@ private final class BadEnds {
   /// Cached answers, keyed by the true atoms. `last` is a shortcut, because the next state usually has the same atoms.
   private var known: [UInt64: Bool] = [:]
   private var last: (letter: UInt64, isBad: Bool)
-  /// Whether the search has found one of these states in which a behaviour may stop.
+  /// Whether the search has found a state in which stopping is allowed and may violate the property.
   var isFound = false
 
   init(_ automaton: ProductAutomaton) {

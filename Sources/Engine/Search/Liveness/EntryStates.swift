@@ -36,7 +36,7 @@ final class EntryStates {
   static func find<Store>(for automata: [ProductAutomaton], by livenessPool: LivenessWorkerPool<Store>) -> [EntryStates]
   {
     let limit = livenessPool.members[0].expansion.store.numberLimit
-    // Thirty-two bit sets take as much memory as the nodes of one product.
+    // Use at most 32 bit sets, so that they need no more memory than one product search.
     let all = automata.filter(\.isChoosy).prefix(32).compactMap { EntryStates($0, numberLimit: limit) }
     guard all.count > 1 else { return [] }
     let workers = livenessPool.members.map { Worker(all, $0) }

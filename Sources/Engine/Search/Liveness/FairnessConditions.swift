@@ -37,7 +37,7 @@ package final class FairnessConditions {
   private struct Lookup {
     enum Kind { case none, action, ordinals, bytes }
     var kind = Kind.none
-    /// The condition of an action that is fair as a whole.
+    /// The fairness condition that all instances share, if fairness applies to the action as a whole.
     var condition = -1
     /// The condition of each instance, by ordinal.
     var conditions: UnsafeMutablePointer<Int32>?

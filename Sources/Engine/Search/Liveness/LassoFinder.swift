@@ -51,7 +51,7 @@ final class LassoFinder<Store: NumberedStore> {
   private var isGivenUp = false
   /// The outgoing edges of nodes on fair cycles.
   private var cache: [ProductNode: Outgoing] = [:]
-  /// The number of pairs of a node and a mark set that the searches for shortest loops may still visit in total.
+  /// The remaining work budget for finding shortest loops, counted in visited (node, mark set) pairs.
   private var budget: Int
   /// For each node, one plus the index of the node from which it was first reached. An initial node is its own parent.
   /// The nodes that are waiting to enter the automaton come last.
@@ -125,7 +125,7 @@ final class LassoFinder<Store: NumberedStore> {
     var best: Candidate?
     var depth = 0
     while !level.isEmpty && depth < best?.length ?? Int.max {
-      // Entering the automaton takes no step, so the entries belong to the same level.
+      // Entering the automaton is not a step of the system, so the entry nodes belong to the current level.
       for node in level where node.automatonState == waiting {
         for entry in entries(of: node.number) { discover(entry, from: node, &level) }
       }
@@ -374,7 +374,7 @@ final class LassoFinder<Store: NumberedStore> {
 
     var steps: [NumberedLasso.Step] = []
     for (node, target) in zip(nodes, nodes.dropFirst()) {
-      // Entering the automaton takes no step.
+      // Skip the edge that enters the automaton, because it is not a step of the system.
       if node.automatonState == waiting && target.automatonState != waiting { continue }
       steps.append(step(from: node, to: target))
     }

@@ -105,7 +105,7 @@ final class LiftedSteps<Store: NumberedStore> {
 
       for edge in found {
         let (edges, enabled) = expand(point, within: isInside)
-        // A step counts as taking all instances that lead to the same state.
+        // For fairness, a step counts as taking every action instance that leads to the same state.
         taken.formUnion(edges.filter { $0.target.state == edge.target.state }.map(\.condition))
         always.formIntersection(enabled)
         ever.formUnion(enabled)

@@ -23,7 +23,7 @@ final class Liveness {
     ///   whether the product leaves the stored states. That takes a full search, unless every state is in the product.
     func beginsWithEnding(isClosed: Bool) -> Bool {
       let whole = automaton.automaton
-      // If only some states can begin a violation, the whole product is usually the smaller one to search.
+      // If only some states can start a violation, searching the full product from them is usually cheaper.
       let entersEverywhere = whole.entersAnywhere && !automaton.isChoosy
       return ending != nil && (isClosed && (hasBeginning || entersEverywhere) || whole.readsEveryWord)
     }
@@ -126,7 +126,7 @@ struct LivenessOutcome {
   var productStates = 0
   /// Whether behaviours that leave the stored states went unchecked.
   var isCut = false
-  /// Whether the property's trigger is never true.
+  /// Whether the property holds vacuously, because its premise is never true.
   var isVacuous = false
   /// A minimal set of fairness assumptions under which the property holds, or nil if it was not computed.
   var needs: [String]?

@@ -2,7 +2,7 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckTemporal
 
-/// Checks a temporal property on the states that a search has stored, while the workers are at a rendezvous.
+/// Checks a temporal property on the states that a search has stored, while exploration is paused.
 struct LivenessCheck<Store: NumberedStore> {
   let property: Liveness.Property
   /// Whether to find out which fairness assumptions the property needs, however long that takes.
@@ -43,7 +43,8 @@ struct LivenessCheck<Store: NumberedStore> {
     let strengths = declared
     var outcome = LivenessOutcome()
     do throws(OutOfMemory) {
-      // The result of a periodic check depends on its order of states, which is the same in all searches.
+      // A periodic check continues only if a quick, bounded search finds a violation. That search visits states in a
+      // fixed order, so its result is reproducible.
       if let periodicCheck, try !boundedSearch(periodicCheck).isViolated { return LivenessOutcome(obstacle: .stopped) }
 
       if holdsByEnds {
@@ -101,7 +102,7 @@ struct LivenessCheck<Store: NumberedStore> {
     outcome.needs = try property.conditions.needs { weaker, assumption throws(OutOfMemory) in
       if ends?.holding([property.automaton], weaker)[0] ?? false { return false }
       if try holdsByEndingAlone(weaker) { return false }
-      // A behaviour that violates the property only under weaker fairness avoids these actions.
+      // Try the weakened assumption's actions last, because any new counterexample is likely to avoid them.
       let actions = property.conditions.assumptions[assumption].actions.reduce(0 as UInt64) { $0 | 1 << UInt64($1) }
       let search = try product(weaker, isQuick: true, postponed: actions)
       if search.isViolated { return true }
@@ -152,7 +153,7 @@ struct LivenessCheck<Store: NumberedStore> {
   private func holdsByEndingAlone(_ strengths: [Fairness.Strength?]) throws(OutOfMemory) -> Bool {
     // A search from the initial states can keep only one worker busy for each initial state.
     let isShared = livenessPool != nil && isClosed && !property.automaton.automaton.pairsAll
-    // Under weaker fairness, the full search usually ends quickly.
+    // With weakened fairness, this shortcut pays off less often, because the full search usually ends quickly.
     let pays =
       strengths == declared
       ? property.beginsWithEnding(isClosed: isClosed) || isShared : property.hasBeginning && isClosed
@@ -163,7 +164,7 @@ struct LivenessCheck<Store: NumberedStore> {
   }
 
   /// - Parameters:
-  ///   - ofEnding: Whether to search only for the way in which violations end.
+  ///   - ofEnding: Whether to use the `ending` automaton, which accepts only the repeating part of a violation.
   ///   - postponed: A bit mask of the actions to try last.
   private func product(
     _ strengths: [Fairness.Strength?], isQuick: Bool, ofEnding: Bool = false, postponed: UInt64 = 0
@@ -233,7 +234,7 @@ struct LivenessCheck<Store: NumberedStore> {
     return search
   }
 
-  /// Whether the property's trigger is false in every state.
+  /// Whether the property's premise is false in every state.
   private var isVacuous: Bool {
     guard let trigger = property.automaton.property.trigger else { return false }
     var isTriggered = false

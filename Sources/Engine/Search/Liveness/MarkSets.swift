@@ -15,7 +15,8 @@ final class MarkSets {
   /// The mark set of an empty path, which is the identity element of `union`.
   static let identity: UInt32 = 0
 
-  /// The number of marks that are not fairness conditions: the mark of every step, followed by the automaton's marks.
+  /// The number of marks other than fairness conditions: one mark that every step has, plus the automaton's acceptance
+  /// marks.
   let acceptanceCount: Int
   private let conditions: FairnessConditions
   /// The strength of each assumption. An assumption whose strength is nil is treated as undeclared.
@@ -232,7 +233,8 @@ final class MarkSets {
     return (1 << UInt64(bits)) - 1
   }
 
-  /// The number of marks that a set still has to see, within a component whose set is `whole`.
+  /// The number of marks that a loop still needs to become fair and accepting. `whole` is the mark set of its
+  /// component.
   func lacking(_ set: UInt32, of whole: UInt32) -> Int {
     let set = words + Int(set) * 3 * width
     let whole = words + Int(whole) * 3 * width
@@ -282,7 +284,8 @@ final class MarkSets {
       for part in 0..<3 {
         let old = words + (index * 3 + part) * width
         let new = larger + (index * 3 + part) * newWidth
-        // New conditions are disabled in the known states. A set without states keeps all bits of `always` set.
+        // Pad with zeros, because newly discovered conditions were disabled in all earlier states. The exception is
+        // `always` in a set that covers no state, which is all ones.
         let isOpen = part == 1 && words[(index * 3 + 2) * width] & 1 == 0
         let padding: UInt64 = isOpen ? .max : 0
         for word in 0..<newWidth { new[word] = word < width ? old[word] : padding }

@@ -37,7 +37,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   private let numberLimit: Int
   private let memory: ScratchMemory = ScratchMemory()
 
-  /// The current state, unpacked and packed, and the store's memo for it.
+  /// The current state, unpacked and packed, and the data that the store caches to encode its successors.
   let source: UnsafeMutablePointer<UInt64>
   private let packedSource: UnsafeMutablePointer<UInt64>
   private let memo: UnsafeMutablePointer<UInt32>
@@ -95,7 +95,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     source = memory.zeros(words)
     packedSource = memory.allocate(packing.width)
     memo = memory.allocate(store.memoWidth + 1)
-    // A successor's last word may hold bytes that the specification never writes.
+    // Zero the buffer, because the specification may never write the trailing bytes of a state's last word.
     successors = memory.zeros(capacity * words)
     rawOrdinals = memory.allocate(capacity)
     rawActions = memory.allocate(capacity)
@@ -223,7 +223,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   /// - Parameter automaton: An automaton, if only the cycles of its product matter. A successor is then not looked up
   ///   if the step is known to be on no cycle.
   func advance(onCyclesOf automaton: ProductAutomaton? = nil) -> Int {
-    // Step atoms can fail. Whether such an error is found must not depend on what is known about cycles.
+    // Skip no steps if the formula has step predicates. Otherwise this optimisation could hide their evaluation errors.
     let needsCyclesOnly = automaton?.hasSteps == false
     if usesTables, let partKeys = probe.partKeys, cursor.pointee.action == 0, cursor.pointee.ordinal == 0,
       let count = partKeys.steps(

@@ -266,7 +266,7 @@ final class ProductSearch<Store: NumberedStore> {
           let position = order[target]
           if position > NodeOrder.taken { continue }
           if position == 0 && dismissesMany {
-            // Evaluate the atoms now. Later, the successor would have to be restored first.
+            // Evaluate the predicates while the successor is unpacked, which saves loading it from the store later.
             if successorLetter == nil { successorLetter = automaton.letter(expansion.successor(k)) }
             if isDismissed(target, successorLetter!) { continue }
           }
@@ -322,7 +322,8 @@ final class ProductSearch<Store: NumberedStore> {
     return isAccepted
   }
 
-  /// If these atoms admit no transition from a node, records that the node is on no cycle and returns true.
+  /// If the automaton has no transition from this node for the given atoms, marks the node as finished and returns
+  /// true.
   @inline(__always)
   private func isDismissed(_ node: Int, _ letter: UInt64) -> Bool {
     let automatonState = node / limit
@@ -346,7 +347,7 @@ final class ProductSearch<Store: NumberedStore> {
     return count
   }
 
-  /// Whether a step's own atoms admit a transition.
+  /// Whether the step atoms in `letter` satisfy an automaton transition's guard.
   @inline(__always)
   private func isAdmitted(_ transition: Int, _ letter: UInt64) -> Bool {
     if !automaton.hasSteps { return true }

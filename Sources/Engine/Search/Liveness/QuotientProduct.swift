@@ -120,7 +120,7 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
     for (node, next) in zip(nodes, nodes.dropFirst()) {
       let state = automatonState(of: node)
       let target = automatonState(of: next)
-      // Entering the automaton takes no step.
+      // Skip the edge that enters the automaton, because it is not a step of the system.
       if state == waiting && target != waiting { continue }
       expansion.load(orbit(of: node))
       let letter = automaton.letter(expansion.source)

@@ -95,7 +95,7 @@ final class QuotientSearch<Store: NumberedStore> {
 
     while let point = open.popLast() {
       if shouldStop(product.byteCount + 256 * frames.count) { throw .stopped }
-      // Like the main search, test symmetry on all of the first states and on a sample of the others.
+      // Test symmetry on every state at first, and later only on a sample, as the main search does.
       liftedCount += 1
       let isTested = liftedCount <= 2_000 || liftedCount & 63 == 0
       guard !isTested || images.isEquivariant(in: point.state, steps.scan) else { throw .symmetry }

@@ -21,8 +21,8 @@ extension SimplestPathFinder {
         < (right.processes.nonzeroBitCount, right.switches, right.faults, right.changes)
     }
 
-    /// Whether this suffix is no worse than another from the same state, whatever precedes them. The process of the
-    /// preceding step can make a difference of one switch.
+    /// Whether this suffix is at least as simple as another from the same state, for every possible prefix. The
+    /// prefix's last step can add one process switch to either suffix.
     func isAsGood(as other: PathSuffix) -> Bool {
       processes & ~other.processes == 0
         && (switches + (first == other.first ? 0 : 1), faults, changes) <= (other.switches, other.faults, other.changes)
@@ -93,7 +93,7 @@ extension SimplestPathFinder {
     }
   }
 
-  /// Measures how much a reader has to take in for each step.
+  /// Measures how much each step adds to the complexity of a trace.
   final class StepReader {
     private let system: TransitionSystem
     private let finder: InteractionFinder

@@ -2,8 +2,8 @@ import DistCheckKernel
 
 /// Tests the assumptions of a reduced search in a state that the search has stored.
 ///
-/// Each analysis is about the system as it is written, but a stored state has been transformed by all of them. Its dead
-/// locals and fields are reset, its dead messages are removed, its identities are permuted, and it has a fault budget.
+/// The reductions were derived from the original system, but they are applied together. In a stored state, dead values
+/// have been removed, identities permuted and fault counters added.
 final class ReductionCheck {
   /// The system, with actions that do not erase dead values.
   private let system: TransitionSystem

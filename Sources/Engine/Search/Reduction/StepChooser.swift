@@ -126,7 +126,7 @@ struct StepChooser {
   @inline(__always)
   func begin() { for word in 0..<words { enabled[word] = 0 } }
 
-  /// The step that an instance of an action is, or belongs to.
+  /// The index in the `StepRelation` of the step that contains this action instance.
   @inline(__always)
   func step(_ action: Int, _ ordinal: UInt32, in state: UnsafePointer<UInt64>) -> Int {
     switch actions[action].division {

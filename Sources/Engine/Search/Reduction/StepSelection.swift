@@ -41,7 +41,7 @@ final class StepSelection: WorkerFeature {
   let workspace: WorkerBlock
   let chooser: StepChooser
   let status: UnsafeMutablePointer<Status> = .filled(with: Status())
-  // The inner loops read these without going through the workspace.
+  // Copies of workspace fields, which save an indirection in the inner loops.
   let block: SuccessorBlock
   let workerState: UnsafeMutablePointer<WorkerState>
   private let actionCount: Int
@@ -170,7 +170,7 @@ final class StepSelection: WorkerFeature {
 
   /// Notes which sources lead to the next level. The successors of the block were just looked up.
   func noteNextLevel(_ newCount: Int) {
-    // Beyond `DepthLabel.exact`, a label stands for several levels.
+    // Depth labels wrap around after `DepthLabel.exact`, so they identify the next level only up to that depth.
     if !workspace.isLossy && workerState.pointee.depth < DepthLabel.exact {
       for run in 0..<workerState.pointee.runCount where block.runs[run].deeper > 0 {
         block.reachesNextLevel[block.runs[run].source] = true
@@ -189,7 +189,7 @@ final class StepSelection: WorkerFeature {
       weight &+= takenSteps[source &* actionCount &+ action] &* workerState.pointee.weights[action]
     }
 
-    // Crashes alone are not enough, because taking only them could miss a deadlock.
+    // If only crashes were chosen, expand the state fully, because the search could otherwise miss a deadlock.
     let isDone = choices[source] == .all || choices[source] == .some && block.reachesNextLevel[source] && weight > 0
     block.isSettled[source] = isDone
     if !isDone { return }

@@ -29,7 +29,7 @@ public final class BuildComparison {
     public var states = 0
     /// One hash for each block of states.
     public var blocks: [UInt64] = []
-    /// The part of the specification whose evaluation did not end in the next state.
+    /// The part of the specification that did not terminate, if that ended the comparison.
     public var endless: Int?
   }
 

@@ -41,10 +41,10 @@ final class DeterminismCheck {
     first = [UInt64](repeating: 0, count: evaluation.count)
   }
 
-  /// The part that was evaluated last, if its evaluation had not ended when the search was stopped.
+  /// The part of the specification that was still being evaluated when the search was stopped, if any.
   var unfinished: Int? { evaluation.isUnfinished ? evaluation.part : nil }
 
-  /// Whether the next state is one of the first states, which are all examined.
+  /// Whether the next state must be examined because the search has only just started.
   func wantsNext(depth: Int) -> Bool {
     if examined < Self.leastStates { return true }
     return depth == 1 ? examined < Self.firstInitialStates : examined < Self.firstStates && spent < Self.firstTime
@@ -106,7 +106,7 @@ final class DeterminismCheck {
       .map { .notDeterministic(StateEvaluation.name(of: $0, in: system)) }
   }
 
-  /// Evaluates the kept states again. A result that depends on the number of calls may have changed by now.
+  /// Re-evaluates the saved sample states, to detect results that depend on the number of calls.
   func examineAgain() -> (flaw: Flaw, at: Position)? {
     for (state, hashes, position) in kept {
       evaluation.evaluate(state)
@@ -130,7 +130,7 @@ final class DeterminismCheck {
     return difference(from: first) == nil ? .restoredIncorrectly : nil
   }
 
-  /// The first successor with a bit that is not stored, which is usually padding.
+  /// The first successor that packing and unpacking would change, usually because its padding is not zero.
   private func firstChanged(_ state: [UInt64]) -> [UInt64]? {
     var found: [UInt64]?
     let scan = SuccessorScan(system)

@@ -81,7 +81,7 @@ final class StateEvaluation {
     workerState.pointee.repeats = repeats
     isUnfinished = false
     evaluate(constraint..<count, of: state, found: nil)
-    // Outside the constraint no action is tried, and no search asks whether the system may stop.
+    // Evaluate the constraint first, because actions are not tried in a state outside it.
     if Stopwatch.hasExpired || isUnfinished { return }
     let isWithin = hashes[constraint] == 1
     if !isWithin { for part in 0..<system.actions.count { hashes[part] = 0 } }

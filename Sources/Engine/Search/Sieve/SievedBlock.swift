@@ -32,7 +32,7 @@ struct SievedBlock {
   @inline(__always)
   private func wire(_ number: Int) -> UnsafeMutablePointer<UInt64> { wires + number &* CE_WIRE_WORDS }
 
-  /// The address of a source state's word in a group of 64 transposed wires.
+  /// The address of the word that holds one group of 64 filter outputs for a source state.
   @inline(__always)
   private func word(of source: Int, in group: Int) -> UnsafeMutablePointer<UInt64> {
     wire(group &+ (source & 63)) + source &>> 6
@@ -126,7 +126,7 @@ struct SievedBlock {
       total &+= taken
     }
     for (index, action) in actions.enumerated() {
-      // A source state that ran an instance has already been counted.
+      // Count only the source states in which no instance ran, because the others have already been counted.
       coverage[index].enabled &+= count(among: sourceCount) { wire(action.skipsAny)[$0] & ~wire(action.runsAny)[$0] }
     }
     return total

@@ -131,7 +131,7 @@ struct BitProbe: LossyProbe {
   private var odds: Double {
     let fill = Double(entries.tally.pointee.knownBits &+ entries.tally.pointee.setBits) / Double(bitCount)
     let omitted = fill * fill * fill
-    // The divisor assumes at least one clear bit: in a full array, no state could be found to be new.
+    // Assume that at least one bit is clear, to avoid dividing by zero when the array is full.
     return omitted / max(1 - omitted, 1 / Double(bitCount))
   }
 }

@@ -4,7 +4,8 @@ import DistCheckTables
 /// One worker's access to a `CompactStore`: computes the 56-bit keys of states, looks them up and inserts them.
 struct CompactProbe: NumberedProbe {
   static var hasExactKeys: Bool { true }
-  /// The key of a state with a node that has no number yet. It has more than 56 bits, so no entry matches it.
+  /// The placeholder key for a state that contains a new tree node. It has more than 56 bits, so it matches no table
+  /// entry.
   static let noKey = UInt64.max
 
   private let shape: TreeShape
@@ -160,8 +161,8 @@ struct CompactProbe: NumberedProbe {
     load(&key, into: packed, memo: memo)
   }
 
-  /// Marks the states in the table that have `label`, and so seemed new, but are among the given entries from disk.
-  /// Returns the number of marked states.
+  /// Marks the states at depth `label` that also occur in the given entries from disk, and so are not new. Returns
+  /// their number.
   func markDuplicates(_ entries: UnsafeBufferPointer<UInt64>, label: UInt64) -> Int {
     let distance = 16
     var marked = 0

@@ -18,7 +18,7 @@ struct TreeChoice {
 
   mutating func skip(to states: Int) { while next <= states { next *= factor } }
 
-  /// Retries at twice as many states. By then the search will have run longer, and can afford more time.
+  /// Postpones the choice until the number of states has doubled, when the time budget will be larger.
   mutating func postpone(at states: Int) { next = 2 * states }
 }
 

@@ -33,7 +33,7 @@ struct TreeReview {
     next = max(next, states + states / 4)
   }
 
-  /// Whether trees take about as much memory as uncompressed states would, or more. Uncompressed states take less time.
+  /// Whether to switch to uncompressed states. They are faster, so compression is kept only if it saves memory.
   mutating func needsMigration(states: Int, nodes: Int, frontierBytes: Int, width: Int) -> Bool {
     guard states >= next else { return false }
     let bytes = TreeCost.bytes(states: states, nodes: nodes) + frontierBytes

@@ -19,7 +19,7 @@ import DistCheckTables
 ///
 /// Insertion and lookup take O(1) expected time. A state takes 5 to 6.7 or 10 to 13.4 bytes, and a node 16 to 24.
 struct CompactStore: NumberedStore, RestorableStore {
-  /// The size in bits of the largest state that is its own key.
+  /// The largest state size, in bits, that can be used directly as a key.
   static let directBits: Int = SearchOptions.Storage.compactKeyBits
 
   let width: Int
@@ -30,7 +30,7 @@ struct CompactStore: NumberedStore, RestorableStore {
 
   struct Shared {
     var table: KeyTable
-    /// The old table, if a growth was given up midway. It holds the states that were not moved.
+    /// The old table, if resizing was interrupted. It holds the states that were not moved.
     var unmoved: KeyTable?
     var claims = Claims()
     var shape: TreeShape
@@ -40,7 +40,7 @@ struct CompactStore: NumberedStore, RestorableStore {
     var review: TreeReview?
     /// The transition cache, if it provides the keys instead of `shape`. `PartKeys` then uses `nodes`.
     var tables: TransitionTables?
-    /// The most states that a worker has claimed at once.
+    /// The largest number of table slots that a worker has reserved at once.
     var largestClaim = SuccessorBlock.capacity
   }
 
@@ -86,7 +86,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   var memoWidth: Int { bits <= Self.directBits ? 0 : TreeShape.nodeLimit(width: width) }
   var byteCount: Int { shared.pointee.table.byteCount + (shared.pointee.nodes?.byteCount ?? 0) + tableBytes }
   private var tableBytes: Int { shared.pointee.tables?.byteCount ?? 0 }
-  /// How many nodes a new state can need.
+  /// The maximum number of tree nodes that inserting one state can add.
   private var nodesPerState: Int { shared.pointee.tables == nil ? shared.pointee.shape.nodeCount : PartKeys.nodeCount }
 
   func probe(worker: Int) -> CompactProbe {
@@ -107,7 +107,7 @@ struct CompactStore: NumberedStore, RestorableStore {
   // MARK: Growth
 
   func claim(_ states: Int) -> Bool {
-    // If the transition cache has run out of numbers, some of the states may have no key.
+    // Refuse the claim if the transition cache cannot encode any more values, because some states may then have no key.
     if shared.pointee.tables?.isExhausted ?? false { return false }
     guard shared.pointee.claims.claim(states, limit: table.size.capacity) else { return false }
     if shared.pointee.nodes?.claim(states * nodesPerState) ?? true { return true }
@@ -141,7 +141,7 @@ struct CompactStore: NumberedStore, RestorableStore {
       } else {
         wanted / 2
       }
-    // The last growth uses whatever memory is left.
+    // If the preferred size exceeds the memory limit, grow only as far as the limit allows.
     let size = old.size.holding(wanted + room).limited(
       toBytes: mostBytes - (nodes?.byteCount ?? 0), slots: thresholds.mostTableSlots)
     guard size.capacity >= wanted else { throw OutOfMemory() }
@@ -174,7 +174,7 @@ struct CompactStore: NumberedStore, RestorableStore {
 
   // MARK: Numbers
 
-  /// A state's number is its slot.
+  /// An exclusive upper bound on state numbers. This store numbers states by their table slots.
   var numberLimit: Int { table.count }
 
   func forEachNumber(frontierRuns: [FrontierRun], slice: Int, of slices: Int, _ body: (Int) -> Bool) {

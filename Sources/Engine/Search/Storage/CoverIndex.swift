@@ -9,9 +9,9 @@ import DistCheckRuntime
 final class CoverIndex {
   /// A state, split for the index.
   struct Key {
-    /// The packed core.
+    /// The packed state without its late requests and fault counters.
     var core: UnsafePointer<UInt64>
-    /// The options, `optionWords` each. All states list their options in the same order.
+    /// The state's late requests and unused faults, `optionWords` words each, in a canonical order.
     var options: UnsafePointer<UInt64>
     var optionCount: Int
     /// A Bloom filter of the options, which rules out most candidates.
@@ -38,7 +38,8 @@ final class CoverIndex {
   private static let shardCount: Int = 64
 
   let covering: Covering
-  /// An option has two bytes that name its list or its fault counter, followed by the bytes of a request.
+  /// The number of words per option. An option is a two-byte list or fault counter index, followed by a request's
+  /// bytes.
   let optionWords: Int
   private let coreWords: Int
   private let mostWordsPerShard: Int
@@ -74,7 +75,7 @@ final class CoverIndex {
       return false
     }
 
-    // A state without options covers only itself.
+    // Do not index a state without late requests or unused faults, because it cannot cover any other state.
     guard !isCovered, key.optionCount > 0, shard.records.count < mostWordsPerShard else { return isCovered }
     shard.latest[coreHash] = shard.records.count
     shard.records.append(UInt64(latest))

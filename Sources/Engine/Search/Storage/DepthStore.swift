@@ -122,7 +122,7 @@ struct DepthStore: StateStore {
   var cutOffCount: Int { shared.pointee.countAtBound }
   /// Whether a state was refused because the store had reached its limit.
   var isFull: Bool { shared.pointee.isFull }
-  /// The largest depth at which a state was stored, also before the last `begin`.
+  /// The greatest depth at which a state was stored, in this or any earlier pass.
   var deepest: Int { Int(shared.pointee.deepest) }
 
   /// The greatest depth currently recorded. After a complete pass, that is the length of the longest shortest path.

@@ -133,8 +133,8 @@ struct FrontierCursor {
     first = cursor.address
     entryWords = cursor.entryWords
     entriesPerChunk = cursor.entriesPerChunk
-    // A chunk stays empty if another worker inserted its first state sooner. Such a chunk belongs to no run and would
-    // never be recycled, so the cursor keeps it.
+    // Keep a chunk that is still empty, which happens if another worker won the race to insert a state. No run refers
+    // to such a chunk, so it would otherwise leak.
     room = sharesChunks || cursor.room == entriesPerChunk ? cursor.room : 0
     self.depth = depth
   }
@@ -154,7 +154,7 @@ struct FrontierCursor {
     return true
   }
 
-  /// Keeps the entries that were written at `address`.
+  /// Advances the cursor past the entries that were just written at `address`.
   @inline(__always)
   mutating func commit(_ entries: Int = 1) {
     assert(entries <= room, "entries were written past the end of a chunk")

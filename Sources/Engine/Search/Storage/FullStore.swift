@@ -57,7 +57,7 @@ struct FullStore: NumberedStore {
 
   // MARK: Numbers
 
-  /// A state's number is its index in the arena.
+  /// An exclusive upper bound on state numbers. This store numbers states by their index in the arena.
   var numberLimit: Int { arena.entryLimit }
 
   func forEachNumber(frontierRuns: [FrontierRun], slice: Int, of slices: Int, _ body: (Int) -> Bool) {

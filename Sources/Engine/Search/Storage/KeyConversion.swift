@@ -9,7 +9,7 @@ import DistCheckTables
 /// The store's table, its nodes and the frontier entries do not change until `exchange` is called.
 final class KeyConversion {
   private var table: KeyTable
-  /// The node table, or nil if states are their own keys.
+  /// The table of tree nodes, or nil if states are small enough to need no compression.
   private var nodes: NodeTable?
   private var tables: TransitionTables?
   private(set) var convertedStates = 0

@@ -66,7 +66,7 @@ struct LossTally {
 struct LossyEntries {
   /// The result of `find` for a known state. It is not a `DepthLabel`, because depths are not stored.
   static let known: UInt64 = 256
-  /// A memo holds the number of the state's log entry, split into two 32-bit halves.
+  /// The number of 32-bit values cached per source state. They hold the two halves of its log entry number.
   static let memoWidth = 2
 
   let width: Int

@@ -22,16 +22,16 @@ struct NodeTable {
     var nextChunk: UInt64 = 0
   }
 
-  /// The count of numbers that a worker reserves at a time. `limit`, the maximum number of values, allows for each
-  /// worker leaving part of its last chunk unused.
+  /// How many node IDs a worker reserves at a time. `limit`, the maximum number of values, allows for reserved IDs that
+  /// are never used.
   private let chunk: Int
   private let limit: Int
 
-  /// The range of numbers that one worker may give out next.
+  /// The node IDs that one worker has reserved but not yet assigned.
   struct Cursor {
     var next = 0
     var end = 0
-    /// The number of values added since the last claim was settled.
+    /// The number of values that this worker has added since it last called `settle`.
     var made = 0
     /// Padding that keeps different workers' cursors in different cache lines.
     private let gap = CacheLineGap()
@@ -71,7 +71,7 @@ struct NodeTable {
     recent.deallocate()
   }
 
-  /// The count of numbers that have been assigned or claimed.
+  /// The number of node IDs that are assigned or reserved.
   var count: Int { shared.pointee.claims.count }
   var byteCount: Int { Int(ce_load(nextChunk)) * chunk * 8 + shared.pointee.index.byteCount }
 
@@ -143,7 +143,7 @@ struct NodeTable {
 
   var entryCount: Int { slots.reduce(0) { $0 + ($1 != 0 ? 1 : 0) } }
 
-  /// Writes every number that is given out, and its value.
+  /// Writes every assigned node ID and its value to a checkpoint.
   func save(to writer: inout CheckpointWriter) throws(FileError) {
     let values = shared.pointee.values.base.assumingMemoryBound(to: UInt64.self)
     for slot in slots where slot != 0 {

@@ -81,7 +81,7 @@ final class PartComponents {
           guard changed.low & bits.low | changed.high & bits.high != 0 else { continue }
           let from = ce_extract_number(source, bits)
           let to = ce_extract_number(listed.successor, bits)
-          // The number of a value has at most 24 bits.
+          // Pack the edge into one word. Value numbers have at most 24 bits, so the fields cannot overlap.
           let edge = UInt64(part) << 48 | from << 24 | to
           guard exchange(&recent[Int(hash(edge) >> 48)], with: edge) != edge else { continue }
           edges[part].insert(Edge(from: Int32(from), to: Int32(to)))

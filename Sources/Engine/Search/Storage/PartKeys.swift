@@ -4,9 +4,9 @@ import DistCheckTables
 /// One worker's view of the keys of a `CompactStore` while the transition cache is on. It is valid until the store
 /// grows.
 ///
-/// A numbered state is its own key, as long as it is short enough. A longer one is split into two halves, which are
-/// numbered as the nodes of a tree are. The highest bit of a key tells the two forms apart, so no stored key ever has
-/// to change.
+/// The cache encodes a state by numbering the values of its parts. A short encoding is used directly as the key. A
+/// longer one is split into two halves, which are interned in the node table. The highest bit of a key distinguishes
+/// the two forms, so stored keys never change.
 struct PartKeys {
   static var nodeCount: Int { 2 }
   static var nodeBits: Int { 27 }
@@ -15,7 +15,7 @@ struct PartKeys {
   unowned(unsafe) let tables: TransitionTables
   unowned(unsafe) let worker: TableWorker
   let table: KeyTable
-  /// The table of halves. Nil if packed states fit in a key, because numbered states then fit too.
+  /// The table that interns the halves of long encodings. Nil if every state fits directly in a key.
   private let nodes: NodeTable.Probe?
   private let halves: UnsafePointer<(ce_numbers, ce_numbers)>
   private let directLimit: UInt64
@@ -60,7 +60,7 @@ struct PartKeys {
     worker.numbers(of: packed).map { key(of: $0, adds: adds) } ?? CompactProbe.noKey
   }
 
-  /// Computes the keys of the successors in the worker's descent. Room must have been reserved.
+  /// Computes the keys of the successors from the worker's latest cache lookup. Room must have been reserved.
   func makeKeys() {
     let descent = worker.descent
     guard let nodes, descent.pointee.hasLongSuccessor else { return }
@@ -106,7 +106,7 @@ struct PartKeys {
   private func left(of key: UInt64) -> UInt64 { (key & ~Self.halvedFlag) &>> Self.nodeBits }
   private func right(of key: UInt64) -> UInt64 { key & (1 << Self.nodeBits - 1) }
 
-  /// Loads the states with these keys as the source states of the worker's next cache lookup (its descent).
+  /// Loads the states with these keys as the source states of the worker's next cache lookup.
   func load(_ keys: UnsafePointer<UInt64>, count: Int) {
     guard worker.load(keys, count: count) & Self.halvedFlag != 0 else { return }
     if let nodes {

@@ -22,7 +22,7 @@ struct QuotientSlots {
   /// The number of hashes per line. `reciprocal` is 2⁶⁴ divided by that number.
   private let divisor: UInt64
   private let reciprocal: UInt64
-  /// Tags at or above this limit have used up their attempts.
+  /// A tag at or above this limit means that all permitted cache lines have been probed.
   private let tagLimit: UInt32
   private let list: UnsafeMutablePointer<List>
 
@@ -131,7 +131,7 @@ struct QuotientSlots {
     return (label(in: slot, ifAt: position), slot)
   }
 
-  /// The label that `find` would return, if the first line settles it. Otherwise prefetches the second line and returns
+  /// Looks up a label in the first cache line only. If that is inconclusive, prefetches the second line and returns
   /// nil.
   @inline(__always)
   func labelAtOnce(_ home: LinePosition) -> UInt64? {

@@ -3,8 +3,8 @@ import DistCheckRuntime
 
 /// A cache of the keys that one worker has seen recently, with their labels.
 ///
-/// Many steps commute, so most successors are found again a moment later. These entries are in the processor's cache,
-/// whereas a slot of the table is not. They are valid until the keys of states change.
+/// Many steps commute, so most successors are generated several times in quick succession. This cache fits in the CPU
+/// cache, unlike the state table. It must be cleared when the store's keys change.
 struct RecentKeys {
   private let entries: UnsafeMutablePointer<UInt64> = .filled(with: 0, count: Int(CE_RECENT_KEYS))
   private let positions: UnsafeMutablePointer<UInt16> = .filled(with: 0, count: Int(CE_RECENT_KEYS))

@@ -61,7 +61,8 @@ struct StateMove {
 
     let restCount = rest.reduce(0) { $0 + $1.count }
     let copy = StateCopy(source: source, target: target, base: base, nextIndices: nextIndices, work: work)
-    // The unexplored states go first. The rest of their level is then recognised by being absent from the target.
+    // Copy the unexplored states first. Any state of that level that is still missing afterwards must be an explored
+    // one.
     guard copy.frontierEntries(rest, depth: depth, areThere: false) else { return nil }
     guard copy.table(labels: 1..<min(counts.count, DepthLabel.exact + 1), checking: depth) else { return nil }
     for level in keptRuns.indices where !keptRuns[level].isEmpty {

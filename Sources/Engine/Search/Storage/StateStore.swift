@@ -140,7 +140,8 @@ struct EncodingBlock {
   /// Marks the states whose keys are not needed. Nil if all keys are needed.
   var excluded: UnsafePointer<Bool>?
   var scratch: TreeScratch
-  /// False if the keys of the sources have changed since their memos were written.
+  /// Whether the cached encodings of the source states are still valid. They become invalid when the store's keys
+  /// change.
   var hasMemos = true
 
   /// Computes the keys for stores whose keys are hashes.

@@ -13,7 +13,7 @@ struct SuccessorBlock {
   let capacity: Int
   private let memory: ScratchMemory = ScratchMemory()
 
-  /// The source states, unpacked and packed, and the store's memo for each.
+  /// The source states, unpacked and packed, and the data that the store caches to encode their successors.
   let sources: UnsafeMutablePointer<UInt64>
   let packedSources: UnsafeMutablePointer<UInt64>
   let memos: UnsafeMutablePointer<UInt32>
@@ -33,16 +33,17 @@ struct SuccessorBlock {
   let hasFinalKey: UnsafeMutablePointer<Bool>
   let treeScratch: TreeScratch
   let runs: UnsafeMutablePointer<SuccessorRun>
-  /// For each successor, the number of its run.
+  /// For each successor, the index of the `SuccessorRun` that contains it.
   let runOf: UnsafeMutablePointer<UInt16>
-  /// With exact keys, the label of each successor that was seen recently, and otherwise 0.
+  /// For each successor, its depth label if `RecentKeys` has it, and otherwise 0. Used only if keys identify states
+  /// exactly.
   let labels: UnsafeMutablePointer<UInt8>
   /// The successors to look up in the store, their keys or home lines, and the labels that the lookup finds.
   let unknown: UnsafeMutablePointer<Int>
   let unknownKeys: UnsafeMutablePointer<UInt64>
   let quotientHomes: UnsafeMutablePointer<QuotientSlots.LinePosition>
   let foundLabels: UnsafeMutablePointer<UInt8>
-  /// The lookups that the first cache line did not settle.
+  /// The lookups that need to probe more than one cache line.
   let postponed: UnsafeMutablePointer<Int>
   /// For each successor that is looked up and turns out to be new, its index among the new states.
   let numbers: UnsafeMutablePointer<Int32>
@@ -65,7 +66,7 @@ struct SuccessorBlock {
     isSettled = memory.allocate(Self.sourceLimit)
     reachesNextLevel = memory.allocate(Self.sourceLimit)
 
-    // A successor's last word may hold bytes that the specification never writes.
+    // Zero the buffer, because the specification may never write the trailing bytes of a state's last word.
     successors = memory.zeros(capacity * stateWords)
     ordinals = memory.allocate(capacity)
     packed = memory.allocate(capacity * width)

@@ -112,7 +112,7 @@ struct TreeCoder {
     var count = 0
     var orphans: UInt64 = 0
     for k in 0..<block.count {
-      // No run is empty.
+      // Runs are never empty, so advancing by at most one run is enough.
       run += ce_one_if(k == run.pointee.end)
       let source = block.hasMemos ? run.pointee.source : -1
       let isWanted = !(block.excluded?[k] ?? false)

@@ -4,9 +4,8 @@ import Synchronization
 extension TreeShape {
   /// Chooses the split points at which the two sides of a sample of states have the fewest distinct values in total.
   ///
-  /// A side of more than 64 bits is split again, and each of its values can need a node for each of its parts. So a
-  /// value is weighted by the number of nodes that its side will have. The weight is zero if the side is short enough
-  /// to be its own number.
+  /// A side of more than 64 bits is split again, so each of its values is weighted by the number of tree nodes that it
+  /// can need. The weight is zero if the side is short enough to be stored inline.
   ///
   /// The time is proportional to the size of the sample and to the logarithm of the size of a state: about 50 ms for
   /// 14,000 states of 300 bits.
@@ -14,7 +13,7 @@ extension TreeShape {
     var splitPoints: [Range<Int>: Int] = [:]
     var level = [0..<bits]
     while !level.isEmpty {
-      // Each half of each range is a task.
+      // Workers search the lower and the upper half of each range as separate tasks.
       let next = Atomic(0)
       let found = pool.map { [level] _ in
         var splits: [TreeSample.Split] = []
@@ -40,7 +39,7 @@ final class TreeSample {
     var point: Int
     var nodes: Int = .max
     var sides: [Range<Int>] { [range.lowerBound..<point, point..<range.upperBound] }
-    /// Orders splits by their nodes. Among equally good splits, the one nearest to the middle comes first.
+    /// The sort key of a split. Fewer tree nodes are better, and ties go to the split nearest to the middle.
     var rank: (Int, Int, Int) { (nodes, abs(point - (range.lowerBound + range.upperBound) / 2), point) }
   }
 

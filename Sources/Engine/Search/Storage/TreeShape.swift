@@ -6,7 +6,8 @@ import DistCheckRuntime
 /// The number of nodes depends on the split points: two halves that vary independently have few distinct values each.
 /// So the split points are chosen from a sample of the states; see `init(width:bits:sample:_:)`.
 struct TreeShape {
-  /// A leaf: at most 64 adjacent bits. A leaf of at most 28 bits is its own number.
+  /// A leaf of the tree, which covers at most 64 adjacent bits. A leaf of at most 28 bits is stored inline in its
+  /// parent.
   struct BitField {
     var word: Int
     var shift: UInt64
@@ -53,7 +54,7 @@ struct TreeShape {
   /// An upper bound on the number of nodes in any shape for states of this width.
   static func nodeLimit(width: Int) -> Int { 16 * width }
 
-  /// Creates a shape without a tree, for states that are their own keys.
+  /// Creates a shape without a tree, for states that are small enough to be used directly as keys.
   init(directWidth: Int) {
     self.init(width: directWidth, leaves: [], pairs: [], root: (0, 0), splitPoints: [])
   }

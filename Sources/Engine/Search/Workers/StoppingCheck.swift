@@ -23,7 +23,7 @@ struct StoppingCheck: WorkerFeature {
     workerState.pointee.stopping.seeksStalls(atDepth: workerState.pointee.depth)
   }
 
-  /// Resets the check for a new block. If a shallower stall is already known, no source state is a candidate.
+  /// Resets the check for a new block. Skips the whole block if a hidden deadlock is already known at a smaller depth.
   func beginBlock(sourceCount: Int) { leadsElsewhere.initialize(repeating: !seeksStalls, count: sourceCount) }
 
   /// Leaves out a source state whose successors the search does not generate.
@@ -55,12 +55,12 @@ struct StoppingCheck: WorkerFeature {
     }
   }
 
-  /// Whether all successors of a source state have the same stored form as the source. Only `confirmStall` can tell
-  /// whether it really is a stall.
+  /// Whether a source state may be a hidden deadlock, because all its successors are stored as that same state.
+  /// `confirmStall` makes the exact check.
   @inline(__always)
   func mayBeStall(_ source: Int) -> Bool { !leadsElsewhere[source] }
 
-  /// Records a source state as a stall if it is one. The caller has checked that the system may not stop there.
+  /// Records a source state as a hidden deadlock if no step changes it. The caller has checked that `mayStop` is false.
   @inline(never)
   func confirmStall(_ source: Int) {
     let words = workspace.packing.stateWords

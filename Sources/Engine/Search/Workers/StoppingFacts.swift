@@ -15,10 +15,10 @@ struct StoppingFacts: Equatable {
 
   /// Whether `mayStop` was false in some explored state. If not, the deadlock check could not have failed.
   var isRestricted: Bool = false
-  /// The smallest stall found. Keeping the smallest makes the report independent of which worker was faster.
+  /// The first hidden deadlock in sort order. Using that order makes the report independent of thread timing.
   var stall: Stall?
 
-  /// Whether a stall at this depth could still be the smallest one.
+  /// Whether a hidden deadlock at this depth could still replace the one that is recorded.
   @inline(__always)
   func seeksStalls(atDepth depth: Int) -> Bool { depth <= stall?.depth ?? .max }
 
@@ -30,7 +30,8 @@ struct StoppingFacts: Equatable {
 
   /// Writes the facts into the result of a search whose verdict is final.
   func add(to result: inout CheckResult, _ system: TransitionSystem) {
-    // A search can end before it explores any state, and an old checkpoint does not hold these facts.
+    // Also evaluate `mayStop` in the initial states, in case the search explored nothing or resumed from an old
+    // checkpoint.
     let isRestricted =
       isRestricted
       || unlessFailing { system.initialStates.allSatisfy { state in evaluating { system.mayStop(state) } } } != true

@@ -9,7 +9,7 @@ struct WorkerState {
     case none, choosing, expanding, flushing
     /// `mayStop` is evaluated in a state without steps.
     case stopping
-    /// `mayStop` is evaluated in another state, for the `StoppingFacts`.
+    /// `mayStop` is evaluated in a state that has steps, only to gather the `StoppingFacts`.
     case surveying
   }
 
@@ -39,7 +39,7 @@ struct WorkerState {
   /// The depth of the block's source states, or 0 while the initial states are being added.
   var depth = 0
   var sourceCount = 0
-  /// Whether the memos of the source states are valid for the store's current keys.
+  /// Whether the cached encodings of the source states are still valid for the store's current keys.
   var hasMemos = true
   /// The action, source state and ordinal of the next instance to run.
   var action = 0

@@ -21,7 +21,7 @@ extension Endpoint {
         var k = first > 0 ? first : 0
         while k < limit && k < of(source).pointee.requests.receiptCount {
           defer { k &+= 1 }
-          // A late request gets no reply anyway, so an ordinary crash after its step has the same result.
+          // Skip late requests. They get no reply anyway, so an ordinary crash after the handler has the same result.
           guard let request = request(k, in: source), !request.isLate,
             of(source).pointee.requests.isDuplication(k) == leavesCopy
           else { continue }
@@ -43,9 +43,9 @@ extension Endpoint {
 extension Me {
   /// Crashes a process in a step that has already had an effect.
   ///
-  /// All counters that one step makes largest are equal, but those of `OnCrash` must exceed those of the effect. So the
-  /// effect's counters move just below the range of fresh counters during the crash. Renumbering them instead would
-  /// change the old counters, which a `Step` property compares with the state before.
+  /// Counters that `OnCrash` creates with `makeLargest()` must be larger than those that the effect created. So the
+  /// effect's new counters are temporarily shifted below the range of new values. Renumbering them instead would also
+  /// change the old counters, which a `Step` property compares with the previous state.
   @inlinable
   static func crashAfterEffect(
     _ process: Int, in successor: UnsafeMutableRawPointer, from source: UnsafeRawPointer,
@@ -59,10 +59,10 @@ extension Me {
 }
 
 extension RoleTable {
-  /// The lowest value to which a fresh counter can be shifted. One step creates at most 64 fresh values.
+  /// The lowest value that a newly created counter can be shifted down to. One step creates at most 64 new values.
   @inlinable static var firstShiftedCounter: Int { firstFreshCounter &- 64 }
 
-  /// How many values of fresh counters the step has used so far.
+  /// The number of new counter values that the current step has created so far.
   @_alwaysEmitIntoClient @inline(never)
   func freshCounterCount(in state: UnsafeRawPointer) -> Int {
     var largest = firstFreshCounter &- 1
@@ -78,7 +78,7 @@ extension RoleTable {
   func shiftCounters(from least: Int, by distance: Int, in state: UnsafeMutableRawPointer) {
     for site in counters {
       let value = site.value(in: state)
-      // An existing counter holds its rank, so it can collide with a shifted counter only if there are that many
+      // Existing counters are numbered by rank, so they can reach the shifted range only if the state has very many
       // counters.
       let isInTheWay = counters.count >= Self.firstShiftedCounter && value < least && value >= least &+ distance
       if isInTheWay || value >= least && value &+ distance > 255 {

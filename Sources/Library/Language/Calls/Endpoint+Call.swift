@@ -12,7 +12,7 @@ enum Attempts {
 /// How a call retries, and which replies it takes.
 @frozen @usableFromInline
 struct CallPolicy {
-  /// The number of lines at which the call waits: one for each counted attempt.
+  /// The number of program locations at which the call waits. Each counted attempt has its own location.
   @usableFromInline let waits: Int
   @usableFromInline let timesOut: Bool
   @usableFromInline let isEndless: Bool
@@ -43,7 +43,7 @@ struct CallPolicy {
     Int(line) >= step.pointee.other.target && Int(line) < step.pointee.other.target &+ waits
   }
 
-  /// The line at which the next attempt waits; -1 after the last attempt.
+  /// The program location at which the next attempt waits, or -1 after the last attempt.
   @inlinable @inline(__always)
   func retry(after line: UInt8, _ step: UnsafeMutablePointer<StepTable>) -> Int {
     isEndless ? Int(line) : isWaiting(at: line &+ 1, step) ? Int(line) &+ 1 : -1
@@ -63,7 +63,7 @@ struct CallPolicy {
 }
 
 extension Endpoint {
-  /// Whether a receipt delivers a reply that a process is waiting for at this call.
+  /// Whether this delivery is a reply for which a process is waiting at this call.
   @inlinable @inline(__always)
   func isAwaited<Identity, Locals>(
     _ receipt: Int, by process: Me<Identity, Locals>.Type, _ policy: CallPolicy,
@@ -72,7 +72,7 @@ extension Endpoint {
     guard let message = of(state).pointee.replies.choice(at: of(state).pointee.replies.receipt(receipt).index) else {
       return false
     }
-    // A reply that ends the wait drops its copies, so a receipt that duplicates it would lead to the same state.
+    // Skip duplicating the reply. Ending the call discards any duplicates, so the resulting state would be the same.
     if !policy.takesCopies && of(state).pointee.replies.isDuplication(receipt) { return false }
     return message.port == step.pointee.port
       && policy.isWaiting(at: process.line(of: caller(message.caller), in: state, step), step)

@@ -22,7 +22,7 @@ struct Endpoint<
     UnsafeMutableRawPointer(mutating: state + offset).assumingMemoryBound(to: Service.self)
   }
 
-  /// The open calls. Only a method has them.
+  /// The bookkeeping for calls in progress. A `Method` has it, but a `Service` does not.
   @inlinable @inline(__always)
   func calls(_ state: UnsafeRawPointer) -> UnsafeMutablePointer<Calls> {
     UnsafeMutableRawPointer(mutating: state + offset).assumingMemoryBound(to: Calls.self)

@@ -156,8 +156,8 @@ extension Endpoint {
             guard let request = request(k, in: s), Process.isAt(step, target(request.caller), in: s) else {
               return false
             }
-            // The threads' program counters are adjacent, so shifting the state's address reads an earlier thread's
-            // counter.
+            // Leave the request to an earlier thread if one is idle. Program counters are adjacent bytes, so
+            // subtracting from the state's address selects an earlier thread.
             var earlier = step.pointee.preferredThreads
             while earlier > 0 {
               if Process.isAt(step, target(request.caller), in: UnsafeRawPointer(s) - earlier) { return false }
@@ -182,7 +182,7 @@ extension Endpoint {
       name, file, line, step, [action], answering: declaration, onCrash: crashOfTarget(Process.self, step))
   }
 
-  /// Removes and returns the request to which the step's thread owes a reply.
+  /// Removes and returns the request that the step's thread has accepted but not yet answered.
   @inlinable
   func takeOwed(by process: Int, _ step: UnsafeMutablePointer<StepTable>, in state: UnsafeMutableRawPointer)
     -> Envelope<Address, UInt8>?

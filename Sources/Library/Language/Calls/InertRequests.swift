@@ -9,8 +9,8 @@ struct InertRequests {
   @usableFromInline var mask: UnsafeBufferPointer<UInt8> = .init(start: nil, count: 0)
   @usableFromInline var count: Int = 0
 
-  /// The actions are the same with and without dropping, so the state has to say whether dropping is on. The high bits
-  /// of the requests' transport hold a number for the service if it is, and 0 otherwise.
+  /// The position of the bits in the request transport that turn dropping on. They hold the service's number, or 0 if
+  /// dropping is off. The setting is in the state because both modes share the same compiled actions.
   @inlinable static var markShift: UInt8 { 5 }
 
   @_alwaysEmitIntoClient @inline(never)

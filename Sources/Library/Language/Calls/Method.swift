@@ -33,13 +33,14 @@ extension Method: LayoutDescribing {
   }
 }
 
-/// The content of a method. It begins with a service, so that the same code works on both.
+/// The storage of a `Method`. Its first field is a `Service`, so that the same code can work on both types.
 @frozen @usableFromInline
 struct OpenCalls<Address: Finite, let capacity: Int, Request, Reply> {
   @usableFromInline var service: Service<Address, capacity, Request, Reply>
-  /// The targets of each running `CallAll`. The body says whether the target has replied.
+  /// The targets of each running `CallAll`. Each envelope's body says whether that target has replied.
   @usableFromInline var asked = Bag<capacity, Envelope<Address, Bool>>()
-  /// The requests to which a handler owes a reply. The body is the handler's thread.
+  /// The requests that a handler has accepted but not yet answered. Each envelope's body is the handler's thread
+  /// number.
   @usableFromInline var handled = Bag<capacity, Envelope<Address, UInt8>>()
 
   @inlinable @inline(__always)

@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// Describes the instances of a program's or a server's step that removes a message from a network. An instance's
-/// ordinal is `receipt * processCount + process`.
+/// Describes the instances of a program or server step that receives a message. Each instance pairs a way to deliver a
+/// message (a *receipt*) with a process. Its ordinal is `receipt * processCount + process`.
 ///
 /// This type works on bytes, so that it is not recompiled for each specification.
 @usableFromInline
@@ -78,7 +78,8 @@ struct Receipts {
     return receipts
   }
 
-  /// The offset of the receiver in a message, or -1 if the message is not a packet addressed to one of the takers.
+  /// The offset of the receiver's address in a message, or -1 if the message is not addressed to one of these
+  /// processes.
   @usableFromInline
   var offsetOfReceiver: Int {
     guard let takers, case .packet(_, let to, _)? = (try? Layout.of(message))?.kind,

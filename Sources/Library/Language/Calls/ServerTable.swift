@@ -12,7 +12,7 @@ final class StateTest {
 /// Its functions are compiled with each specification, because the transition cache cannot trace the library's code.
 @frozen @usableFromInline
 struct ServerTable {
-  /// A `Serve`, or a line of a role.
+  /// One place that answers requests: either a `Serve` action, or a line in a role's program.
   @frozen @usableFromInline
   struct Server {
     /// The server's guard, which takes the index of a request.
@@ -25,7 +25,7 @@ struct ServerTable {
     @usableFromInline var counter = 0
     @usableFromInline var stride = 0
     @usableFromInline var line: UInt8 = 0
-    /// The bit mask of the other lines from which the thread can reach a line that answers.
+    /// A bit mask of the other program locations from which the thread can still get to answer a request.
     @usableFromInline var earlierLines: UInt64 = 0
 
     @inlinable @inline(__always)
@@ -47,12 +47,12 @@ struct ServerTable {
   /// continue, and its argument is the number of further calls to follow.
   @usableFromInline var waits: UnsafeBufferPointer<Server> = .init(start: nil, count: 0)
   @usableFromInline var servers: UnsafeBufferPointer<Server> = .init(start: nil, count: 0)
-  /// The line at which a target has crashed permanently, if there is one and no `Serve` answers instead.
+  /// The program location of a permanently crashed target. Nil if there is none, or if a `Serve` can answer instead.
   @usableFromInline var down: UnsafePointer<Server>?
   /// Whether several processes answer the service, so that only their guards decide which of them gets a request.
   @usableFromInline var areSeveral = false
   @usableFromInline var inert: UnsafeMutablePointer<InertRequests>?
-  /// The part of a caller's crash that ends its leases. It gets the address of the process and the port.
+  /// The cleanup that releases a caller's leases when it crashes. It receives the address of the process, and its port.
   @usableFromInline var endOfLeases: Unmanaged<Cleanup>?
 
   @usableFromInline

@@ -162,8 +162,8 @@ struct EnvelopeMarks: BitwiseCopyable, LayoutDescribing {
   @inlinable @inline(__always)
   init() {}
 
-  /// The layout of the first bit only. Lowering adds the second bit if a FIFO connection can be closed, and the third
-  /// if leases have holders.
+  /// The default layout stores only the `isLate` flag. Lowering adds `endsConnection` if a FIFO connection can be
+  /// closed, and `isOrphan` if leases have holders.
   @usableFromInline
   static func layout() throws(LayoutError) -> Layout { try Layout.of(Bool.self) }
 }

@@ -55,7 +55,7 @@ struct Accesses {
 
   var reads: Operations { all.subtracting(writes) }
 
-  /// One operation for each key that was used.
+  /// A set with one representative operation for each key that was used.
   var keys: Operations {
     Operations { one in all.contains(one) && !sameKey[one].contains { $0.index < one.index } }
   }

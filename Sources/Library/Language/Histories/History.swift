@@ -29,7 +29,7 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
     @inlinable
     init(_ object: Object) { self.object = object }
 
-    // Written by hand, because proofs can see a synthesised `==` only when the library is optimised.
+    // Implemented explicitly, because the prover cannot translate a synthesised `==` unless the library is optimised.
     @inlinable
     static func == (left: Self, right: Self) -> Bool {
       left.object == right.object && left.responses == right.responses
@@ -40,7 +40,7 @@ public struct History<Client: Finite, let clients: Int, let capacity: Int, Objec
   /// every state, and its formula in a proof stays small.
   @usableFromInline typealias Clients = Map<Client, clients, Bool>
 
-  /// The operations that have not returned. Those that have taken effect in every outcome are no longer needed.
+  /// Each client's pending operation. An operation is forgotten once it has taken effect in every possible outcome.
   @usableFromInline var pending = Map<Client, clients, Object.Operation?>(nil)
   /// The outcomes in which no operation has taken effect earlier than necessary. All other outcomes follow from these
   /// (Lowe, "Testing for Linearizability", 2017). The set is empty once the history is not linearizable.

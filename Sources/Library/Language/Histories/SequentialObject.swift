@@ -38,7 +38,7 @@ public struct Register<Value: BitwiseCopyable & Equatable>: SequentialObject {
   public enum Response: BitwiseCopyable, Equatable {
     case ok, value(Value)
 
-    /// Written by hand so that it is compiled with the specification, which a synthesised operator is not.
+    /// Implemented explicitly, because a synthesised `==` would not be compiled together with the specification.
     @inlinable
     public static func == (left: Self, right: Self) -> Bool {
       switch (left, right) {

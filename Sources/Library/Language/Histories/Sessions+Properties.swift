@@ -73,8 +73,8 @@ public func Causal<State>(
   Always(name, file: file, line: line) { sessions($0).satisfies(.causal) }
 }
 
-/// PRAM, and all clients see the writes of each key in the same order. (Ahamad, Bazzi, John, Kohli and Neiger, "The Power
-/// of Processor Consistency", 1993.)
+/// Processor consistency: PRAM consistency holds, and all clients see the writes of each key in the same order.
+/// (Ahamad, Bazzi, John, Kohli and Neiger, "The Power of Processor Consistency", 1993.)
 @inlinable @inline(__always)
 public func ProcessorConsistent<State>(
   _ sessions: @escaping (borrowing State) -> some SessionRecord, named name: String = "processor consistent",

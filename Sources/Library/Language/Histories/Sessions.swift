@@ -206,7 +206,8 @@ extension Sessions: LayoutDescribing {
   private static func layoutOfAccesses() throws(LayoutError) -> Layout {
     let layout = try Map<Client, clients, Log<length, Access>>.layout()
     #if DEBUG && !OPTIMIZED
-      // An unoptimised library copies an `Access` case by case, and leaves the rest of its bytes undefined.
+      // The log's slots need clearing, because an unoptimised build leaves garbage in the unused bytes when it copies
+      // an `Access`.
       if case .map(let keys, var log) = layout.kind, case .list(var list) = log.kind {
         var cleared = layout
         list.needsClearing = true

@@ -46,7 +46,7 @@ extension ActionTable {
     if instances > Double(Fairness.mostInstances) { throw .tooManyInstances(name, location) }
   }
 
-  /// Runs code of the parameters' types, which can have an evaluation error.
+  /// Runs code that calls into the parameter types, and converts an evaluation error into a `SpecificationError`.
   private func askingParameters<T>(_ question: @escaping () -> T) throws(SpecificationError) -> T {
     do {
       return try resultCatchingTraps { () throws(Never) in question() }.get()

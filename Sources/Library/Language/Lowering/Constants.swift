@@ -114,8 +114,8 @@ extension ConstantValue {
     }
   }
 
-  /// A kind of identities that the constant treats differently, or nil if there is none. A list of all nodes is fine
-  /// as long as nothing uses its order, which only the search can test.
+  /// A kind of identity under which this constant is not symmetric, or nil if there is none. A list of all nodes is
+  /// accepted here, because only the search can test whether its order matters.
   func kindThatMatters(among kinds: [Layout.IdentityKind]) -> Layout.IdentityKind? {
     guard isOrdinary else { return layout.kindThatMatters(in: words, among: kinds) }
 

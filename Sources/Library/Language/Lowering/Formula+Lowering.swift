@@ -11,7 +11,7 @@ extension Formula {
       switch atom.content {
       case .predicate(let predicate): predicates.append(predicate)
       case .action(let name, let relation, let arguments):
-        // Each thread of a handler has an action of this name, and all have the same parameters.
+        // Several actions can match, one for each thread of a handler. They all have the same parameters.
         let named = actions.filter { $0.names.contains(name) }
         guard let action = named.first else {
           throw refused("there is no action \"\(name)\"")

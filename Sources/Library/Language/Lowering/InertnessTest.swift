@@ -7,11 +7,11 @@ final class InertnessTest {
   struct Server {
     var expand: Closure
     var isFault: Bool
-    /// Set to true when the server takes a probe. Threads never reset it.
+    /// Set to true once the server has accepted a test request. It is never reset.
     var hasTaken: UnsafeMutablePointer<Bool>
   }
 
-  /// One late request to one target.
+  /// A test case that delivers one late request to one target.
   struct Probe {
     /// The index of the `LateRequests.Kind` that the probe tests.
     var kind: Int
@@ -62,7 +62,7 @@ final class InertnessTest {
         arguments.test._withUnsafeGuaranteedRef { $0.runProbes(arguments.state, arguments.before, arguments.after) }
       }, &arguments)
 
-    // After any evaluation error, the search starts again and keeps all requests. So no user sees this message.
+    // Users never see this message: the error only makes the search restart without dropping requests.
     if !isInTime { specificationFailure("a handler takes too long with a dropped request") }
   }
 
@@ -72,7 +72,8 @@ final class InertnessTest {
     let stride = 8 * packing.stateWords
     withScratch(2 * stride) { before in
       before.copyMemory(from: state, byteCount: size)
-      // A step zeroes the pooled values in unused slots, which must not look like a change.
+      // Empty the request lists first. Otherwise the step would zero their leftover slots, which would look like an
+      // effect.
       for list in probes.lazy.map(\.list) {
         list.request(0, in: before).update(repeating: 0, count: list.count(in: before) * list.stride)
         before.storeBytes(of: 0, toByteOffset: list.countOffset, as: UInt16.self)

@@ -8,14 +8,14 @@ final class LateRequests: RequestDropping {
     let service: LoweredService
     let list: RequestList
     let body: Layout
-    /// The number of a method's targets, or of a service's callers. A server sees nothing else of an address.
+    /// The number of addresses that a server can distinguish: the targets of a method, or the callers of a service.
     let addresses: Int
     let servers: [ActionTable]
     /// For each server, whether it may take a dropped request.
     let takers: UnsafeMutablePointer<Bool>
   }
 
-  /// The requests that differ only in their identities. Symmetry needs all of them dropped, or none.
+  /// A group of requests that differ only in their identities. To preserve symmetry, either all or none are dropped.
   private struct Kind: Equatable {
     let source: Int
     let bodies: [[UInt8]]
@@ -24,7 +24,7 @@ final class LateRequests: RequestDropping {
   /// The name of the invariant that tests whether the dropped requests really have no effect.
   static let testName: String = "dropped requests change nothing"
 
-  /// The maximum number of probes. Each probe costs as much as one step in every state.
+  /// The maximum number of test requests. Each one adds the cost of one step to every state.
   private static let mostProbes: Int = 32
 
   private let sources: [Source]
@@ -56,8 +56,8 @@ final class LateRequests: RequestDropping {
     }
   }
 
-  /// The mark that identifies a source in the state. If two sources share a mark, inspecting one keeps the requests of
-  /// both.
+  /// The three-bit tag that identifies a service in the state. Services may share a tag. If code inspects one of them,
+  /// the search then keeps the late requests of both.
   private func mark(of source: Int) -> UInt8 { UInt8(source % 7 + 1) }
 
   var knowledge: [UInt64] {
@@ -122,7 +122,8 @@ final class LateRequests: RequestDropping {
   private func isEligible(_ source: Source, in system: TransitionSystem) -> Bool {
     let transports = source.service.transports
     let keepsOrder = transports.contains(where: \.isFIFO)
-    // A request that stays in flight forever enables a step, which prevents a deadlock.
+    // Do not drop requests that could stay in flight forever. They keep a step enabled, so dropping them could create a
+    // false deadlock.
     if transports.contains(where: \.isGrowing) || keepsOrder && source.service.table.areSeveral { return false }
     // A fault that involves a late request can use up the fault budget, and so lead to a deadlock.
     var faults = source.servers.filter(\.isAlwaysFault).compactMap(\.fault)
@@ -207,7 +208,8 @@ final class LateRequests: RequestDropping {
 }
 
 extension Layout {
-  /// The layout with room for a mark in a transport of these services. Network 0 has the requests, and 1 the replies.
+  /// A copy of the layout in which the transports of these services have room for a tag. `index` is 0 for the request
+  /// network and 1 for the reply network.
   func withMarks(inNetwork index: Int, of fields: [String]) -> Layout {
     changingFeatures { part, field in
       guard part.feature == .service, fields.contains(field), case .record(var networks) = part.kind else { return }
@@ -219,7 +221,7 @@ extension Layout {
   private mutating func widenTransport() {
     guard case .hidden(var hidden, var shown) = kind else { return }
 
-    // The network of a method's replies can have a further layer, which hides the open calls.
+    // A method's reply network may be nested in another `.hidden` layout, so recurse until the message list is reached.
     if case .list = shown.layout.kind {
       hidden.layout.kind = .ordinal((0...255).map { .integer($0) })
     } else {

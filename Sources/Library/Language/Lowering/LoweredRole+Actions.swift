@@ -1,11 +1,10 @@
 import DistCheckKernel
 
 extension LoweredRole {
-  /// The name in traces of a thread of a role with one instance.
+  /// The name that traces show for a thread, if its role has only one process.
   func title(ofThread index: Int) -> String { [name, threads[index].name].compactMap { $0 }.joined(separator: ".") }
 
-  /// The lines at which an action of the role can be taken, and those that it can lead to, as indices into
-  /// `RoleTable.deadLocals`.
+  /// The program locations before and after an action, as indices into `RoleTable.deadLocals`.
   struct Flow {
     var sources: [Int]
     var targets: [Int]
@@ -31,7 +30,7 @@ extension LoweredRole {
     ][min(action, 2)]
   }
 
-  /// The flow of an action that moves all threads at once.
+  /// The control flow of an action that moves all threads of a process at once, such as a crash.
   private func flow(to jumps: UnsafePointer<Jump>) -> Flow {
     Flow(
       sources: Array(0..<threads.count * RoleTable.mostLines),
@@ -42,7 +41,7 @@ extension LoweredRole {
     var table: ActionTable
     let flow: Flow
     let step: ProgramStep?
-    /// Whether the action is a crash before the reply, in which a duplicate of the request stays in flight.
+    /// Whether the action crashes a server before it replies, and also leaves a duplicate of the request in flight.
     let leavesCopy: Bool
   }
 
@@ -65,7 +64,7 @@ extension LoweredRole {
     return isUnique(thread.name(of: placed, inThread: 2)) ? own : "\(name).\(own)"
   }
 
-  /// The actions in which the process has the effect of a step, and crashes before it sends the step's reply.
+  /// Builds the actions in which a process performs a step's effect, and then crashes before sending the reply.
   private func crashesBeforeReply(of placed: ProgramGraph.PlacedStep, thread: Int) -> [(ActionTable, Flow)] {
     guard declaration.crashes != .never else { return [] }
 
@@ -126,7 +125,7 @@ extension LoweredRole {
       for placed in thread.graph.steps {
         for (number, var action) in placed.step.actions.enumerated() {
           if placed.step.call != nil { action.messageOffset = action.messageOffset ?? { _, _ in nil } }
-          // A fault budget can rule out every reason for a timeout.
+          // Do not warn if a timeout is never enabled, because the fault budget may rule out all its causes.
           action.isOptional = action.fault == .delay || number > 0 && placed.step.call?.isToAll == true
           if placed.step.isOptional || thread.number > 0 && placed.line > 0 { action.isOptional = true }
           action.isFairOnlyWithoutFault = action.fault == .delay
@@ -169,7 +168,7 @@ extension Fairness {
 }
 
 extension StepTable {
-  /// The exits that a closure of the step may take.
+  /// The jumps by which the step's closures can leave the normal control flow.
   var usableExits: [Jump] { SourceTraits.leavesLines ? [exits.0, exits.1, exits.2].filter { $0.target >= 0 } : [] }
 }
 

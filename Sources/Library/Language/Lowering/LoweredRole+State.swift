@@ -22,7 +22,7 @@ extension LoweredRole {
         names[exact] = all.reduce(0) { $0 | 1 << UInt64(thread.counter($1)) }
       }
 
-      // Skip assertions whose name is ambiguous. One named "done", for example, looks like the end of its thread.
+      // Skip assertions with ambiguous names. For example, an assertion named "done" looks like the end of the thread.
       let assertions = thread.graph.steps.filter { $0.step.assertion != nil }.map(\.name)
       counter.feature = .line(names, assertions: assertions.filter { name in titles.count { $0 == .name(name) } == 1 })
 

@@ -7,13 +7,13 @@ struct LoweredRole {
     let name: String?
     var graph: ProgramGraph
     let isDaemon: Bool
-    /// The line at which the program counter is 0, so that the defaults of a state need not know the program.
+    /// The line that program counter 0 stands for. This lets a state be initialised without knowing the program.
     var first = 0
     var crashed: Int?
     var isHandler = false
     /// For a multi-step handler, the effect that discards an unanswered request.
     var end: Cleanup?
-    /// The number of earlier threads of the same handler.
+    /// The index of this thread among the threads of its handler, counted from 0.
     var number: Int = 0
 
     /// The name of a step, which tells the threads of one handler apart.
@@ -49,15 +49,15 @@ struct LoweredRole {
   /// The name of the role's field in the state.
   let name: String
   private(set) var threads: [Thread] = []
-  /// Whether a condition on the locals decides where a thread begins. If so, program counter 0 is an extra line before
-  /// that condition.
+  /// Whether a thread's first line depends on a condition on the locals. If so, program counter 0 is an extra location
+  /// before that condition.
   private(set) var beginsWithDecision = false
   private(set) var program: UInt8 = 0
   private(set) var lineTable: UnsafePointer<LineTable>?
   /// Detects races with the unnamed conditions of other threads. It is nil if no such race is possible.
   private(set) var races: RaceDetector?
 
-  /// The bit mask of the locals that can be reset. A local's bit is at its offset.
+  /// A bit mask of the locals that can be reset, indexed by each local's byte offset.
   var resettable: UInt64 { declaration.locals.reduce(0) { $0 | 1 << UInt64($1.offset) } }
 
   var table: UnsafeMutablePointer<RoleTable> { declaration.table }
@@ -287,7 +287,8 @@ struct LoweredRole {
         for name in content.names + thread.ownNames(of: line) + [thread.exactName(of: line)] {
           names[alwaysIdle.contains(name) ? "\(name): idle" : name, default: LineSet()].insert(counter, of: index)
         }
-        // Handlers come last, so the first thread is a handler only if every thread is a handler.
+        // Handler threads do not keep a process from being done, unless the role has only handlers. Handlers are sorted
+        // last, so that is the case if thread 0 is a handler.
         if line != thread.graph.done && (!thread.isHandler || index == 0) { unfinished.insert(counter, of: index) }
         if line == thread.crashed { crashed.insert(counter, of: index) }
       }

@@ -1,7 +1,8 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// A service or a method with its callers and servers. Each calling thread has its port, and each step knows the servers.
+/// A service or a method after lowering. Each calling thread has been given a port number, and each step has been
+/// linked to the servers.
 struct LoweredService {
   typealias Serve = (table: ActionTable, service: ServiceDeclaration)
 
@@ -10,7 +11,7 @@ struct LoweredService {
   /// The role that each port belongs to.
   private(set) var callers: [LoweredRole] = []
   private var addresses = ServiceAddresses()
-  /// Whether the released commit 4f62dfaa kept more order among this service's requests than the current version does.
+  /// Whether this service allows request orders that release 4f62dfaa missed.
   private(set) var isCorrected = false
   let answering: [LoweredRole]
   let calls: [ProgramStep]
@@ -160,7 +161,7 @@ struct LoweredService {
     }
   }
 
-  /// The layout of a state in which the messages of this service have their addresses.
+  /// A copy of the state layout in which this service's messages show their senders and receivers.
   func described(in state: Layout, asReleased: Bool = false) -> Layout {
     var addresses = addresses
     if asReleased { addresses.marksEnds = false }
@@ -201,7 +202,7 @@ struct LoweredService {
     else { return }
 
     connection.kind = .record([from, to])
-    // Leave out the last byte. It holds the marks, which change while a request waits.
+    // Leave out the last byte. It holds flags such as `isLate`, which can change while a request is in flight.
     let mask = Packing.significantBits(connection).withUnsafeBytes { Array($0.prefix(connection.size - 1)) + [0] }
 
     action.connection = connection
@@ -252,7 +253,8 @@ extension LoweredRole {
       counter: own.counter, stride: declaration.entryStride, line: own.line)
   }
 
-  /// The places where the role's threads can block: lines outside choices, and the waits of calls that never give up.
+  /// The program locations at which the role's threads can block forever: lines outside an `Either`, and calls that
+  /// never give up.
   fileprivate var waits: [ServerTable.Server] {
     steps.compactMap { placed in
       guard let canGoOn = placed.step.canGoOn, !(placed.step.call?.policy.givesUp ?? placed.isAlternative) else {

@@ -303,7 +303,7 @@ extension Layout {
     withMemory(of: value) { self.value(at: $0, as: T.self) }
   }
 
-  /// Converts a state to the words of its image. The unused bytes of the last word are zero.
+  /// Encodes a state as the words that the engine works on. The unused bytes of the last word are zero.
   package func words<T>(of value: T) -> [UInt64] {
     var words = [UInt64](repeating: 0, count: words)
     words.withUnsafeMutableBytes { target in

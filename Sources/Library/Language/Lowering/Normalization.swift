@@ -7,7 +7,7 @@ struct Normalization {
   private(set) var initialStates: [[UInt64]]
   private let rawActions: [ActionTable]
   let normalizer: UnsafePointer<Normalizer>?
-  /// Whether a handler's effect and an `OnCrash` can both make counters in one step.
+  /// Whether a handler's effect and an `OnCrash` can both create new counter values in the same step.
   private(set) var separatesCrashes: Bool = false
 
   private var hasCounters: Bool { !(normalizer?.pointee.counters.isEmpty ?? true) }
@@ -47,7 +47,7 @@ struct Normalization {
     }
   }
 
-  /// The layout with each counter restricted to ranks, which leaves no room for fresh values.
+  /// The layout for renumbered counters, which need fewer bits than newly created ones.
   static func numbering(_ layout: Layout) -> Layout {
     layout.changingFeatures { part, _ in
       if part.feature?.isCounter ?? false { part.kind = .ordinal((0..<firstFreshCounter).map { .integer($0) }) }

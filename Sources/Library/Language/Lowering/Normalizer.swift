@@ -9,14 +9,14 @@ struct Normalizer {
   @usableFromInline
   typealias Wrapping = (@escaping ActionTable.Expand, UnsafePointer<Normalizer>) -> ActionTable.Expand
 
-  /// The position of a `Ghost` in the state. Its mark comes after its value.
+  /// The position of a `Ghost` in the state. The byte that marks it as erased follows its value.
   @frozen @usableFromInline
   struct GhostSite {
     @usableFromInline let offset: Int
     @usableFromInline let mark: Int
   }
 
-  /// A position that holds a counter if the state passes certain byte tests.
+  /// A position in the state that may hold a counter, depending on the cases of the enclosing enums.
   @frozen @usableFromInline
   struct CounterSite {
     @usableFromInline let offset: Int

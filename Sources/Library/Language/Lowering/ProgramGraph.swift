@@ -2,7 +2,7 @@ import DistCheckKernel
 
 /// The control-flow graph of one thread: its lines, and the decisions between them.
 struct ProgramGraph {
-  /// A point of the program text. Several points can stand for one line.
+  /// A node of the control-flow graph. Several nodes can resolve to the same program counter value.
   final class Point {
     enum Kind {
       case open
@@ -30,9 +30,9 @@ struct ProgramGraph {
     let line: Int
     let next: Point
     let other: Point?
-    /// Whether the step shares its line with the other branches of a choice.
+    /// Whether the step begins a branch of an `Either`, and so shares its program location with the other branches.
     let isAlternative: Bool
-    /// The uses of procedures that enclose the step, outermost first.
+    /// The procedure calls that enclose the step, outermost first.
     let scopes: [Int]
     let exits: [ProgramNode.Exit: Point]
     let iterations: [ProgramStep]
@@ -42,7 +42,7 @@ struct ProgramGraph {
     var procedures: [String] = []
     var scopes: [Int] = []
     var exits: [ProgramNode.Exit: Point] = [:]
-    /// The choice whose branch begins here.
+    /// The location of the enclosing `Either`, if one of its branches begins here.
     var choice: SourceLocation?
     /// Whether the innermost loop is a Swift `for` loop.
     var isInFor = false

@@ -98,7 +98,8 @@ struct ProgramLowering {
     actions = actions.map { [whole = self.layout] in prefixes.applied(to: $0, in: whole) { try? Layout.of($0) } }
   }
 
-  /// Makes all functions take images. The losses of services already describe their messages from an image.
+  /// Adapts all functions to the engine's encoded states. Message-loss actions keep their `arguments` function, which
+  /// already reads the encoded form.
   private mutating func adapt(by bridge: StateBridge) {
     let comparison = SuccessorComparison(layout, initial: initialStates[0])
     for (index, action) in actions.enumerated() {

@@ -6,11 +6,11 @@ import DistCheckRuntime
 /// A condition is compiled code, so its reads are found by running it:
 ///
 /// 1. Sample values and the initial states give a first list of reads.
-/// 2. During a search, a condition fails when it reads a stored local that is not on the list. The local is added, and
-///    the search starts again. So a finished search has known every such read in the states that it reached.
-/// 3. The reads inside a computed property cannot be observed. So whenever another thread writes any shared local, such a
-///    condition is evaluated with the values before and after the write, and the two results must be equal.
-///    At the few lines where that is impossible, the known reads have to do, and the report says so.
+/// 2. During a search, a condition fails if it reads a stored local that is not on the list. The local is added, and
+///    the search restarts. So when a search finishes, the list is complete for all states that it reached.
+/// 3. Reads inside a computed property cannot be observed. So whenever another thread writes a shared local, such a
+///    condition is evaluated before and after the write, and the two results must be equal. Where that is impossible,
+///    only the known reads are checked, and the report says so.
 final class RaceDetector {
   private struct Entry {
     let condition: Condition
@@ -70,7 +70,7 @@ final class RaceDetector {
     threads[thread].graph.steps.first?.step.table
   }
 
-  /// Whether a thread has its own values of some locals.
+  /// Whether a thread has any `@PerRequest` locals.
   private func hasRequestLocals(_ thread: Int) -> Bool {
     threads[thread].end != nil && declaration.fields.contains { $0.layout.feature == .perRequest }
   }
@@ -85,8 +85,8 @@ final class RaceDetector {
     hasRequestLocals(thread) ? 1 << UInt64(threads[thread].counter(0)) : 0
   }
 
-  /// The lines at which a condition cannot be evaluated again. A thread that came by another jump never evaluated the
-  /// condition, which may fail with its locals.
+  /// The lines at which it is unsafe to re-evaluate a condition. A thread can reach them without passing the condition,
+  /// so its locals might make the condition trap.
   private func linesWithoutSecondEvaluation(of entry: Entry) -> UInt64 {
     var reached: UInt64 = 0
     var reachedTwice: UInt64 = 0
@@ -132,7 +132,7 @@ final class RaceDetector {
     }
   }
 
-  /// Adds a read that has ended a search. Conditions of other roles are ignored.
+  /// Records a newly discovered read of a local, before the search restarts. Conditions of other roles are ignored.
   func learn(condition number: Int, reads offset: Int) {
     guard let index = entries.firstIndex(where: { $0.condition.reads.pointee.number == number }) else { return }
     addRead(at: offset, to: index)
@@ -166,7 +166,8 @@ final class RaceDetector {
     table.update(repeating: entry.isComputed ? 1 : 0, count: tableSize)
 
     let byOffset = table - ConditionReads.computed
-    // A `@PerRequest` local looks like any other property with a setter, but no other thread can write it.
+    // If the source declares no setters, any wrapped property must be a `@PerRequest` local. Reading one is safe,
+    // because no other thread can write it.
     if hasRequestLocals(entry.thread) && !SourceTraits.hasSetters { byOffset[ConditionReads.wrapped] = 1 }
     for (local, isRead) in zip(shared, entry.isRead) {
       (byOffset + local.offset).update(repeating: isRead ? 1 : 0, count: local.layout.size)

@@ -83,7 +83,7 @@ struct Reflection {
   private func record() throws(LayoutError) -> Layout {
     let fields = try fields()
     if fields.isEmpty && TypeSize(of: type).size > 0 { throw refusal }
-    // A `Chance` has nothing to show, so it only marks the record that holds it.
+    // A `Chance` field has no data. Hide it, and mark the enclosing record as probabilistic instead.
     let shown = fields.filter { $0.layout.feature != .chance || $0.layout.size > 0 }
     return Layout(type, .record(shown), feature: shown.count < fields.count ? .chance : nil)
   }

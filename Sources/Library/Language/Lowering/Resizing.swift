@@ -23,7 +23,8 @@ extension Model {
     Model(name, startingValue(of: type), file: location.file, line: location.line).adopting(constantsOf: self)
   }
 
-  /// A small model gets specialised code by being resized to the sizes that it has. Nothing else about it may change.
+  /// Whether this resizing keeps the same sizes, and only gives a small model specialised code. In that case the model
+  /// must stay unchanged.
   private func isOnlySpecialized(by type: Any.Type) -> Bool { isSmall && type == self.type }
 
   @usableFromInline @inline(never)
@@ -65,7 +66,7 @@ extension Model {
       try catchingTraps {
         given { given in
           defaults { defaults in
-            // A type's own `==` may ignore some of its fields.
+            // Compare the constants by content, because a custom `==` may ignore some fields.
             let changed = ConstantValue.names(in: type, thatDifferBetween: given, defaults)
             do throws(ConstantError) {
               for constant in constants {

@@ -8,11 +8,11 @@ struct ServiceAddresses {
   var server = ""
   /// For each port, the name of its role, and the layout of the role's identities unless the role is `Single`.
   var callers: [(name: String, identity: Layout?)] = []
-  /// Whether a request can be the last of a closed connection.
+  /// Whether requests need the `endsConnection` flag.
   var marksEnds = false
   /// The name of the method, or nil for a service.
   var method: String?
-  /// Whether a method needs its bags for `CallAll`, and for handlers of several steps.
+  /// Whether the method needs to track running `CallAll`s, and requests that multi-step handlers are working on.
   var hasRounds = false
   var hasHandlers = false
   /// The layout of a key, if a store keeps its lease holders in the `handled` bag.
@@ -56,7 +56,7 @@ struct ServiceAddresses {
     return lists
   }
 
-  /// - Parameter marks: How many values the marks of the envelope can have; nil if it has none.
+  /// - Parameter marks: The number of values that the envelope's flags can take, or nil if it has no flags.
   private func parts(of element: Layout, marks: Int?) -> (body: Field, caller: Field, target: Field) {
     var envelope = element.storedFields
     var target = Field(

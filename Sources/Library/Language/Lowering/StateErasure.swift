@@ -1,13 +1,14 @@
 import DistCheckKernel
 
-/// The evaluation errors that tell a search that it has erased too much. Users never see their messages.
+/// Internal evaluation errors that signal a read of a value that the search has left out. Users never see their
+/// messages.
 @usableFromInline
 enum ErasedRead {
   case ghost(number: Int)
   /// A line reads locals that were reset. `place` is encoded as in `Me.place`.
   case locals(UInt64, place: Int)
   case watched(UInt64, lineTable: Int)
-  /// A dropped request is not inert.
+  /// A request that the search drops would have had an effect.
   case request(kind: Int)
   /// Some code inspects the requests of a service, although some of them are dropped.
   case service(mark: Int)
@@ -64,7 +65,8 @@ enum ErasedRead {
 /// Erases the ghost fields that no property reads, and the locals that are dead. It also stores counters in the bits that
 /// their ranks need.
 ///
-/// The actions stay the same. Marks in the state say what is erased, and each successor inherits them.
+/// The actions are not changed. Instead, flags in the state say which values are erased, and successors inherit the
+/// flags.
 final class StateErasure: Erasure {
   private(set) var ghosts: [GhostField] = []
   /// The positions of each ghost in the state.
@@ -76,7 +78,7 @@ final class StateErasure: Erasure {
   private var watched: [UInt64]
   /// For each role, thread and program counter, the locals that are known to be read before they are written.
   private var live: [[UInt64]]
-  /// Whether states can carry the marks that tell a step that a search is learning.
+  /// Whether the search may set the state flags that make steps report reads of erased values.
   private let allowsMarks: Bool
 
   /// Returns nil if there is nothing to erase.
@@ -155,7 +157,7 @@ final class StateErasure: Erasure {
         for byte in site.offset..<site.offset + site.layout.size { bytes[byte] = 0 }
         bytes[site.offset + site.layout.size - 1] = UInt8(ghost + 1)
       }
-      // The ranks of the remaining counters may have gaps now.
+      // Renumber the counters, because erasing some of them may have left gaps.
       normalizer?.pointee.renumber(bytes.baseAddress!)
     }
     return state
@@ -178,7 +180,8 @@ final class StateErasure: Erasure {
     layout.withRankedCounters.changingFeatures { part, field in
       switch part.feature {
       case .ghost? where ghosts.contains { !$0.isStored }:
-        // Every ghost needs room for a mark, because an erased ghost can be copied into a stored one.
+        // Every ghost needs room for its "erased" flag, because an effect can copy an erased ghost into one that is
+        // kept.
         guard case .hidden(var mark, var value) = part.kind else { return }
         mark.layout = Layout(
           typeName: "mark", size: 1, stride: 1, kind: .ordinal((0...ghosts.count).map { .integer($0) }))
@@ -210,7 +213,7 @@ final class StateErasure: Erasure {
     case .locals(let locals, let place)? where roles.indices.contains(place / Self.liveCount):
       live[place / Self.liveCount][place % Self.liveCount] |= locals
     case .watched(let locals, let lineTable)?:
-      // Roles with the same type and the same lines cannot be distinguished.
+      // Update every matching role, because roles with the same type and lines share one line table.
       for role in roles.indices where Int(bitPattern: roles[role].lineTable) == lineTable {
         watched[role] |= locals
       }
@@ -263,7 +266,8 @@ final class StateErasure: Erasure {
   }
 
   func keepForFairness(of actions: [ActionTable]) {
-    // A timeout that stays at its line only resends the request.
+    // Keep all locals at a fair step that loops back to its own line, or the step could seem to change nothing.
+    // Timeouts are exempt, because they only resend a request.
     for (index, (role, flow)) in flows where actions[index].fairness.strength != nil && actions[index].fault != .delay {
       for line in flow.sources where flow.targets.contains(line) { live[role][line] = .max }
     }
@@ -293,8 +297,8 @@ final class StateErasure: Erasure {
 }
 
 extension TransitionSystem {
-  /// Whether a refinement fails in the initial states. It recognises those states by their bytes, so they must not get
-  /// marks.
+  /// Whether an initial state violates a refinement. The check recognises such states by their bytes, so erasure must
+  /// not set flags in them.
   var failsToRefineAtOnce: Bool {
     properties.contains { if case .always = $0.predicate { $0.refinement != nil } else { false } }
   }

@@ -53,7 +53,8 @@ struct ThreadPool {
       return true
     }
 
-    // If the second thread could start only while the first is busy, strong fairness would force requests to overlap.
+    // Strong fairness also needs a free choice of thread. If the second thread could start only while the first is
+    // busy, fairness would force requests to overlap.
     return actions.contains { own in
       zip(own, actions[0]).contains { action, ofFirstThread in
         let fairness = all[action].fairness

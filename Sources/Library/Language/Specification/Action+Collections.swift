@@ -181,8 +181,8 @@ func choices<Elements: Sequence>(in elements: Elements) -> [Elements.Element] {
 }
 
 extension InstanceLoop {
-  /// An action whose first parameter, the owner, selects a collection, and whose second parameter is an element of that
-  /// collection. The owner changes fastest in the ordinal.
+  /// Builds an action whose first parameter (the owner) selects a collection, and whose second parameter is an element
+  /// of that collection. The owner is the least significant digit of the ordinal.
   @inlinable
   static func choosing<Choice>(
     _ name: String, _ file: String, _ line: Int, _ fairness: Fairness, _ fault: FaultKind?, owners: Int,

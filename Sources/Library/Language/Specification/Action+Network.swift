@@ -12,7 +12,7 @@ extension Network {
     transport.duplicates ? (ordinal &>> 1, ordinal & 1 == 1) : (ordinal, transport.isGrowing)
   }
 
-  /// Whether a receipt duplicates its message, by leaving it in the network to be received again.
+  /// Whether this way of receiving a message leaves a duplicate in the network.
   @inlinable @inline(__always)
   func isDuplication(_ ordinal: Int) -> Bool { transport.duplicates && ordinal & 1 == 1 }
 
@@ -25,7 +25,7 @@ extension Network {
     return message
   }
 
-  /// Writes the bytes that identify the message of a receipt. Whether the message stays is not part of that identity.
+  /// Writes the bytes that identify the received message. They are the same whether or not a duplicate stays in flight.
   @inlinable
   func writeMessage(of ordinal: Int, _ identity: ValueIdentity<Message>, to bytes: UnsafeMutableRawPointer) -> Int {
     identity.write(elements[receipt(ordinal).index], to: bytes)

@@ -115,8 +115,7 @@ func combinations<each P: Finite>(_ types: repeat (each P).Type) -> Int {
   return product
 }
 
-/// The number of instances of an action that has `owners` owners with `slots` choices each. It is an evaluation error
-/// if their ordinals do not fit into 32 bits.
+/// The number of action instances, which is `owners * slots`. It is an evaluation error if the ordinals exceed 32 bits.
 @inlinable @inline(__always)
 func instances(_ owners: Int, _ slots: Int) -> Int {
   let (product, isTooLarge) = owners.multipliedReportingOverflow(by: slots)
@@ -234,7 +233,8 @@ extension Action {
   ) {
     let choices = ValueIdentity<Elements.Choice>()
 
-    // The owner changes fastest in the ordinal. Every owner gets as many slots as the fullest container has.
+    // The first parameter is the least significant digit of the ordinal. The second ranges over the size of the largest
+    // container.
     table = ActionTable(
       name: name, location: SourceLocation(file: file, line: line),
       expand: { source, buffer, first, limit in
@@ -287,7 +287,7 @@ struct ValueIdentity<T> {
     return DistCheckLanguage.write(UInt64(withMemory(of: value) { ordinal($0) }), to: bytes)
   }
 
-  /// Writes the choice of a slot. Returns its size in bytes, or -1 if the slot has no choice.
+  /// Writes the bytes that identify a value and returns their number, or returns -1 if the value is nil.
   @inlinable
   func write(_ value: T?, to bytes: UnsafeMutableRawPointer) -> Int { value.map { write($0, to: bytes) } ?? -1 }
 }

@@ -97,7 +97,8 @@ struct CaseMatcher<Value, Payload> {
     UnusedBytes.write(value, to: &bytes)
     let bits = Packing.significantBits(layout).withUnsafeBytes { Array($0) }
 
-    // Containers clear the bytes that a case does not use, and copying leaves garbage only in padding.
+    // For a case without a payload, compare only the tag bits. Otherwise compare everything except padding, because
+    // containers zero the unused payload bytes.
     var used = bits
     if case .enumeration(let enumeration) = layout.kind {
       let tag = withMemory(of: value) { enumeration.tag($0) }

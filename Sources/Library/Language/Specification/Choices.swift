@@ -13,13 +13,13 @@ struct ConstantChoices<Element> {
     let elements = Array(values.prefix(limit + 1))
     if elements.count > limit { specificationFailure("a parameter can range over at most % values", limit) }
 
-    // A set iterates differently in each process.
+    // Unordered collections must be sorted, because their iteration order differs between processes.
     let isOrdered = values is any BidirectionalCollection
     first = UnsafePointer(UnsafeMutablePointer.copying(isOrdered ? elements : sortedByContent(elements)))
     count = elements.count
   }
 
-  /// The value at a position, which wraps around.
+  /// The value at `position` modulo the number of values.
   @inlinable @inline(__always)
   subscript(position: Int) -> Element { first[position % count] }
 
@@ -46,8 +46,8 @@ extension Dictionary: UnorderedCollection {}
 extension Dictionary.Keys: UnorderedCollection {}
 extension Dictionary.Values: UnorderedCollection {}
 
-/// Orders the elements of a set or a dictionary for a random draw. A specification with a bounded state keeps the
-/// order of iteration, on which its released replay tokens depend.
+/// Sorts the elements of a set or a dictionary, so that random draws are reproducible. If the state has only bounded
+/// types, the iteration order is kept instead, because existing replay tokens depend on it.
 @usableFromInline @inline(never)
 func inRepeatableOrder<Element>(_ elements: [Element]) -> [Element] {
   ValueCache.current.isEmpty && ValueCache.current.order == 0 ? elements : sortedByContent(elements)
@@ -80,7 +80,7 @@ struct ChosenParameter {
     write = { identity.write(value($0, $1), to: $2) }
   }
 
-  /// The parameter that names the process of a line. A `Single` process is left out.
+  /// The parameter that identifies the process that runs a line. There is no such parameter for a `Single` process.
   @usableFromInline @inline(never)
   static func process<Identity: Finite>(_: Identity.Type) -> [ChosenParameter] {
     Identity.self == Single.self ? [] : [ChosenParameter { Identity(uncheckedOrdinal: $1 % Identity.count) }]

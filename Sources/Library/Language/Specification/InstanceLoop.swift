@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The loop over instances that actions, lines of programs and servers share.
+/// The loop over an action's instances. It is shared by plain actions, program lines and servers.
 @usableFromInline
 enum InstanceLoop<State> {
   /// Writes the successor of each enabled instance. The guard and the effect are inlined into the loop.

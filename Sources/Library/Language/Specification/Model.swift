@@ -193,7 +193,8 @@ public struct Model {
     return model
   }
 
-  /// A copy of the model that expects all that another does, including its counts and its claims about quantities.
+  /// A copy of the model with another model's expectations, including its state counts and the values of its
+  /// quantities.
   func withExpectations(of other: Model) -> Model {
     var model = self
     model.expectation = other.expectation

@@ -50,7 +50,7 @@ struct RefinementClaim {
     self.map = map
   }
 
-  /// The claim with a mapping that takes the image of a concrete state.
+  /// A copy of the claim whose mapping takes the engine's encoded states.
   func adapted(by bridge: StateBridge) -> RefinementClaim {
     RefinementClaim(abstract: abstract, state: state, lower: lower, map: bridge.mapping(to: state, map))
   }

@@ -12,7 +12,7 @@ public struct Property<State> {
     case predicate(PropertyTable.Predicate)
     case formula(Formula<State>)
     case refinement(RefinementClaim)
-    /// A value that traces show. It claims nothing.
+    /// A computed value that traces display. It is not checked.
     case view((UnsafeRawPointer) -> Value, Any.Type)
     case result(ActionResult)
     /// The claim that some states behave alike, which a search relies on.
@@ -76,7 +76,8 @@ public struct Property<State> {
   /// Whether the property is lowered to a `PropertyTable`.
   var hasTable: Bool { view == nil && abstractView == nil && quantity == nil && result == nil }
 
-  /// A copy of the quantity with a modified question. Lowering rejects the result if the property is not a number.
+  /// A copy of a quantity with modified settings. Lowering rejects the result if the property is not a numeric
+  /// quantity.
   func changing(_ change: (inout Question) -> Void) -> Property {
     guard var quantity, quantity.question.kind != .almostSurely else {
       return Property(name, location, claim: .noQuantity)
@@ -97,7 +98,7 @@ public struct Property<State> {
     return view
   }
 
-  /// The property with functions that take the images of states.
+  /// A copy of the property whose functions take the engine's encoded states.
   func adapted(by bridge: StateBridge) -> Property {
     var property = self
     property.claim =

@@ -48,8 +48,8 @@ extension KeyValueStore {
 }
 
 extension Layout.Field {
-  /// A copy of the field whose lists are marked as needing clearing. Generic code copies the empty slots of a new store
-  /// case by case, and leaves the rest of their bytes undefined.
+  /// A copy of the field whose lists have `needsClearing` set. Unspecialised code leaves garbage in the unused bytes
+  /// when it copies the empty slots of a new store.
   var clearingSlots: Self {
     var field = self
     switch layout.kind {

@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// The actions of a ``Store``: it answers, lets leases expire, and can give stale reads.
+/// The actions of a ``Store``: it answers requests, lets leases expire, and can give stale reads.
 @inlinable @inline(__always)
 public func Serve<State, Key, let keys: Int, Value, let capacity: Int>(
   _ name: String, _ path: WritableKeyPath<State, Store<Key, keys, Value, capacity>>, fairness: Fairness = .none,
@@ -91,7 +91,8 @@ final class StoreDeclaration {
   /// The cleanup that releases the leases of a crashed process, or nil if leases have no holders.
   let endOfLeases: Cleanup?
   let hasStaleReads: (UnsafeRawPointer) -> Bool
-  /// Whether some call can end without waiting for its reply. A live holder's renewal can then be late from the start.
+  /// Whether some call can end without waiting for its reply. If so, even a running lease holder can send a renewal
+  /// that is marked as late.
   @usableFromInline var hasOneWayCalls: Bool = false
 
   @usableFromInline

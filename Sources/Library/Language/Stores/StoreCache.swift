@@ -1,6 +1,6 @@
 import DistCheckKernel
 
-/// A local copy of a ``WatchedStore``, which reflects the lists and events that a `Watch` has received so far.
+/// A local copy of a ``WatchedStore``, built from the snapshots and change events that a `Watch` has received so far.
 @frozen
 public struct StoreCache<Key: Finite, let keys: Int, Value: BitwiseCopyable>: BitwiseCopyable {
   @usableFromInline typealias Entries = Map<Key, keys, CacheEntry<Value>>

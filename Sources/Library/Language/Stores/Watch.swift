@@ -91,7 +91,7 @@ public func Watch<State, Identity, Locals, Key, let keys: Int, Value, let capaci
 }
 
 extension FaultKind {
-  /// A watch reconnects, and the store no longer has the changes since its revision.
+  /// A fault in which a watch reconnects, but the store has already discarded the changes that the watch missed.
   public static let compaction: FaultKind = FaultKind("compaction")
 }
 

@@ -90,7 +90,7 @@ extension Bounded: LayoutDescribing {
 }
 
 extension Bounded {
-  // Written by hand, because proofs can see a synthesised `==` only when the library is optimised.
+  // Implemented explicitly, because the prover cannot translate a synthesised `==` unless the library is optimised.
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.raw == right.raw }
 }

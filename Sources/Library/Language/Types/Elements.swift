@@ -11,7 +11,7 @@ import DistCheckKernel
 @frozen @usableFromInline
 struct Elements<let capacity: Int, Element> {
   @usableFromInline var storage: InlineArray<capacity, Element>
-  /// The number of elements. It comes after them, where it needs padding only if they take an odd number of bytes.
+  /// The number of elements. It is stored after the elements, so it needs at most one byte of padding.
   @usableFromInline var size: UInt16
 
   @inlinable @inline(__always)
@@ -35,11 +35,12 @@ struct Elements<let capacity: Int, Element> {
   @inlinable @inline(__always)
   var count: Int {
     @inline(__always) get {
-      // This compiles to no instructions. It gives the translation to formulas a bound for loops over the elements.
+      // This check is optimised away. It only tells the prover that loops over the elements are bounded by the
+      // capacity.
       let count: Int? = Int(size) <= capacity ? Int(size) : nil
       return count.unsafelyUnwrapped
     }
-    // A capacity is at most 65,535.
+    // Truncation is safe, because the capacity is at most 65,535.
     @inline(__always) set { size = UInt16(truncatingIfNeeded: newValue) }
   }
 

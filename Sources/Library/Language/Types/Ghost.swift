@@ -51,7 +51,7 @@ extension Ghost: Equatable {
 
 extension Ghost: LayoutDescribing {
   public static func layout() throws(LayoutError) -> Layout {
-    // The mark is padding, except in a search that erases ghosts.
+    // Treat the "erased" flag as padding. It is stored only in a search that erases ghosts.
     let mark = Layout(typeName: "mark", size: 0, stride: 1, kind: .record([]))
     let hidden = Layout.Field(name: "mark", offset: MemoryLayout<Value>.size, layout: mark)
     let shown = Layout.Field(name: "value", offset: 0, layout: try Layout.of(Value.self))

@@ -73,11 +73,11 @@ extension ID: CustomStringConvertible {
   /// The name that traces use, such as `a2`.
   public var description: String { "\(Self.name)\(index)" }
 
-  /// The prefix of each identity's number.
+  /// The prefix of identity names, such as `n` in `n0`.
   static var name: String {
     if let kind = Kind.self as? any NamedKind.Type { return kind.name }
     let word = "\(Kind.self)"
-    // Such a name carries no information, so the number alone is enough.
+    // A generic name such as `Kind` or `K` makes a meaningless prefix, so show only the number.
     if word == "Kind" || word.count == 1 { return "" }
     let capitals = word.filter(\.isUppercase)
     return capitals.isEmpty ? word : capitals.lowercased()
@@ -92,7 +92,7 @@ extension ID: CustomStringConvertible {
 /// typealias Request = ID<Requests, 2>  // request 0, request 1
 /// ```
 public protocol NamedKind {
-  /// The prefix of each identity's number.
+  /// The prefix of identity names in traces, such as `n` in `n0`.
   static var name: String { get }
 }
 
@@ -121,7 +121,7 @@ extension ID: LayoutDescribing {
 }
 
 extension ID {
-  // Written by hand, because proofs can see a synthesised `==` only when the library is optimised.
+  // Implemented explicitly, because the prover cannot translate a synthesised `==` unless the library is optimised.
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.raw == right.raw }
 }

@@ -39,7 +39,8 @@ public struct Network<let capacity: Int, Message: ValueMessage> {
   public var count: Int {
     guard _slowPath(transport.isSealed) else { return elements.count }
 
-    // To lift a bound, the search answers -1 or less. The count is then 0 or less, whatever this step has sent.
+    // On a sealed network, the search supplies the number of other messages. A negative answer makes the count at most
+    // 0, which disables any upper bound on it.
     let others = ce_query_network(transport.raw, nil)
     return others < 0 ? others &+ 1 : others &+ elements.count
   }

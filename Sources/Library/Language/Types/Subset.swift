@@ -178,7 +178,7 @@ extension Subset: Choosable {
   public var choiceCount: Int { Element.count }
   @inlinable @inline(__always)
   public func choice(at index: Int) -> Element? {
-    // An index is less than `choiceCount`, which is at most 64.
+    // The shift cannot overflow, because the index is less than 64.
     bits & (1 &<< UInt64(truncatingIfNeeded: index)) == 0 ? nil : Element(uncheckedOrdinal: index)
   }
 }
@@ -195,7 +195,7 @@ extension Subset: LayoutDescribing {
 }
 
 extension Subset {
-  // Written by hand, because proofs can see a synthesised `==` only when the library is optimised.
+  // Implemented explicitly, because the prover cannot translate a synthesised `==` unless the library is optimised.
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.bits == right.bits }
 }

@@ -46,8 +46,8 @@ public struct Transport: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   public static func == (left: Self, right: Self) -> Bool { left.raw & 15 == right.raw & 15 }
 
-  /// Whether the network is sealed, which it never is in a real state. A seal shows which code inspects the messages.
-  /// `--any-messages` also puts the network's number, from 1, into the upper three bits. In a service, they hold a mark.
+  /// Whether the network is sealed. Analyses seal a network to detect code that inspects its messages; real states are
+  /// never sealed. The upper three bits hold the network's number (from 1) with `--any-messages`, or a service's tag.
   @inlinable @inline(__always)
   var isSealed: Bool { raw & 16 != 0 }
 
@@ -55,7 +55,8 @@ public struct Transport: BitwiseCopyable, Equatable {
   @inlinable @inline(__always)
   func allowLooking() { if isSealed { specificationFailure("the messages of a sealed network are read") } }
 
-  /// To `--reduce`, an action with `each:` inspects the messages. To `--any-messages`, it receives one.
+  /// Traps if `--reduce` has sealed the network, because choosing a message with `each:` counts as inspecting it.
+  /// `--any-messages` treats that choice as receiving the message, and allows it.
   @inlinable @inline(__always)
   func allowChoosing() { precondition(raw & 240 != 16) }
 }

@@ -15,7 +15,7 @@ enum UnusedBytes {
   @inlinable @inline(__always)
   static var includePadding: Bool { ce_known_blanks() & 2 != 0 }
 
-  /// Registers a type. Even a single byte can be padding: a map gives one to a value of size zero.
+  /// Registers a type's unused bytes. One-byte types count too, because a map of zero-sized values consists of padding.
   @inlinable @inline(__always)
   static func learn<T>(_ type: T.Type) {
     if _isPOD(T.self) && MemoryLayout<T>.size > 0 { register(type) }
@@ -24,7 +24,7 @@ enum UnusedBytes {
   @inlinable @inline(never)
   static func register<T>(_ type: T.Type) { _ = unusedBytes(of: type) }
 
-  /// Writes the image of a value, with its padding and unused payload bytes cleared.
+  /// Writes a value in its encoded form, with its padding and unused payload bytes cleared.
   @inlinable @inline(__always)
   static func write<T>(_ value: T, to bytes: UnsafeMutableRawPointer) {
     guard _isPOD(T.self) else { return withMemory(of: value) { Images.write($0, T.self, to: bytes) } }
@@ -35,7 +35,7 @@ enum UnusedBytes {
   /// A value with its unused payload bytes cleared. Padding stays as it is.
   @inlinable @inline(__always)
   static func cleared<T>(_ value: T) -> T {
-    // A rebuilt value is in the thread's cache, so the comparisons that follow need not encode it again.
+    // Rebuild a value that has references from the thread's cache, so that later comparisons need not encode it again.
     guard _isPOD(T.self) else { return withImage(of: value) { Images.loadPooled($0) } }
     return MemoryLayout<T>.size <= 1 || !exist ? value : clearedIfNeeded(value)
   }
@@ -89,8 +89,8 @@ enum UnusedBytes {
   static func discover(_ type: Any.Type) -> Blanks? {
     let layout: Layout
     do { layout = try Layout.of(type) } catch {
-      // In a state, this type would have been rejected before the search. Here only an effect uses it, so no field can
-      // be named.
+      // The message cannot name a field, because this container is a temporary. In the state, the type would have been
+      // rejected before the search.
       specificationFailure("the elements of a container must have a finite type")
     }
     let unusedBytes = Blanks(layout)

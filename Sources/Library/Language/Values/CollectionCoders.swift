@@ -2,7 +2,7 @@ import CDistCheckEngine
 import DistCheckKernel
 import DistCheckSystem
 
-/// Encodes a collection as the images of its elements.
+/// Encodes a collection by encoding each of its elements.
 class CollectionCoder<Values: Collection>: ValueCoder {
   private let isSorted: Bool
   private let make: ([Values.Element], _ capacity: Int) -> Values
@@ -79,7 +79,8 @@ class CollectionCoder<Values: Collection>: ValueCoder {
     value.initializeMemory(as: Values.self, to: values)
   }
 
-  /// Builds a set or a dictionary for a `RepetitionTest`. In a small one, each element gets its turn to come first.
+  /// Rebuilds a set or a dictionary with a different iteration order, for a `RepetitionTest`. In a small collection,
+  /// each element comes first in one of the orders.
   private func reordered(_ elements: [Values.Element], _ content: PooledContent, _ cache: ValueCache) -> Values {
     let smallCount = cache.order > RepetitionTest.usualOrders ? 24 : 4
     guard (2...smallCount).contains(elements.count) else {
@@ -88,7 +89,8 @@ class CollectionCoder<Values: Collection>: ValueCoder {
     let codec = codecs[0].unsafelyUnwrapped
     let wanted = content.bytes + cache.order % elements.count * codec.stride
 
-    // The order depends on the capacity and on the address, so rejected attempts have to stay alive.
+    // Iteration order depends on the storage address. Keep rejected attempts alive, so that each new one gets another
+    // address.
     var attempts: [Values] = []
     while attempts.count < 10 * elements.count {
       let values = make(elements, elements.count << (attempts.count % 4))
@@ -119,7 +121,7 @@ final class TextCoder: ValueCoder {
   override func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
     if type == String.self { return PooledContent(text: value.load(as: String.self)).number }
     let text = type == Character.self ? String(value.load(as: Character.self)) : String(value.load(as: Substring.self))
-    // The number 0 must stand for a valid value. A `Character` cannot be empty, so its value 0 is NUL.
+    // Pool entry 0 must decode to a valid value. A `Character` cannot be empty, so entry 0 represents NUL.
     return type == Character.self && text == "\0" ? 0 : PooledContent(text: text).number
   }
 

@@ -19,7 +19,7 @@ package struct ImageCodec {
     /// For a field in a bounded container, the offset of the container's count, and the index of the field's slot.
     let slot: (countOffset: Int, index: Int)?
 
-    /// An unused slot is zero, both in a value and in an image.
+    /// Whether the field's slot holds an element. Unused slots are zero, both in the Swift value and in its encoding.
     @inline(__always)
     func isUsed(in bytes: UnsafeRawPointer) -> Bool {
       guard let slot else { return true }
@@ -46,7 +46,7 @@ package struct ImageCodec {
   var witnesses: ValueWitnesses { table.pointee.witnesses }
   var blanks: Blanks? { table.pointee.blanks }
   var hasPooledFields: Bool { !table.pointee.sites.isEmpty }
-  /// Whether consecutive values are already canonical images, and can be copied as bytes.
+  /// Whether the type needs no encoding or clearing, so that an array of its values can be copied as bytes.
   var isVerbatim: Bool { !hasPooledFields && blanks == nil && size == stride }
 
   init(at address: UnsafeRawPointer) { table = address.assumingMemoryBound(to: Table.self) }
@@ -108,7 +108,7 @@ package struct ImageCodec {
 
   // MARK: From images to values
 
-  /// Calls the body with the value of an image. The cache owns the value's storage, so the body must not change it.
+  /// Decodes an image, and calls the body with the value. The cache owns the value, so the body must not modify it.
   @inline(__always)
   func withValue<Result>(of image: UnsafeRawPointer, _ cache: ValueCache, _ body: (UnsafeRawPointer) -> Result)
     -> Result
@@ -148,7 +148,7 @@ package struct ImageCodec {
     withValue(of: image, cache) { witnesses.initialize(value, withCopyOf: $0) }
   }
 
-  /// The value of an image. `T` must have the layout of the codec's type.
+  /// Decodes an image into a Swift value. `T` must have the layout of the codec's type.
   package func load<T>(_ type: T.Type = T.self, from image: UnsafeRawPointer) -> T {
     assert(MemoryLayout<T>.size == size)
     return withValue(of: image, .current) { $0.assumingMemoryBound(to: T.self).pointee }
@@ -156,9 +156,9 @@ package struct ImageCodec {
 
   // MARK: From values to images
 
-  /// Writes the image of a value. Padding and unused payload bytes are copied as they are.
+  /// Encodes a value. Padding and unused payload bytes are copied unchanged.
   ///
-  /// - Parameter origin: A borrowed value with its image. The fields that have not changed since then are not encoded.
+  /// - Parameter origin: An earlier version of the value, with its encoding. Unchanged fields reuse that encoding.
   func writeImage(
     of value: UnsafeRawPointer, to image: UnsafeMutableRawPointer, _ cache: ValueCache,
     origin: (value: UnsafeRawPointer, image: UnsafeRawPointer)? = nil
@@ -189,7 +189,7 @@ package struct ImageCodec {
       && (size == 8 || memcmp(left, right, size) == 0)
   }
 
-  /// Writes an image of `size` bytes. Two values get the same bytes if and only if they have the same content.
+  /// Encodes a value into `size` bytes. Two values get the same bytes if and only if they have the same content.
   func writeCanonicalImage(of value: UnsafeRawPointer, to image: UnsafeMutableRawPointer, _ cache: ValueCache) {
     writeImage(of: value, to: image, cache)
     blanks?.clearAll(image)
@@ -203,7 +203,7 @@ package struct ImageCodec {
     }
   }
 
-  /// Destroys a value, and leaves its image in its place.
+  /// Replaces a Swift value in place with its encoded form, and releases the value.
   @inline(__always)
   func consume(
     _ value: UnsafeMutableRawPointer, _ cache: ValueCache,
@@ -216,7 +216,7 @@ package struct ImageCodec {
     }
   }
 
-  /// Writes the image of some valid value. Returns false if none can be made up.
+  /// Writes the encoding of an arbitrary valid value. Returns false if no such value can be constructed.
   ///
   /// - Parameter enclosing: The coders whose placeholders are being made.
   func writePlaceholder(to image: UnsafeMutableRawPointer, enclosing: [ValueCoder] = []) -> Bool {

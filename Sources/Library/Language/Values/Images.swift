@@ -1,7 +1,7 @@
 import DistCheckKernel
 
-/// Gives the library's generic code the images of values that cannot be handled as bytes. Callers first test
-/// `_isPOD`, so that none of this remains in the code of a specification with bounded types.
+/// Lets generic library code work on the encoded form (the *image*) of a value that contains references. Callers test
+/// `_isPOD` first, so the optimiser removes these calls for bounded types.
 @usableFromInline
 enum Images {
   @usableFromInline @inline(never)
@@ -9,7 +9,7 @@ enum Images {
     ImageCodec.of(type).writeCanonicalImage(of: value, to: image, .current)
   }
 
-  /// Compares two values in the order in which a container sorts their images.
+  /// Compares two values by their encoded bytes, which is the order that containers use.
   @usableFromInline @inline(never)
   static func compare(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ type: Any.Type) -> Int {
     let codec = ImageCodec.of(type)
@@ -24,7 +24,7 @@ enum Images {
     }
   }
 
-  /// Turns a value into its image for the duration of the body, which may change the image.
+  /// Encodes a value in place, lets the body modify the encoded bytes, and then decodes them again.
   @usableFromInline @inline(never)
   static func edit(_ value: UnsafeMutableRawPointer, _ type: Any.Type, _ body: () -> Void) {
     let codec = ImageCodec.of(type)
@@ -37,19 +37,19 @@ enum Images {
   static func loadPooled<T>(_ image: UnsafeRawPointer) -> T { ImageCodec.of(T.self).load(from: image) }
 }
 
-/// The value that an image stands for.
+/// Decodes a Swift value from the engine's encoded form.
 @inlinable @inline(__always)
 package func loadImage<T>(_ image: UnsafeRawPointer, as type: T.Type = T.self) -> T {
   _isPOD(T.self) ? image.loadUnaligned(as: T.self) : Images.loadPooled(image)
 }
 
-/// Runs code that changes the bytes of the value at an address. If the value has references, the code sees its image.
+/// Lets the body modify the bytes of a value. If the value contains references, the body sees its encoded form.
 @inlinable @inline(__always)
 func editingBytes<T>(of type: T.Type, at address: UnsafeMutableRawPointer, _ body: () -> Void) {
   if _isPOD(T.self) { body() } else { Images.edit(address, T.self, body) }
 }
 
-/// Calls the body with the bytes of a value, or with its canonical image if it has references.
+/// Calls the body with the bytes of a value, or with its canonical encoding if it contains references.
 @inlinable @inline(__always)
 func readingBytes<T>(of value: T, _ body: (UnsafePointer<UInt8>) -> Void) {
   if _isPOD(T.self) {
@@ -59,7 +59,7 @@ func readingBytes<T>(of value: T, _ body: (UnsafePointer<UInt8>) -> Void) {
   }
 }
 
-/// Calls the body with the canonical image of a value that has references.
+/// Calls the body with the canonical encoding of a value that contains references.
 @inlinable @inline(__always)
 func withImage<T, Result>(of value: T, _ body: (UnsafeRawPointer) -> Result) -> Result {
   withUnsafeTemporaryAllocation(byteCount: MemoryLayout<T>.stride, alignment: 16) { buffer in

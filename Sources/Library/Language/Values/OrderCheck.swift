@@ -51,7 +51,8 @@ final class OrderCheck {
 
     for start in stride(from: 0, to: sample.entries.count, by: Self.batchSize) where !limit.isReached {
       let batch = Array(sample.entries[start...].prefix(Self.batchSize))
-      // Steps on pooled states are slow, and `RepetitionTest` has already repeated many of them.
+      // Compare fewer copies if the state has Swift collections. Such steps are slow, and `RepetitionTest` also tests
+      // them.
       let usualCount = system.hasPooledValues ? Self.copyCount / 2 : Self.copyCount
       let first = start / Self.batchSize * usualCount % Self.copyCount
       let digests = (first..<first + (start == 0 ? Self.ordersOfFirstBatch : usualCount)).map { round in
@@ -71,12 +72,12 @@ final class OrderCheck {
 
   /// Returns the part of the specification in which the copies differ before their first step, if there is one.
   private func lowerCopies(of model: Model) -> String? {
-    // Each lowering makes new closures and objects, which differ by identity.
+    // Initial states that hold closures or objects cannot be compared, because each copy of the model creates new ones.
     let comparesInitialStates = !system.layout.pooledTypes.contains { $0.type.form == .opaque }
     var initial: Set<[UInt64]>?
 
     for number in 1...Self.copyCount where !limit.isReached {
-      // With these orders, the elements of larger sets also take turns to come first.
+      // Use the higher-numbered orders, which also vary the first element of larger sets.
       select(order: RepetitionTest.usualOrders + number)
       guard let copy = unlessFailing({ try? model.lowered() }), let digest = BehaviourDigest(of: copy, like: system)
       else { return "specification" }
@@ -104,7 +105,8 @@ final class OrderCheck {
     releaseBlocks()
     ce_vary_hash_seeds(false)
     ValueCache.current.order = 0
-    // `inRepeatableOrder` recognises a bounded state by an empty cache.
+    // Empty the cache, because `inRepeatableOrder` takes a non-empty cache to mean that the state has Swift
+    // collections.
     ValueCache.current.trim(to: 0)
   }
 }

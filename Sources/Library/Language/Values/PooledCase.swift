@@ -1,7 +1,7 @@
 import DistCheckKernel
 import DistCheckSystem
 
-/// Recognises one case of a pooled enum, or one value, by its image.
+/// Matches the encoded form of a pooled value against an enum case or a specific value.
 @usableFromInline
 struct PooledCase {
   private enum Test {
@@ -45,7 +45,7 @@ struct PooledCase {
     }
   }
 
-  /// The image of the payload of a value that matches.
+  /// The encoded payload of a value that matches the case.
   @usableFromInline
   static func payload(of image: UnsafeRawPointer) -> UnsafeRawPointer { PooledContent(at: image)!.bytes }
 }

@@ -2,7 +2,8 @@ import DistCheckKernel
 import DistCheckSystem
 import Synchronization
 
-/// The base of the coders whose values cannot be rebuilt. They keep the first value that they see for each number.
+/// The base class for coders whose values cannot be rebuilt from bytes. It retains the first Swift value that it sees
+/// for each pool entry.
 class KeepingCoder: ValueCoder {
   private var values: [UInt64: UnsafeMutableRawPointer] = [:]
 

@@ -3,8 +3,8 @@ import DistCheckSystem
 
 // The layouts of ordinary Swift values, and the reasons why some types have none.
 extension Reflection {
-  /// Collections that keep their elements in a class, and have no other state. Nothing about a type proves that, so
-  /// other such types have to be `StateRepresentable`.
+  /// Collection types that are known to be fully described by their elements. Reflection cannot establish that, so
+  /// other class-backed collections must conform to `StateRepresentable`.
   private static let knownSequences: Set<Substring> = [
     "Swift.ArraySlice", "Swift.ContiguousArray", "Foundation.Data", "FoundationEssentials.Data", "DequeModule.Deque",
     "Collections.Deque", "NIOCore.ByteBufferView", "NIOCore.CircularBuffer", "OrderedCollections.OrderedSet",
@@ -134,7 +134,7 @@ extension Reflection {
     }
   }
 
-  /// Refuses a declaration of a field that does not exist, which would otherwise have no effect.
+  /// Throws if `ignoredFields` or `constantFields` names a field that does not exist.
   func validateDeclaredFields(among properties: [StoredProperty]) throws(LayoutError) {
     guard let declared = type as? any OpaqueFields.Type else { return }
     let names = properties.map(\.name)
@@ -179,7 +179,7 @@ extension Reflection {
 }
 
 extension Layout {
-  /// The layout of a type that consists of finite types alone, so that a value is its own image. Nil for other types.
+  /// The layout of a type that contains only finite types, and so needs no encoding. Nil for other types.
   static func ofFinite(_ type: Any.Type) -> Layout? {
     (try? Layout.of(type)).flatMap { $0.has(\.isOrdinary) ? nil : $0 }
   }
@@ -189,7 +189,7 @@ extension Layout {
     let layout = try Layout.of(type)
     guard layout.hasPooledValues else { return layout }
 
-    // The library's code treats a value without references as its own image (its encoded form).
+    // Containers do not encode values without references, so they could not honour ignored or constant fields.
     if ValueWitnesses(of: type).isTrivial {
       throw LayoutError("\(type) has ignored or constant fields, so it cannot be used here; keep it in an Array")
     }

@@ -15,7 +15,7 @@ final class RepetitionTest: Sendable {
   private static var denseSamples: Int { 2_048 }
   private static var samplesPerStage: Int { 32 }
   private static var lastStage: Int { 8 }
-  /// The number of orders that most samples choose from. The very first samples try `allOrders`.
+  /// The number of iteration orders that most samples choose from. The first few samples try `allOrders`.
   static var usualOrders: Int { 8 }
   private static var allOrders: Int { 32 }
 
@@ -26,13 +26,13 @@ final class RepetitionTest: Sendable {
 
   private let positiveSamples: Atomic<Int> = Atomic(0)
   private let negativeSamples: Atomic<Int> = Atomic(0)
-  /// The search replays an evaluation error, so after a failure every evaluation is tested.
+  /// Whether a test has failed. From then on every evaluation is tested, so that replaying the error reproduces it.
   private let hasFailed: Atomic<Bool> = Atomic(false)
 
   /// Whether to test an evaluation that has just had this outcome.
   @inline(__always)
   func isDue(after isPositive: Bool, _ cache: ValueCache) -> Bool {
-    // An `OrderCheck` chooses the orders itself.
+    // Do not interfere while an `OrderCheck` is controlling the iteration order.
     guard cache.order == 0 else { return false }
 
     let samples = isPositive ? positiveSamples.load(ordering: .relaxed) : negativeSamples.load(ordering: .relaxed)

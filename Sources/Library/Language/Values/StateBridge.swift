@@ -2,8 +2,8 @@ import CDistCheckEngine
 import DistCheckKernel
 import DistCheckSystem
 
-/// Adapts the functions of a specification whose state has pooled values. Those functions take Swift values, and the
-/// adapted ones take the images that the engine stores.
+/// Adapts a specification whose state has Swift collections or other pooled values. Its functions take Swift values,
+/// whereas the engine works on encoded states (*images*).
 struct StateBridge {
   /// How much memory each thread may use for Swift values before it forgets them. Tests lower it.
   @TaskLocal static var cacheLimit: Int = 16 << 20
@@ -35,7 +35,7 @@ struct StateBridge {
     { image, ordinal in codec.withValue(of: image, .current) { function($0, ordinal) } }
   }
 
-  /// Adapts a function that affects the verdict to take images, and tests on a sample that its result is repeatable.
+  /// Adapts a function that affects the verdict to take encoded states, and tests on a sample that it is deterministic.
   @inline(__always)
   func judging<Result: Equatable>(_ function: @escaping (UnsafeRawPointer) -> Result) -> (UnsafeRawPointer) -> Result {
     let test = RepetitionTest()
@@ -157,7 +157,7 @@ struct StateBridge {
   func test(initialStates states: [[UInt64]], _ layout: Layout, compute: () -> [[UInt64]]) {
     // An `OrderCheck` compares the initial states itself.
     guard ValueCache.current.order == 0 else { return }
-    // Each computation makes new closures and objects, which differ by identity.
+    // Skip the test for very many states, or if they hold closures or objects, which would differ on every run.
     guard states.count <= 1_000, !layout.pooledTypes.contains(where: { $0.type.form == .opaque }) else { return }
 
     let packing = Packing(layout.withFreshCounters)
@@ -219,7 +219,7 @@ struct StateBridge {
     }
   }
 
-  /// Lets an action write its successors as Swift values, and turns them into images.
+  /// Runs an action, which writes its successors as Swift values, and then encodes those successors.
   private func run(
     _ expand: ActionTable.Expand, _ image: UnsafeRawPointer, _ buffer: UnsafeMutablePointer<SuccessorBuffer>,
     _ first: Int, _ limit: Int, _ cache: ValueCache
@@ -238,7 +238,7 @@ struct StateBridge {
 
   // MARK: Reports
 
-  /// What verdicts assume about the pooled fields of a state, one sentence for each.
+  /// Describes the assumptions that the verdict makes about pooled fields, with one sentence per field.
   static func assumptions(about layout: Layout) -> [String] {
     layout.pooledTypes.compactMap { field, layout, type in
       ValueCoder.of(type).assumption.map { "the field \(field) (\(layout.typeName)) \($0)" }

@@ -1,7 +1,8 @@
 import DistCheckKernel
 import DistCheckRuntime
 
-/// Reachable states with the paths to them: all states of a small system, or some shallow and some deep ones.
+/// A sample of reachable states, each with a path to it. A small system is covered completely. For a larger one, the
+/// sample mixes shallow and deep states.
 struct StateSample {
   struct Entry {
     let state: [UInt64]

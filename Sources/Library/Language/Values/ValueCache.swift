@@ -3,7 +3,7 @@ import DistCheckKernel
 import DistCheckRuntime
 import DistCheckSystem
 
-/// The Swift values that one thread has built from pooled contents.
+/// A per-thread cache of the Swift values that have been decoded from pool entries.
 ///
 /// Each thread has its own values, because threads that share an array contend for its reference count. Values are
 /// always built from their contents, so nothing depends on how the first of several equal values came about.
@@ -55,8 +55,8 @@ struct ValueCache {
 
   // MARK: Settings of the thread
 
-  /// Selects copies of the sets and dictionaries that iterate differently. It is 0 except during a `RepetitionTest`
-  /// or an `OrderCheck`.
+  /// Selects an alternative iteration order for sets and dictionaries. It is 0 except during a `RepetitionTest` or an
+  /// `OrderCheck`.
   var order: Int {
     get { storage.pointee.order }
     nonmutating set { storage.pointee.order = newValue }
@@ -132,7 +132,7 @@ struct ValueCache {
     return entry
   }
 
-  /// The number of a value's content, which is added to the pool if it is new.
+  /// Returns the number of a value's pool entry, and adds the entry if it is new.
   func number(of value: UnsafeRawPointer, _ coder: ValueCoder.Handle) -> UInt64 {
     let known = storage.pointee.byBytes.find(Self.hashOfBytes(value, coder)) {
       $0.load(as: Entry.self).coder == coder && memcmp($0 + Entry.valueOffset, value, coder.pointee.witnesses.size) == 0

@@ -3,12 +3,12 @@ import DistCheckRuntime
 import DistCheckSystem
 import Synchronization
 
-/// Converts the values of one pooled type to their contents and back. There is a subclass for each kind of type.
+/// Converts between Swift values of one type and pool entries. There is a subclass for each kind of type.
 ///
 /// Coders live as long as the process. Nothing that `encode` and `decode` read changes after `prepare`, unless a
 /// subclass protects it with `lock`.
 class ValueCoder {
-  /// The parts of a coder that the search reads, which it reaches without counting references.
+  /// The coder's frequently read data, in a struct that the search can access without reference counting.
   struct Summary {
     let coder: Unmanaged<ValueCoder>
     let witnesses: ValueWitnesses
@@ -19,7 +19,7 @@ class ValueCoder {
   let handle: Handle = .allocate(capacity: 1)
   let lock: Mutex<Void> = Mutex(())
   private(set) var pooled: PooledType!
-  /// The codecs of the elements, by the tag of the content.
+  /// The element codecs, indexed by the tag of a pool entry.
   @exclusivity(unchecked) private(set) final var codecs: UnsafeBufferPointer<ImageCodec?> = .init(start: nil, count: 0)
   /// The number of the first value that `wrap` has encoded, or 0.
   private let example: Atomic<UInt64> = Atomic(0)
@@ -48,7 +48,7 @@ class ValueCoder {
     preconditionFailure("not overridden")
   }
 
-  /// What a verdict assumes about such values, as the rest of a sentence that begins with a field's name.
+  /// The assumption that a verdict makes about such values. Reports print it after the field's name.
   var assumption: String? { nil }
 
   // MARK: Preparation
@@ -90,7 +90,7 @@ class ValueCoder {
     return number
   }
 
-  /// Whether the number 0 stands for a real value, such as the empty array.
+  /// Whether pool entry 0 decodes to a real value of this type, such as the empty array.
   private var hasZero: Bool { pooled.isCollection || [.text, .opaque, .ignored].contains(pooled.form) }
 
   /// Like `decode`, but accepts the number 0 for any type, because the search zeroes the ghost fields that it erases.
@@ -107,7 +107,7 @@ class ValueCoder {
     return true
   }
 
-  /// The number of some valid value, or nil if none can be made up.
+  /// The pool entry number of an arbitrary valid value, or nil if no such value can be constructed.
   func placeholder(enclosing: [ValueCoder]) -> UInt64? {
     if hasZero { return 0 }
     if let bare = pooled.tags.first(where: { codecs[Int($0)] == nil }) {
@@ -126,7 +126,8 @@ class ValueCoder {
     return nil
   }
 
-  /// Fails for a value that only the specification can create, and that it has not created in this process.
+  /// Reports that a value cannot be decoded, because only the specification can create it and has not done so in this
+  /// process.
   final func failToRebuild() -> Never {
     evaluationFailure("a value of type \(type) cannot be rebuilt from a checkpoint, a log or a driver's reply")
   }

@@ -103,7 +103,7 @@ final class ExistentialCoder<Existential>: ValueCoder {
   init() { super.init(Existential.self, .existential) }
 
   override func elementType(tag: UInt64) -> Any.Type? {
-    // A type that only a checkpoint has mentioned is looked up by its name.
+    // If this process has not seen the type yet, as after loading a checkpoint, look it up by name.
     lock.withLock { _ in types[tag] } ?? PooledContent(number: tag).flatMap { _typeByName($0.text) }
   }
 

@@ -24,7 +24,7 @@ struct DistributedLivenessCheck {
     // Per-instance fairness rules out symmetry, because an orbit does not show which process took a step.
     if system.hasFairnessWithinOrbits { searched.isSymmetric = false }
 
-    // Every behaviour violates the property `false`.
+    // To look for any fair behaviour, search for a violation of the property `false`.
     let anything = try? ProductAutomaton(violating: TemporalProperty(formula: .constant(false), atoms: []))
     let graph = ReversedGraph(searched, rounds)
     defer { liveness.current = nil }
@@ -80,7 +80,7 @@ struct DistributedLivenessCheck {
 
     if let violation = try DistributedViolation(in: product, assumptions: declared) {
       outcome.isViolated = true
-      // The verdict stands, even if the search is stopped before it has a lasso.
+      // Record the violation now, so that it is reported even if building the lasso is interrupted.
       liveness.outcomes[property.index] = outcome
       outcome.lasso = try violation.lasso(property.automaton, property.conditions)
       outcome.isNoExecution = outcome.lasso == nil

@@ -7,7 +7,7 @@ struct DistributedViolation {
   private let product: ReversedProduct
   private let core: FairCore
   private let start: UInt64
-  /// The path to a node of the core, or to a node in which the behaviour may stop.
+  /// The path to a node in the `FairCore`, or to a node in which the behaviour may stop.
   private let stem: (strides: [Signposts.Stride], end: UInt64)
   private let stops: Bool
 
@@ -50,7 +50,8 @@ struct DistributedViolation {
     var strides = stem.strides
     var point = stem.end
     var loop: [Signposts.Stride] = []
-    // A node of the core leads to a fair cycle, but need not lie on one. A failed attempt ends in a later component.
+    // Every node in the `FairCore` can reach a fair cycle, but may not be on one. If the loop cannot be closed here,
+    // move on to a later component and try again.
     while !stops, try !close(&loop, at: point) {
       strides += loop
       point = loop.last?.target ?? point

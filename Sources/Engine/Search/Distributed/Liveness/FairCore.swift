@@ -14,8 +14,8 @@ final class FairCore {
   /// For each node, the number of its edges to remaining nodes.
   @exclusivity(unchecked) private var degrees: [UInt32]
 
-  /// The requirements of a cycle are numbered, with the marks first and the assumed conditions after them. Each pass
-  /// handles 64 requirements.
+  /// The number of acceptance marks. A fair cycle must satisfy these marks and the fairness conditions, which are
+  /// numbered after them. Each pass checks 64 of these requirements.
   private var markCount: Int { product.automaton.markCount }
 
   /// Computes the core. This is a collective operation.

@@ -72,7 +72,7 @@ final class ReversedGraph {
       valuationOf += repeatElement(0, count: levelEnd - explored)
       let receive = { [self, depth] in addSteps($0, from: $1, addsStates: depth != lastLevel) }
       repeat {
-        // A state typically has a few dozen steps.
+        // Size the round on the assumption that a state has a few dozen successors.
         let range = explored..<min(levelEnd, explored + rounds.share(ofWords: 32 * (states.words + 1)))
         errors.withUnsafeMutableBufferPointer { [depth] errors in
           _ = pool.forEachRange(of: range.count, by: 64) { worker, part in

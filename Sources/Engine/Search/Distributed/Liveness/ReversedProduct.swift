@@ -24,7 +24,7 @@ final class ReversedProduct {
 
   let graph: ReversedGraph
   let automaton: BuchiAutomaton
-  /// The index of the property in the graph's letters.
+  /// The index of this property in the `letters` arrays of the graph's states and steps.
   let property: Int
   let span: Int
   /// For each automaton state, its incoming transitions and their sources.
@@ -45,7 +45,7 @@ final class ReversedProduct {
       for transition in transitions { incoming[transition.target].append((source, transition)) }
     }
     self.incoming = incoming
-    // Each worker assigns its own numbers, so some numbers are unused.
+    // Some valuations are empty, because workers number them independently and leave gaps.
     stateLetters = graph.valuations.map { $0.letters.isEmpty ? 0 : $0.letters[property] }
     stepLetters = graph.labels.map { $0.letters.isEmpty ? 0 : $0.letters[property] }
   }

@@ -19,7 +19,7 @@ final class Signposts {
     case unreached
     /// The path ends here.
     case goal
-    /// The automaton is entered, without a step.
+    /// The path enters the automaton here, without taking a step of the system.
     case entry
     case step
     /// The path ends with this step.
@@ -96,7 +96,7 @@ final class Signposts {
 
   // MARK: Paths
 
-  /// Follows the signposts from a node that the search has reached. This is a collective operation.
+  /// Follows the recorded next steps from a node to the goal. All ranks must call this together.
   func path(from address: UInt64) -> (strides: [Stride], end: UInt64) {
     var strides: [Stride] = []
     var address = address
@@ -127,7 +127,7 @@ final class Signposts {
     let source = node % product.span
     let target = ReversedProduct.place(of: steps[node].target).node % product.span
     let letter = product.stateLetters[valuation] | product.stepLetters[number]
-    // A loop can take each of these transitions in turn.
+    // Combine the marks of all matching transitions, because repeating the loop can take each of them in turn.
     let transitions = source == product.waiting ? [] : product.automaton.states[source]
     let label = product.graph.labels[number]
     writer.put(label.choice.action)

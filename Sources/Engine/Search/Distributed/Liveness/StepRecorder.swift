@@ -85,7 +85,7 @@ final class StepRecorder {
 
     scan.forEachSuccessor(of: source) { choice, successor in
       packing.pack(successor, into: &target)
-      // A step that changes nothing is stuttering, and is ignored. A step within an orbit does change the state.
+      // Ignore stuttering steps. A step to a different state in the same orbit is not stuttering.
       if !equal(target, packed, width: packing.width) { record(choice, from: source, to: successor) }
       return true
     }
