@@ -33,7 +33,9 @@ extension Checker {
       case .fault(let fault) where !fault.isEndless:
         for index in properties { result.properties[index].verdict = .inconclusive }
         // If the search already found a counterexample, that remains the verdict.
-        if result.counterexample == nil { report(fault, at: "a state that the search had left out", in: &result) }
+        if result.counterexample == nil {
+          report(fault, at: "a state that the reduced search had skipped", in: &result)
+        }
         return
       case .fault, .stopped: return leaveOut(ce_interrupted() ? .interrupt : .timeout)
       }

@@ -124,7 +124,7 @@ final class DeepSample {
         if evaluating({ system.isWithinConstraint(successor) }) {
           found.append(system.canonical(Array(UnsafeBufferPointer(start: successor, count: state.count))))
         }
-        // Count the successors as they are generated, because a single state can have millions.
+        // Limit the number of successors, because a single state can have millions.
         count += 1
         return count < 10_000
       }

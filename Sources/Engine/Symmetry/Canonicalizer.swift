@@ -224,7 +224,7 @@ package struct Canonicalizer {
   private func checkTables(_ found: UnsafePointer<UInt64>, _ number: Int) {
     samples.pointee.next += min(1024, 1 + samples.pointee.next / 16)
     if fingerprints.sort(number, mostOrders: mostOrders) { _ = takeLeastOrder(original) }
-    EngineBug.require(comparison(found, original) == 0, "the tables of a symmetry give a wrong canonical form")
+    EngineBug.require(comparison(found, original) == 0, "the symmetry lookup tables gave a wrong canonical state")
   }
 
   /// Replaces a state with its least image under the orders that the fingerprints allow.

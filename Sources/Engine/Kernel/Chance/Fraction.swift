@@ -60,7 +60,9 @@ public struct Fraction: BitwiseCopyable, Sendable {
 
   @inlinable @inline(__always)
   static func checked(_ result: Fraction?) -> Fraction {
-    guard let result else { specificationFailure("a Fraction needs more than 63 bits") }
+    guard let result else {
+      specificationFailure("Fraction overflow: the numerator or denominator needs more than 63 bits")
+    }
     return result
   }
 

@@ -60,6 +60,7 @@ package struct Flaw: Equatable {
 
   package static let sieveDisagrees = Flaw(
     place: "distcheck",
-    message: "the guard filter skipped a step that matters; this is a bug in distcheck, unless the specification is "
+    message:
+      "the guard filter wrongly skipped an enabled step; this is a bug in distcheck, unless the specification is "
       + "not deterministic; check with --sieve never", namesState: true)
 }

@@ -55,7 +55,8 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.fewestFaults, .distribution, .depthFirst, .selfCheck, .minimization, .sieve, .tables]
         + SearchFeature.reductions,
-      with: [.anyMessages], .refuses, "a search with any number of messages chooses and caches its own steps"),
+      with: [.anyMessages], .refuses,
+      "a search with any number of messages has its own way of selecting and caching steps"),
     SearchRule(
       [.lossyStorage, .spilling, .checkpoints, .fullStorage, .compactStorage], with: [.anyMessages], .refuses,
       "a search with any number of messages has its own store, which is in memory"),
@@ -68,7 +69,7 @@ package struct SearchRule: Sendable {
     SearchRule(
       [.distribution, .lossyStorage, .spilling, .checkpoints, .selfCheck, .witnesses], with: [.fewestFaults], .refuses,
       "finding the fewest faults takes many separate searches"),
-    SearchRule([.distribution], with: [.pooledValues], .refuses, "each process keeps its collections to itself"),
+    SearchRule([.distribution], with: [.pooledValues], .refuses, "Swift collections cannot be sent between processes"),
     SearchRule(
       [.depthFirst], with: [.distribution], .refuses, "the ranks of a distributed search work level by level"),
     SearchRule(
@@ -99,11 +100,15 @@ package struct SearchRule: Sendable {
     SearchRule(SearchFeature.reductions, with: [.chance], .refuses, "random draws cannot be translated into formulas"),
     SearchRule(
       SearchFeature.reductions, with: [.pooledValues], .refuses, "Swift collections cannot be translated into formulas"),
-    SearchRule(SearchFeature.reductions, with: [.fewestFaults], .refuses, "a reduced search can leave faults out"),
+    SearchRule(
+      SearchFeature.reductions, with: [.fewestFaults], .refuses,
+      "a reduced search may skip executions with fewer faults"),
     SearchRule(
       SearchFeature.reductions, with: [.spilling, .checkpoints], .refuses,
       "a reduced search keeps all states in memory"),
-    SearchRule(SearchFeature.reductions, with: [.selfCheck], .refuses, "the self-check compares all steps"),
+    SearchRule(
+      SearchFeature.reductions, with: [.selfCheck], .refuses,
+      "the self-check has to run every step, but a reduced search skips some"),
     // The step relation is valid only for values that are reachable from the start state. The representative of an
     // orbit can contain other values.
     SearchRule(
@@ -140,20 +145,21 @@ package struct SearchRule: Sendable {
   private static let calls: [SearchRule] = [
     SearchRule(
       [.mergedCalls, .covering], with: [.anyMessages, .view] + SearchFeature.reductions, .turnsOff,
-      "the other reductions expect every step of a call"),
+      "the other reductions assume that no step of a call is skipped"),
     SearchRule(
       [.mergedCalls, .covering], with: [.chance, .pooledValues], .turnsOff,
-      "steps with random draws or Swift collections cannot be probed"),
+      "steps with random draws or Swift collections cannot be analysed for merging"),
     SearchRule(
       [.mergedCalls, .covering], with: [.distribution, .depthFirst, .spilling, .checkpoints], .turnsOff,
-      "calls are reduced only in a breadth-first search in the memory of one process"),
+      "reducing calls needs an in-memory, breadth-first search in a single process"),
     SearchRule(
       [.mergedCalls, .covering], with: [.fewestFaults, .selfCheck, .temporalProperties, .quantities, .minimization],
       .turnsOff, "the check needs every execution"),
     SearchRule([.mergedCalls, .covering], in: .possibility, "the property has to be checked from every state"),
     SearchRule(
-      [.mergedCalls, .covering], in: .expectedError, "a reduced search may not fill a method to its capacity"),
-    SearchRule([.covering], with: [.lossyStorage], .turnsOff, "covering compares whole states"),
+      [.mergedCalls, .covering], in: .expectedError, "a reduced search might miss the expected overflow of a Method"),
+    SearchRule(
+      [.covering], with: [.lossyStorage], .turnsOff, "skipping covered states needs full states, not just their hashes"),
     SearchRule(
       [.sieve, .tables], with: [.mergedCalls, .covering], .turnsOff, "reducing calls changes the successors"),
   ]
@@ -164,31 +170,34 @@ package struct SearchRule: Sendable {
       "fairness and probabilities depend on whether a late request is served"),
     SearchRule(
       [.lateRequests], with: [.view] + SearchFeature.reductions, .turnsOff,
-      "the other reductions expect states with all their requests"),
+      "the other reductions assume that no request is dropped"),
     SearchRule(
-      [.lateRequests], in: .reductionRequested, "the analysis of --reduce expects states with all their requests"),
+      [.lateRequests], in: .reductionRequested, "the analysis of --reduce assumes that no request is dropped"),
     SearchRule([.lateRequests], with: [.fewestFaults], .turnsOff, "the fault budget changes from search to search"),
     SearchRule(
-      [.lateRequests], in: .exactExpectation, "the model expects the counts or the evaluation error of the whole system"
+      [.lateRequests], in: .exactExpectation,
+      "the model expects exact counts or an evaluation error, which this could change"
     ),
 
     SearchRule([.sieve, .tables], with: [.depthFirst], .refuses, "a depth-first search does not work level by level"),
     SearchRule([.sieve, .tables], with: [.selfCheck], .refuses, "the self-check runs every step"),
     SearchRule([.sieve, .tables], in: .versionComparison, "a comparison of two versions runs every step"),
-    SearchRule([.sieve, .tables], with: [.partialOrder], .refuses, "a reduced search chooses the steps itself"),
+    SearchRule(
+      [.sieve, .tables], with: [.partialOrder], .refuses, "partial-order reduction already decides which steps to run"),
     SearchRule(
       [.sieve, .tables], with: [.pooledValues], .turnsOff, "the code of Swift collections cannot be analysed"),
-    SearchRule([.sieve, .tables], with: [.view], .turnsOff, "a view changes every successor"),
+    SearchRule([.sieve, .tables], with: [.view], .turnsOff, "the view has to be applied to every successor state"),
     SearchRule(
       [.sieve], with: [.erasure, .lateRequests, .chance], .turnsOff,
       "the filter does not support roles, ghost fields or random draws"),
     SearchRule(
-      [.tables], with: [.deadFields, .deadMessages], .turnsOff, "removing dead values changes every successor"),
+      [.tables], with: [.deadFields, .deadMessages], .turnsOff,
+      "dead values have to be removed from every successor state"),
     SearchRule(
       [.tables], with: [.lossyStorage, .fullStorage], .refuses, "the transition cache needs compact storage"),
     SearchRule(
       [.tables], with: [.spilling, .distribution], .refuses,
-      "the transition cache numbers values in a way that is valid only in the memory of one process"),
+      "the transition cache's encoding of states cannot be written to disk or sent to other processes"),
     SearchRule(
       [.tables], with: [.symmetry], if: .temporalProperties, .turnsOff,
       "checking temporal properties under symmetry needs the permutation of each step"),

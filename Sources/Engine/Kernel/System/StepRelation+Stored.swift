@@ -28,7 +28,7 @@ extension StepRelation {
         switch action.division {
         case .none: false
         case .instances: true
-        case .kinds: preconditionFailure("a function cannot be stored")
+        case .kinds: preconditionFailure("a step relation that contains a closure cannot be cached")
         }
       }
       conflicts = relation.conflicts.map(\.words)

@@ -166,7 +166,7 @@ final class AnyMessagesCheck {
       finding.part == .constraint
       ? "it depends on the messages in flight; a constraint may only put an upper bound on the network's count"
       : "it reads or removes messages in flight; an action may only receive a message, send messages, "
-        + "and hold back a message that is in flight already or for which there is no room"
+        + "and skip sending a message if it is already in flight or the network is full"
     result.isRefused = true
   }
 

@@ -52,7 +52,7 @@ final class CheckpointLoader<Store: SavedStore> {
       while kept.count < depth { kept.append(Frontier()) }
       if kept.count == depth { kept.append(level) } else { kept[depth] = level }
     }
-    for _ in 0..<(try reader.readCount("the number of deep levels")) {
+    for _ in 0..<(try reader.readCount("the number of saved search levels")) {
       try keep(try reader.readNumber("the depth of a level", atMost: depth))
     }
     try keep(depth)
@@ -142,7 +142,7 @@ extension CheckpointReader {
     var folder = try readText()
     let header = WordFile.Header(search: try read())
     let states = (try readNumber("the number of states on disk", atMost: 1 << 56), try read())
-    let frontier = (try readNumber("the number of items on disk", atMost: 1 << 56), try read())
+    let frontier = (try readNumber("the number of frontier entries on disk", atMost: 1 << 56), try read())
     if folder.isEmpty { return nil }
     if let other, access("\(other)/states", F_OK) == 0 { folder = other }
     return try Spill(reopening: Spill.Note(folder: folder, header: header, states: states, frontier: frontier))

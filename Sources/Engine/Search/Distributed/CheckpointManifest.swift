@@ -66,14 +66,14 @@ extension CheckpointManifest {
       refusedFaults: try reader.read())
 
     parts = []
-    for _ in 0..<(try reader.readCount("the number of parts", words: 5)) {
+    for _ in 0..<(try reader.readCount("the number of state files", words: 5)) {
       let run = try reader.read()
       let rank = try reader.readNumber("a rank", atMost: 1 << 24)
       let size = try reader.readNumber("the number of ranks", atMost: 1 << 24)
       parts.append(
         Part(
           run: run, ownership: Ownership(rank: rank, size: size),
-          words: try reader.readNumber("the length of a part", atMost: 1 << 56), checksum: try reader.read()))
+          words: try reader.readNumber("the length of a state file", atMost: 1 << 56), checksum: try reader.read()))
     }
     try reader.finish()
   }

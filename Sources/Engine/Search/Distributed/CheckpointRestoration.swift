@@ -83,7 +83,7 @@ final class CheckpointRestoration {
     if cursor.statesLeft == 0 && cursor.wordsLeft >= 2 {
       let head = Array(try cursor.read(2))
       guard UInt64(level)...UInt64(manifest.levels) ~= head[0], head[1] > 0, head[1] <= cursor.wordsLeft / width else {
-        throw damaged("a part has \(head[1]) states of level \(head[0])")
+        throw damaged("a state file has an invalid record (level \(head[0]), \(head[1]) states)")
       }
       cursor.level = Int(head[0])
       cursor.statesLeft = Int(head[1])

@@ -105,7 +105,8 @@ final class BatchExchange {
       case .answer:
         answers[Int(message.words[1])].append(message.words)
         peers[message.source].answered += 1
-        assert(peers[message.source].answered <= peers[message.source].made, "an answer to no batch")
+        assert(
+          peers[message.source].answered <= peers[message.source].made, "received more answers than batches were sent")
         peers[message.source].credits += 1
         sendBacklog(to: message.source)
       case .end: peers[message.source].announced = Int(message.words[1])
@@ -150,8 +151,8 @@ final class BatchExchange {
   /// Resets the counts of batches once the level is over on this rank.
   func endLevel() {
     lock.withLock {
-      assert(isLevelOver && inbox.isEmpty && backlogCount == 0, "a batch is left over")
-      assert(peers.allSatisfy { $0.credits == peers[world.rank].credits }, "a credit was lost")
+      assert(isLevelOver && inbox.isEmpty && backlogCount == 0, "the level ended with an unprocessed batch")
+      assert(peers.allSatisfy { $0.credits == peers[world.rank].credits }, "a flow-control credit was not returned")
       hasAnnouncedEnd = false
       peers = peers.map { Peer(credits: $0.credits) }
     }

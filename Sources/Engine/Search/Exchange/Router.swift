@@ -125,7 +125,7 @@ final class Router {
 
   @inline(__always)
   private func note(_ action: Int, to state: Int, in batch: UnsafeMutablePointer<Batch>) {
-    assert(state < batch.pointee.count && batch.pointee.stepCount < stepCapacity, "a step lies outside its batch")
+    assert(state < batch.pointee.count && batch.pointee.stepCount < stepCapacity, "the batch index is out of range")
     batch.pointee.steps[batch.pointee.stepCount] = Step(
       state: UInt32(truncatingIfNeeded: state), action: UInt32(truncatingIfNeeded: action))
     batch.pointee.stepCount &+= 1
@@ -185,7 +185,7 @@ final class Router {
   /// Adds a batch's steps to the coverage once its answer has arrived, and records the answer in the cache.
   func settle(_ answer: [UInt64], depth: Int, coverage: UnsafeMutablePointer<ActionCoverage>) {
     let batch = batches[Int(answer[2])]
-    assert(!free.contains(batch), "a batch has two answers")
+    assert(!free.contains(batch), "a batch was answered twice")
     // The answer from a stopped rank has no bits, so pad it with zeros.
     let missing = BatchExchange.headerWords + (batch.pointee.count + 63) / 64 - answer.count
     (answer + repeatElement(0, count: missing)).withUnsafeBufferPointer { words in

@@ -62,7 +62,7 @@ struct ErrorRecovery: WorkerFeature {
     let state = block.sources + source * words
     let action = workspace.system.actions[workerState.pointee.action]
     func note(_ fault: EvaluationError, ordinal: Int) {
-      block.successorCounts[source] += 1  // a state with an action that fails is no deadlock
+      block.successorCounts[source] += 1  // a failing action must not look like a deadlock
       workerState.pointee.findings.note(
         Findings.FailedEvaluation(
           part: .action(workerState.pointee.action), at: workspace.transition(ordinal: ordinal), fault: fault))
@@ -73,12 +73,12 @@ struct ErrorRecovery: WorkerFeature {
       try catchingEvaluationErrors { instances = evaluating { action.instanceCount(state) } }
     } catch {
       if error.isEndless { return workspace.leaveBlock(unfinished: .action(workerState.pointee.action)) }
-      note(error, ordinal: -1)  // even counting the instances fails
+      note(error, ordinal: -1)  // the error happened while counting the instances
       return workerState.pointee.finishSource(in: block)
     }
 
     while workerState.pointee.ordinal < instances {
-      if workerState.pointee.count == block.capacity { return }  // `advance` makes room, and comes back
+      if workerState.pointee.count == block.capacity { return }  // `advance` makes room and retries
       let count = workerState.pointee.count
       let ordinal = workerState.pointee.ordinal
       workerState.pointee.ordinal = action.ordinal(after: ordinal, in: state)
@@ -103,7 +103,7 @@ struct ErrorRecovery: WorkerFeature {
       }
     }
 
-    note(fault, ordinal: -1)  // it fails only when many are tried at once: not deterministic
+    note(fault, ordinal: -1)  // no instance fails on its own, so the action is nondeterministic
     workerState.pointee.finishSource(in: block)
   }
 

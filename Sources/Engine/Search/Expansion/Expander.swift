@@ -362,7 +362,9 @@ final class Expander<Store: StateStore> {
   }
 
   private func prepare() {
-    assert(block.hasRuns(workerState.pointee.runCount, successors: workerState.pointee.count), "runs with a gap")
+    assert(
+      block.hasRuns(workerState.pointee.runCount, successors: workerState.pointee.count),
+      "the runs do not cover all successors in the block")
     block.noteRuns(workerState.pointee.runCount, successors: workerState.pointee.count)
     let isCareful = worker.recovery.state.pointee.isCareful
     if !workspace.checks.steps.isEmpty { if isCareful { worker.recovery.checkStepsCarefully() } else { checkSteps() } }

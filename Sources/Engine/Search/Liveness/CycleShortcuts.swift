@@ -47,7 +47,9 @@ struct CycleShortcuts {
     }
 
     let real = steps(compiled)
-    if let tabled, !steps(tabled).elementsEqual(real, by: ==) { return .tablesDisagree(about: "where a step leads") }
+    if let tabled, !steps(tabled).elementsEqual(real, by: ==) {
+      return .tablesDisagree(about: "the successor of a step")
+    }
     let before = compiled.packedState
     for (_, _, target) in real where target >= 0 {
       let after = compiled.loadPacked(target)

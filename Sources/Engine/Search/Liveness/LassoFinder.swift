@@ -351,7 +351,7 @@ final class LassoFinder<Store: NumberedStore> {
       }
       index += 1
     }
-    preconditionFailure("a fair component has no fair loop")
+    preconditionFailure("found no fair cycle in a component that was marked as fair")
   }
 
   /// The edges that led to a visit, followed by `last`.

@@ -37,7 +37,7 @@ extension Liveness {
       precondition(check.isFair, "a counterexample to \"\(system.properties[property.index].name)\" is not fair")
       precondition(
         check.violates(property.automaton.property),
-        "a counterexample satisfies \"\(system.properties[property.index].name)\"")
+        "the counterexample does not violate \"\(system.properties[property.index].name)\"")
       return check
     } catch .stopped {
       return nil

@@ -144,7 +144,7 @@ final class MarkSets {
       scratch[width + word] = enabled[word] & active[word]
       scratch[2 * width + word] = enabled[word] & strong[word]
     }
-    scratch[2 * width] |= 1  // the set includes a state, so it requires the mark of every step
+    scratch[2 * width] |= 1  // record that this set covers at least one state
     return intern()
   }
 

@@ -80,8 +80,8 @@ final class StateEvaluation {
   func evaluate(_ state: [UInt64], repeats: Bool = false, found: ((UnsafePointer<UInt64>) -> Void)? = nil) {
     workerState.pointee.repeats = repeats
     isUnfinished = false
-    evaluate(constraint..<count, of: state, found: nil)
     // Evaluate the constraint first, because actions are not tried in a state outside it.
+    evaluate(constraint..<count, of: state, found: nil)
     if Stopwatch.hasExpired || isUnfinished { return }
     let isWithin = hashes[constraint] == 1
     if !isWithin { for part in 0..<system.actions.count { hashes[part] = 0 } }

@@ -20,7 +20,7 @@ struct Claims {
   }
 
   mutating func giveBack(_ unused: Int) {
-    assert(unused >= 0, "more was inserted than claimed")
+    assert(unused >= 0, "more entries were inserted than were reserved")
     _ = ce_add(&claimed, UInt64(bitPattern: Int64(-unused)))
   }
 }

@@ -36,7 +36,7 @@ extension CompactStore: SavedStore {
       do throws(OutOfMemory) { try nodes.reserve(nodeCount) } catch { throw noMemory(reader) }
       var seen = BitSet()
       for _ in 0..<nodeCount {
-        let id = try reader.readNumber("the number of a node", atMost: (1 << NodeTable.idBits) - 2)
+        let id = try reader.readNumber("the ID of a tree node", atMost: (1 << NodeTable.idBits) - 2)
         let value = try reader.read()
         guard seen.insert(id), nodes.probe(worker: 0).find(value) == NodeTable.Probe.none else {
           throw reader.damaged("node \(id) occurs twice")

@@ -96,11 +96,11 @@ struct CompactStore: NumberedStore, RestorableStore {
   }
 
   func checkInvariants(states: Int, frontier: [FrontierRun]) {
-    assert(shared.pointee.claims.count == states, "a claim was not settled")
-    assert(states <= table.size.capacity, "the table is fuller than it may be")
+    assert(shared.pointee.claims.count == states, "a worker did not release its unused table reservation")
+    assert(states <= table.size.capacity, "the state table exceeds its capacity")
     for run in frontier {
       let label = probe(worker: 0).find(key: run.entries[0], run.entries)
-      assert(label == DepthLabel.label(depth: run.depth), "a state of the frontier is not stored at its depth")
+      assert(label == DepthLabel.label(depth: run.depth), "a frontier state is stored with the wrong depth")
     }
   }
 

@@ -77,14 +77,14 @@ final class FrontierArena {
   func checkInvariants(inUse runs: [FrontierRun]) {
     let chunks = chunks.withLock { $0 }
     let free = Set(chunks.free)
-    assert(free.count == chunks.free.count, "a chunk was given back twice")
+    assert(free.count == chunks.free.count, "a frontier chunk was freed twice")
     var end = base
     for run in runs.sorted(by: { $0.entries < $1.entries }) where run.count > 0 {
-      assert(run.entries >= end, "two runs overlap")
-      assert(!free.contains((run.entries - base) * 8 / chunkBytes), "a run lies in a free chunk")
+      assert(run.entries >= end, "two ranges of frontier entries overlap")
+      assert(!free.contains((run.entries - base) * 8 / chunkBytes), "frontier entries are in a chunk that was freed")
       end = run.entries + run.count * entryWords
     }
-    assert((end - base) * 8 <= chunks.used * chunkBytes, "a run extends past the last chunk")
+    assert((end - base) * 8 <= chunks.used * chunkBytes, "frontier entries extend past the last chunk")
   }
 
   /// Frees the chunks of runs whose entries are no longer needed.

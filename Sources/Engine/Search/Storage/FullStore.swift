@@ -47,11 +47,11 @@ struct FullStore: NumberedStore {
   }
 
   func checkInvariants(states: Int, frontier: [FrontierRun]) {
-    assert(shared.pointee.claims.count == states, "a claim was not settled")
+    assert(shared.pointee.claims.count == states, "a worker did not release its unused table reservation")
     assert(states * 8 < byteCount, "the table has no free slot")
     for run in frontier {
       let label = probe(worker: 0).find(key: hash(run.entries, width: width), run.entries)
-      assert(label == DepthLabel.label(depth: run.depth), "a state of the frontier is not stored at its depth")
+      assert(label == DepthLabel.label(depth: run.depth), "a frontier state is stored with the wrong depth")
     }
   }
 

@@ -30,7 +30,7 @@ struct PagedStack<Element: BitwiseCopyable> {
   @inline(__always)
   func push(_ element: Element) {
     let count = counts.pointee.now
-    precondition(count < capacity, "no address space for the liveness search")
+    precondition(count < capacity, "the liveness search has run out of address space")
     base[count] = element
     counts.pointee.now = count &+ 1
   }

@@ -114,7 +114,9 @@ protocol StateProbe {
 extension StateProbe {
   static var hasExactKeys: Bool { false }
   var partKeys: PartKeys? { nil }
-  func findUnknown(_ block: SuccessorBlock, count: Int) { preconditionFailure("keys are not exact") }
+  func findUnknown(_ block: SuccessorBlock, count: Int) {
+    preconditionFailure("findUnknown requires a store with exact keys")
+  }
 
   @inline(__always)
   func loadTogether(_ frontierEntries: UnsafePointer<UInt64>, count: Int, into block: SuccessorBlock) -> Bool { false }

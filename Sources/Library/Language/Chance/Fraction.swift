@@ -17,7 +17,7 @@ extension Fraction: LayoutDescribing {
 
   @inlinable @inline(__always)
   public static func / (a: Fraction, b: Fraction) -> Fraction {
-    if b.numerator == 0 { specificationFailure("%/% is divided by 0", a.numerator, a.denominator) }
+    if b.numerator == 0 { specificationFailure("cannot divide %/% by 0", a.numerator, a.denominator) }
     return a * Fraction(b.denominator, b.numerator)
   }
 }

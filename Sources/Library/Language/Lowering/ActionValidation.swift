@@ -62,7 +62,7 @@ extension ActionTable {
     case (let own?, let others?):
       if own.elementsEqual(others, by: ==) { return nil }
       return "their parameter types differ (\(Self.list(others)) versus \(Self.list(own)))"
-    default: return "one is fair for each instance, and the other only as a whole"
+    default: return "one has per-instance fairness (.each), and the other does not"
     }
   }
 

@@ -50,7 +50,7 @@ extension TemporalProperty.Atom {
     switch (self, other) {
     case (.state(let first), .state(let second)): .state { first($0) || second($0) }
     case (.step(let first), .step(let second)): .step { first($0, $1) || second($0, $1) }
-    default: preconditionFailure("both atoms come from one relation")
+    default: preconditionFailure("cannot combine a state predicate with a step predicate")
     }
   }
 }

@@ -180,7 +180,7 @@ struct LoweredRole {
         else { continue }
         throw .program(
           of: name, step.location,
-          "another thread would overwrite the local of \"\(step.iteration?.name ?? step.name)\"; "
+          "another thread would overwrite the local variable used by \"\(step.iteration?.name ?? step.name)\"; "
             + "give each thread its own local")
       }
 

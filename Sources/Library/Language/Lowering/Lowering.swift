@@ -271,7 +271,7 @@ extension TransitionSystem {
         search.found = layout.typeThatCannotBePermuted(among: kinds) { search.asked = $0 }
       }
     } catch {
-      search.found = (search.asked, "computing the ordinal fails for a value whose identities are swapped")
+      search.found = (search.asked, "its `ordinal` property fails after two identities are swapped")
     }
 
     return search.found.map { type, reason in

@@ -232,7 +232,9 @@ struct ProgramGraph {
     let names = context.procedures + context.iterations.compactMap(\.iteration?.name) + [step.name, qualified, name]
 
     if context.choice == nil { point.kind = .line(addLine("", names: [])) }
-    guard case .line(let line) = point.kind else { preconditionFailure("a choice has a line") }
+    guard case .line(let line) = point.kind else {
+      preconditionFailure("the step has not been assigned a program location")
+    }
     lines[line].title += (lines[line].title.isEmpty ? "" : " or ") + name
     lines[line].names += names
 
@@ -292,7 +294,7 @@ struct ProgramGraph {
           "this loop can repeat without taking a step; add a Line that runs in every iteration", at: location)
       }
       switch point.kind {
-      case .open: preconditionFailure("every point of a program leads somewhere")
+      case .open: preconditionFailure("a node of the control-flow graph has no successor")
       case .line(let line): return counter(line)
       case .same(let other, let location):
         trail.append((point, location))

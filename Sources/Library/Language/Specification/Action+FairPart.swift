@@ -95,7 +95,9 @@ struct InstanceArguments {
       return value(ofOrdinal: rest % counts[parameter])
     case .bytes(_, let limit, let write):
       return withUnsafeTemporaryAllocation(byteCount: max(8, limit), alignment: 16) { bytes in
-        guard let bytes = bytes.baseAddress else { specificationFailure("a parameter has no value") }
+        guard let bytes = bytes.baseAddress else {
+          specificationFailure("cannot read the action's argument, because the instance does not exist")
+        }
         _ = write(state, instance, parameter, bytes)
         return T.self is any Finite.Type
           ? value(ofOrdinal: bytes.load(as: Int.self)) : loadImage(bytes)
@@ -105,7 +107,7 @@ struct InstanceArguments {
 
   private func value<T>(ofOrdinal ordinal: Int) -> T {
     guard let type = T.self as? any Finite.Type, let value = type.init(uncheckedOrdinal: ordinal) as? T else {
-      specificationFailure("a parameter has no value")
+      specificationFailure("cannot read the action's argument, because the instance does not exist")
     }
     return value
   }

@@ -113,6 +113,6 @@ struct CaseMatcher<Value, Payload> {
   }
 
   private static func refuse() -> Never {
-    specificationFailure("On takes a case of the message's enum, such as Message.vote, and no other function")
+    specificationFailure("On needs an enum case such as Message.vote, not another function or closure")
   }
 }

@@ -131,7 +131,7 @@ public struct Property<State> {
     case .noQuantity:
       throw .formula(
         name, location, reason: "it is not a numeric quantity, so atMost, atLeast, least and greatest do not apply")
-    case .view, .result, .representative, .quantity: preconditionFailure("\(name) claims nothing")
+    case .view, .result, .representative, .quantity: preconditionFailure("\(name) is not a checkable property")
     }
     return PropertyTable(
       name: name, location: location, predicate: predicate, isStrengthening: isStrengthening, refinement: refinement)

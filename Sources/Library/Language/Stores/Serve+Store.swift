@@ -110,7 +110,9 @@ final class StoreDeclaration {
   @usableFromInline
   func actions<State>(_ answer: Action<State>, _ staleReads: Actions<State>, _ expiry: Action<State>) -> Actions<State>
   {
-    guard case .server(var service)? = answer.declaration else { preconditionFailure("a store answers as a server") }
+    guard case .server(var service)? = answer.declaration else {
+      preconditionFailure("the action that answers a store's requests must be a server")
+    }
     service.store = self
     let fairness = answer.table.fairness
 

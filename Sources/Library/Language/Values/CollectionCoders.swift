@@ -174,7 +174,9 @@ final class ByteBufferCoder: ValueCoder {
 
   override func elementType(tag: UInt64) -> Any.Type? { UInt8.self }
 
-  override var assumption: String? { "is compared by its readable bytes, and loses the others after each step" }
+  override var assumption: String? {
+    "is compared by its readable bytes; all other bytes are discarded after each step"
+  }
 
   private func readableRange(of buffer: UnsafeRawPointer) -> Range<Int> {
     let reader = buffer.load(fromByteOffset: anatomy.readerIndex, as: UInt32.self)

@@ -69,7 +69,7 @@ package struct ImageCodec {
         for index in 0..<list.capacity {
           visit(list.element, at: offset + list.offset(of: index), slot: (offset + list.countOffset, index))
         }
-      case .enumeration: preconditionFailure("an enum with a pooled payload is pooled as a whole")
+      case .enumeration: preconditionFailure("an enum with a pooled payload must itself be pooled")
       default: for field in part.storedFields { visit(field.layout, at: offset + field.offset, slot: slot) }
       }
     }

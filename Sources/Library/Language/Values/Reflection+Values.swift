@@ -166,7 +166,8 @@ extension Reflection {
           + "if its objects never change, add `extension \(extensionName): ConstantInState {}`")
     case .function: LayoutError("a closure \(Self.refusalWords), because closures cannot be compared")
     default:
-      LayoutError("\(type) \(Self.refusalWords), because \(isPointer ? "it is a pointer" : "its content is hidden")")
+      LayoutError(
+        "\(type) \(Self.refusalWords), because \(isPointer ? "it is a pointer" : "its contents cannot be inspected")")
     }
   }
 

@@ -81,7 +81,7 @@ struct StateBridge {
     case .sometimes(let holds): .sometimes(judging(holds))
     case .possible(let holds): .possible(judging(holds))
     case .step(let holds): .step(judging(step: holds))
-    case .temporal: preconditionFailure("a formula is adapted atom by atom")
+    case .temporal: preconditionFailure("a temporal formula must be adapted with Formula.adapted(by:)")
     }
   }
 

@@ -41,11 +41,13 @@ class ValueCoder {
   }
 
   /// Encodes a value, and returns the number of its pool entry.
-  func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 { preconditionFailure("not overridden") }
+  func encode(_ value: UnsafeRawPointer, _ cache: ValueCache) -> UInt64 {
+    preconditionFailure("a subclass of ValueCoder must override this method")
+  }
 
   /// Decodes a pool entry, and writes the resulting value to zeroed memory.
   func decode(_ content: PooledContent, to value: UnsafeMutableRawPointer, _ cache: ValueCache) {
-    preconditionFailure("not overridden")
+    preconditionFailure("a subclass of ValueCoder must override this method")
   }
 
   /// The assumption that a verdict makes about such values. Reports print it after the field's name.
