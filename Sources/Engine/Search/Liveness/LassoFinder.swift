@@ -17,15 +17,15 @@ private struct ProductNode: Hashable, Comparable {
     rawNumber = UInt32(number)
   }
 
-  /// The inverse of `index(numberLimit:)`.
-  init(index: Int, numberLimit: Int) {
-    self.init(automatonState: index / numberLimit, number: index % numberLimit)
+  /// The inverse of `index(in:)`.
+  init(index: Int, in numbering: ProductNumbering) {
+    self.init(automatonState: numbering.automatonState(at: index), number: numbering.state(at: index))
   }
 
   /// The node's index in arrays that cover the whole product, which is how `ProductSearch` identifies it.
-  func index(numberLimit: Int) -> Int {
-    assert(number < numberLimit)
-    return automatonState * numberLimit + number
+  func index(in numbering: ProductNumbering) -> Int {
+    assert(number < numbering.stateLimit)
+    return numbering.index(automatonState: automatonState, state: number)
   }
 
   static func < (left: ProductNode, right: ProductNode) -> Bool {
@@ -45,7 +45,7 @@ final class LassoFinder<Store: NumberedStore> {
   private let search: ProductSearch<Store>
   private let automaton: ProductAutomaton
   private let expansion: NumberedExpansion<Store>
-  private let limit: Int
+  private let numbering: ProductNumbering
   private let shouldStop: () -> Bool
   /// Whether time has run out. Every long-running loop checks this.
   private var isGivenUp = false
@@ -92,8 +92,8 @@ final class LassoFinder<Store: NumberedStore> {
     expansion = search.expansion
     self.budget = budget
     self.shouldStop = shouldStop
-    limit = expansion.store.numberLimit
-    memory = try NodeOrder.array(nodes: (automaton.stateCount + 1) * limit)
+    numbering = ProductNumbering(stateLimit: expansion.store.numberLimit)
+    memory = try NodeOrder.array(nodes: numbering.nodeCount(automatonStates: automaton.stateCount + 1))
     parents = memory.base.assumingMemoryBound(to: UInt32.self)
   }
 
@@ -107,7 +107,7 @@ final class LassoFinder<Store: NumberedStore> {
   /// The extra automaton state of the nodes that have not entered the automaton yet.
   private var waiting: Int { automaton.stateCount }
 
-  private func index(of node: ProductNode) -> Int { node.index(numberLimit: limit) }
+  private func index(of node: ProductNode) -> Int { node.index(in: numbering) }
 
   private func isFair(_ node: ProductNode) -> Bool { search.isFair(index(of: node)) }
 
@@ -163,7 +163,7 @@ final class LassoFinder<Store: NumberedStore> {
 
   /// The node from which a node was first reached, or nil for an initial node.
   private func parent(of node: ProductNode) -> ProductNode? {
-    let parent = ProductNode(index: Int(parents[index(of: node)]) - 1, numberLimit: limit)
+    let parent = ProductNode(index: Int(parents[index(of: node)]) - 1, in: numbering)
     return parent == node ? nil : parent
   }
 

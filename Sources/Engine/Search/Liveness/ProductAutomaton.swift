@@ -5,7 +5,7 @@ import DistCheckTemporal
 
 /// The automaton that accepts the violations of a property, laid out for building its product with a system's states.
 ///
-/// A node of the product is a pair of a state and an automaton state, numbered `automaton state × limit + state`.
+/// A node of the product is a pair of a state and an automaton state; see `ProductNumbering`.
 final class ProductAutomaton {
   let property: TemporalProperty
   let automaton: BuchiAutomaton

@@ -24,7 +24,7 @@ final class ProductSearch<Store: NumberedStore> {
   let conditions: FairnessConditions
   let sets: MarkSets
   let expansion: NumberedExpansion<Store>
-  private let limit: Int
+  private let numbering: ProductNumbering
   /// Called periodically with the bytes in use. Returns true if the search should give up.
   private let shouldStop: (Int) -> Bool
   /// Whether to stop at the first violation, because the caller does not need a shortest one.
@@ -100,9 +100,13 @@ final class ProductSearch<Store: NumberedStore> {
     self.postponed = postponed
     self.shouldStop = shouldStop
 
-    limit = expansion.store.numberLimit
+    numbering = ProductNumbering(stateLimit: expansion.store.numberLimit)
     let nodes: NodeOrder
-    if let first { nodes = first.order } else { nodes = try NodeOrder(nodes: limit * automaton.stateCount) }
+    if let first {
+      nodes = first.order
+    } else {
+      nodes = try NodeOrder(nodes: numbering.nodeCount(automatonStates: automaton.stateCount))
+    }
     order = worker.map { nodes.shared(by: $0) } ?? nodes
     ownsOrder = first == nil
 
@@ -151,12 +155,12 @@ final class ProductSearch<Store: NumberedStore> {
     if let known {
       guard known.contains(number) else { return }
       expansion.probe.prefetch(number: known.nearest(after: number))
-    } else if number &+ 8 < limit {
+    } else if number &+ 8 < numbering.stateLimit {
       expansion.probe.prefetch(number: number &+ 8)
     }
 
     for entry in automaton.entries {
-      let node = entry.state * limit + number
+      let node = numbering.index(automatonState: entry.state, state: number)
       if order[node] != 0 || isGivenUp { continue }
       if entry.positive | entry.negative != 0 && (known == nil || automaton.entries.count > 1) {
         expansion.load(number)
@@ -221,8 +225,8 @@ final class ProductSearch<Store: NumberedStore> {
       return
     }
 
-    let automatonState = node / limit
-    let number = node % limit
+    let automatonState = numbering.automatonState(at: node)
+    let number = numbering.state(at: node)
     expansion.load(number)
     let admittedCount = admit(from: automatonState)
     if admittedCount == 0 || !forbidden.isEmpty && isForbidden(number) {
@@ -249,7 +253,7 @@ final class ProductSearch<Store: NumberedStore> {
     var postponedEnd = pending.count
     while !expansion.isDone {
       let count = advance()
-      let first = admitted[0].target &* limit
+      let first = numbering.index(automatonState: admitted[0].target, state: 0)
       for k in 0..<count where expansion.numbers[k] >= 0 { order.prefetch(first &+ expansion.numbers[k]) }
       for k in 0..<count {
         let condition = condition(k)
@@ -262,7 +266,7 @@ final class ProductSearch<Store: NumberedStore> {
         let letter = automaton.hasSteps ? automaton.letter(expansion.source, expansion.successor(k)) : 0
         var successorLetter: UInt64?
         for transition in 0..<admittedCount where isAdmitted(transition, letter) {
-          let target = admitted[transition].target &* limit &+ successor
+          let target = numbering.index(automatonState: admitted[transition].target, state: successor)
           let position = order[target]
           if position > NodeOrder.taken { continue }
           if position == 0 && dismissesMany {
@@ -326,7 +330,7 @@ final class ProductSearch<Store: NumberedStore> {
   /// true.
   @inline(__always)
   private func isDismissed(_ node: Int, _ letter: UInt64) -> Bool {
-    let automatonState = node / limit
+    let automatonState = numbering.automatonState(at: node)
     if automaton.admitsAny(from: automatonState..<automatonState &+ 1, ofState: letter) { return false }
     if order.dismiss(node) { visited &+= 1 }
     return true

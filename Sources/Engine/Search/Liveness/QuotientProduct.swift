@@ -6,7 +6,7 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   let automaton: ProductAutomaton
   let expansion: NumberedExpansion<Store>
   private let conditions: FairnessConditions
-  private let limit: Int
+  private let numbering: ProductNumbering
   /// For each automaton state and orbit, the node's number plus 1. The last automaton state means "not entered yet".
   private let memory: PagedMemory
   private var numbers: UnsafeMutablePointer<UInt32> { memory.base.assumingMemoryBound(to: UInt32.self) }
@@ -28,8 +28,8 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
     self.automaton = automaton
     self.conditions = conditions
     self.expansion = expansion
-    limit = expansion.store.numberLimit
-    memory = try NodeOrder.array(nodes: (automaton.stateCount + 1) * limit)
+    numbering = ProductNumbering(stateLimit: expansion.store.numberLimit)
+    memory = try NodeOrder.array(nodes: numbering.nodeCount(automatonStates: automaton.stateCount + 1))
   }
 
   deinit { memory.release() }
@@ -41,11 +41,13 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   /// The memory in use, including what a search for components will add.
   var byteCount: Int { memory.byteCount + 64 * places.count + 4 * targets.capacity }
 
-  func orbit(of node: Int) -> Int { Int(places[node]) % limit }
-  func automatonState(of node: Int) -> Int { Int(places[node]) / limit }
+  func orbit(of node: Int) -> Int { numbering.state(at: Int(places[node])) }
+  func automatonState(of node: Int) -> Int { numbering.automatonState(at: Int(places[node])) }
 
   /// The node for an orbit and an automaton state, or -1 if there is none.
-  func node(orbit: Int, automatonState: Int) -> Int { Int(numbers[automatonState * limit + orbit]) - 1 }
+  func node(orbit: Int, automatonState: Int) -> Int {
+    Int(numbers[numbering.index(automatonState: automatonState, state: orbit)]) - 1
+  }
 
   private var waiting: Int { automaton.stateCount }
 
@@ -104,7 +106,7 @@ final class QuotientProduct<Store: NumberedStore>: DirectedGraph {
   @discardableResult
   private func discover(_ orbit: Int, in state: Int, from parent: Int) -> Int? {
     guard orbit >= 0 else { return nil }
-    let place = state * limit + orbit
+    let place = numbering.index(automatonState: state, state: orbit)
     if numbers[place] == 0 {
       places.append(UInt32(place))
       parents.append(Int32(parent))

@@ -105,7 +105,7 @@ struct DistributedLivenessCheck {
     let leaves = product.graph.valuations.map(\.leavesConstraint)
     return try Signposts(product).searchFromInitialStates { node in
       let valuation = product.valuation(of: node)
-      let state = node % product.span
+      let state = product.automatonState(of: node)
       return leaves[valuation] && automaton.admitsAny(from: state..<state + 1, ofState: product.stateLetters[valuation])
     } != nil
   }

@@ -27,7 +27,7 @@ struct DistributedViolation {
       return accepting[letter]!
     }
     func mayStop(_ node: Int) -> Bool {
-      acceptsStop[product.valuation(of: node)].dropFirst(node % product.span).first ?? false
+      acceptsStop[product.valuation(of: node)].dropFirst(product.automatonState(of: node)).first ?? false
     }
 
     let signposts = Signposts(product)
@@ -129,7 +129,7 @@ struct DistributedViolation {
     let places = addresses.map(ReversedProduct.place)
     var writer = WordWriter()
     for place in places where place.rank == world.rank {
-      writer.put(product.graph.packedState(place.node / product.span))
+      writer.put(product.graph.packedState(product.state(of: place.node)))
     }
     var readers = world.allGather(writer.words).map { WordReader($0) }
     return places.map { readers[$0.rank].words() }

@@ -24,7 +24,7 @@ final class FairCore {
   init(_ product: ReversedProduct, assumptions: [Fairness.Strength?]) throws(LivenessOutcome.Obstacle) {
     self.product = product
     strengths = product.graph.conditions.owners.map { assumptions[$0] }
-    contains = product.nodes.map { $0 % product.span != product.waiting }
+    contains = product.nodes.map { product.automatonState(of: $0) != product.waiting }
     degrees = Array(repeating: 0, count: product.nodes.count)
 
     try product.propagate(queue(), value: { _ in 0 }) { step, _ in degrees[step.node] += 1 }

@@ -26,7 +26,7 @@ final class ReversedProduct {
   let automaton: BuchiAutomaton
   /// The index of this property in the `letters` arrays of the graph's states and steps.
   let property: Int
-  let span: Int
+  private let span: Int
   /// For each automaton state, its incoming transitions and their sources.
   private let incoming: [[(source: Int, transition: BuchiAutomaton.Transition)]]
   /// The atoms that are true in each valuation, and for each label.
@@ -55,7 +55,10 @@ final class ReversedProduct {
   /// The memory in use, including the per-node arrays of the algorithms.
   var byteCount: Int { graph.byteCount + 40 * nodes.count }
 
-  func valuation(of node: Int) -> Int { Int(graph.valuationOf[node / span]) }
+  func node(state: Int, automatonState: Int) -> Int { state * span + automatonState }
+  func state(of node: Int) -> Int { node / span }
+  func automatonState(of node: Int) -> Int { node % span }
+  func valuation(of node: Int) -> Int { Int(graph.valuationOf[state(of: node)]) }
 
   /// An identifier for a node that is valid on all ranks.
   func address(of node: Int) -> UInt64 { UInt64(graph.rounds.world.rank) << 44 | UInt64(node) }
@@ -81,7 +84,9 @@ final class ReversedProduct {
         let label = Int(words[first] & 0xFFFF_FFFF)
         let letter = stateLetters[Int(valuationOf[state])] | stepLetters[label]
         for (source, transition) in incoming[Int(words[first + 1])] where transition.admits(letter) {
-          arrive(Step(node: state * span + source, label: label, marks: transition.marks), words[first + 2])
+          arrive(
+            Step(node: node(state: state, automatonState: source), label: label, marks: transition.marks),
+            words[first + 2])
         }
       }
     }

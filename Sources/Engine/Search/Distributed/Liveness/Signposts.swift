@@ -54,20 +54,20 @@ final class Signposts {
   ///
   /// - Returns: The address at which the path begins, or nil if there is no path.
   func searchFromInitialStates(to isGoal: (Int) -> Bool) throws(LivenessOutcome.Obstacle) -> UInt64? {
-    let span = product.span
     let waiting = product.waiting
     func reach(_ node: Int, _ post: Post, target: UInt64 = 0, label: Int = 0) {
       guard posts[node] == .unreached else { return }
       mark(node, post, target: target, label: label)
-      let (state, automatonState) = node.quotientAndRemainder(dividingBy: span)
+      let state = product.state(of: node)
+      let automatonState = product.automatonState(of: node)
       if automatonState == waiting && state < product.graph.initialCount { start = start ?? node }
       let letter = product.stateLetters[product.valuation(of: node)]
       if product.automaton.entries.contains(where: { $0.state == automatonState && $0.admits(letter) }) {
-        reach(state * span + waiting, .entry, target: product.address(of: node))
+        reach(product.node(state: state, automatonState: waiting), .entry, target: product.address(of: node))
       }
     }
 
-    for node in product.nodes where node % span != waiting && isGoal(node) { reach(node, .goal) }
+    for node in product.nodes where product.automatonState(of: node) != waiting && isGoal(node) { reach(node, .goal) }
     try product.propagate(queue, isDone: { start != nil }, value: product.address) { step, target in
       reach(step.node, .step, target: target, label: step.label)
     }
@@ -124,8 +124,8 @@ final class Signposts {
     guard posts[node] == .step || posts[node] == .lastStep else { return writer.words }
     let number = Int(steps[node].label)
     let valuation = product.valuation(of: node)
-    let source = node % product.span
-    let target = ReversedProduct.place(of: steps[node].target).node % product.span
+    let source = product.automatonState(of: node)
+    let target = product.automatonState(of: ReversedProduct.place(of: steps[node].target).node)
     let letter = product.stateLetters[valuation] | product.stepLetters[number]
     // Combine the marks of all matching transitions, because repeating the loop can take each of them in turn.
     let transitions = source == product.waiting ? [] : product.automaton.states[source]
