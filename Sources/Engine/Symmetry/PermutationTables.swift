@@ -17,7 +17,8 @@ final class PermutationTables {
 
   /// Returns nil if the tables would be too many or too large.
   init?(_ symmetry: Symmetry) {
-    guard symmetry.permutationCount <= min(720, 50_000 / Double(symmetry.words)), symmetry.words <= 1024 else {
+    guard symmetry.isSmallGroup, symmetry.permutationCount <= 50_000 / Double(symmetry.words), symmetry.words <= 1024
+    else {
       memory.deallocate()
       return nil
     }

@@ -67,7 +67,10 @@ public struct Symmetry {
     signature = second.operations
   }
 
-  /// How many permutations there are, the product of the factorials of the kinds' sizes.
+  /// Whether there are few enough permutations to enumerate them all. The limit is that of six identities.
+  var isSmallGroup: Bool { permutationCount <= 720 }
+
+  /// The number of permutations, which is the product of the factorials of the kinds' sizes.
   public var permutationCount: Double {
     kinds.reduce(1) { $0 * (1...$1.count).reduce(1) { $0 * Double($1) } }
   }

@@ -180,7 +180,7 @@ package final class SymmetryCheck {
   /// A uniformly random permutation (Fisher–Yates). In a small group, consecutive seeds enumerate all permutations.
   private func shuffle(seed: Int) -> [Exchange] {
     var random = UInt64(truncatingIfNeeded: seed)
-    let isLarge = symmetry.permutationCount > 720
+    let isLarge = !symmetry.isSmallGroup
     return symmetry.kinds.indices.flatMap { kind in
       (1..<symmetry.kinds[kind].count).reversed().compactMap { second in
         let first = Int(random % UInt64(second + 1))

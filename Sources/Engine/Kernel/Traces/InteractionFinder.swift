@@ -137,24 +137,41 @@ package struct InteractionFinder {
     exchange.process = named ?? (owners.count == 1 ? owners[0] : nil)
     exchange.isNamed = named != nil
     let involved = owners + step.arguments.flatMap { processes(in: $0) }
-    func isDropped(_ letter: Letter) -> Bool {
-      if step.fault == .crash || step.fault == .partition { return true }
-      // A service message that disappears without being received belongs to a call that this step has ended.
-      if action.messageOffset != nil && step.envelopesBefore.contains(where: { $0.value == letter.value }) {
-        return true
-      }
-      // Otherwise a message counts as dropped only if its sender withdraws it. Lost messages are recorded separately,
-      // as received by nobody.
-      guard let named, let receiver = letter.message.receiver, ![.loss, .overflow].contains(step.fault) else {
-        return false
-      }
-      return letter.message.sender == named && receiver != named && !involved.contains(receiver)
-    }
 
-    exchange.received = [own].compactMap { $0 } + others.filter { !isDropped($0) }
-    exchange.dropped = others.filter(isDropped)
+    exchange.received = [own].compactMap { $0 }
+    for letter in others {
+      if isDropped(letter, in: step, of: action, by: named, involving: involved) {
+        exchange.dropped.append(letter)
+      } else {
+        exchange.received.append(letter)
+      }
+    }
     exchange.addConnections(of: step)
     return exchange
+  }
+
+  /// Whether a message that a step has removed was discarded instead of received.
+  ///
+  /// - Parameters:
+  ///   - letter: The removed message.
+  ///   - step: The step that removed it.
+  ///   - action: The step's action.
+  ///   - named: The process that takes the step, if the specification or the arguments name it.
+  ///   - involved: The processes that the step changes or has as arguments.
+  private func isDropped(
+    _ letter: Letter, in step: Trace.Step, of action: ActionTable, by named: String?, involving involved: [String]
+  ) -> Bool {
+    if step.fault == .crash || step.fault == .partition { return true }
+    // A service message that disappears without being received belongs to a call that this step has ended.
+    if action.messageOffset != nil && step.envelopesBefore.contains(where: { $0.value == letter.value }) {
+      return true
+    }
+    // Otherwise a message counts as dropped only if its sender withdraws it. Lost messages are recorded separately,
+    // as received by nobody.
+    guard let named, let receiver = letter.message.receiver, ![.loss, .overflow].contains(step.fault) else {
+      return false
+    }
+    return letter.message.sender == named && receiver != named && !involved.contains(receiver)
   }
 
   /// The process that takes a step from one state to another.

@@ -25,7 +25,7 @@ final class NumberedExpansion<Store: NumberedStore> {
   let probe: Store.Probe
   /// The canonicaliser is stored behind a pointer, because Swift would copy such a large optional for each call.
   private let canonicalizer: UnsafeMutablePointer<Canonicalizer>?
-  private let isSymmetric: Bool
+  private var isSymmetric: Bool { canonicalizer != nil }
   private let asksConstraint: Bool
   private let oneWayBits: [UInt64]
   private let partComponents: PartComponents?
@@ -81,7 +81,6 @@ final class NumberedExpansion<Store: NumberedStore> {
     self.store = store
     probe = store.probe(worker: worker)
     canonicalizer = system.symmetry.map { .filled(with: Canonicalizer($0)) }
-    isSymmetric = canonicalizer != nil
     asksConstraint = excludesMany && !system.isSymmetric
     oneWayBits = shortcuts.oneWayBits.map { $0.rising | $0.falling }
     partComponents = shortcuts.partComponents
@@ -90,7 +89,7 @@ final class NumberedExpansion<Store: NumberedStore> {
     isExcluded = memory.allocate(Self.capacity)
     words = packing.stateWords
     numberLimit = store.numberLimit
-    scratch = memory.allocate(isSymmetric ? Self.capacity * words : 0)
+    scratch = memory.allocate(canonicalizer != nil ? Self.capacity * words : 0)
     let capacity = Self.capacity
     source = memory.zeros(words)
     packedSource = memory.allocate(packing.width)
