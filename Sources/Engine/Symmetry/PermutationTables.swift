@@ -17,7 +17,8 @@ final class PermutationTables {
 
   /// Returns nil if the tables would be too many or too large.
   init?(_ symmetry: Symmetry) {
-    guard symmetry.permutationCount <= min(720, 50_000 / Double(symmetry.words)), symmetry.words <= 1024 else {
+    guard symmetry.isSmallGroup, symmetry.permutationCount <= 50_000 / Double(symmetry.words), symmetry.words <= 1024
+    else {
       memory.deallocate()
       return nil
     }
@@ -95,7 +96,7 @@ final class PermutationTables {
     var isInMap: [Bool]
     var replacements: [[Lookup]]
     var calls: [PermutationTable.Call] = []
-    /// The first byte that a call writes, or that several cases of an enum replace.
+    /// The offset of the first byte that cannot be computed by a single move or lookup.
     var firstOpaqueByte: Int
 
     init(program: [SymmetryOperation], images: [UInt8], bytes: Int) {

@@ -1,5 +1,6 @@
 extension StepRelation {
-  /// A relation as plain data, for the cache. None of its actions may be divided into kinds.
+  /// A `StepRelation` in a form that can be cached on disk. It cannot represent `Division.kinds`, which holds a
+  /// closure.
   package struct Stored: Codable {
     fileprivate struct Condition: Codable {
       /// The word, the first bit and the length of each run of bits.
@@ -27,7 +28,7 @@ extension StepRelation {
         switch action.division {
         case .none: false
         case .instances: true
-        case .kinds: preconditionFailure("a function cannot be stored")
+        case .kinds: preconditionFailure("a step relation that contains a closure cannot be cached")
         }
       }
       conflicts = relation.conflicts.map(\.words)

@@ -24,7 +24,7 @@ final class Expander<Store: StateStore> {
   let probe: UnsafeMutablePointer<Store.Probe>
   let recent = RecentKeys()
   private let workspace: WorkerBlock
-  // The inner loops read these without going through the workspace.
+  // Copies of workspace fields, which save an indirection in the inner loops.
   let system: TransitionSystem
   let packing: Packing
   let block: SuccessorBlock
@@ -362,7 +362,9 @@ final class Expander<Store: StateStore> {
   }
 
   private func prepare() {
-    assert(block.hasRuns(workerState.pointee.runCount, successors: workerState.pointee.count), "runs with a gap")
+    assert(
+      block.hasRuns(workerState.pointee.runCount, successors: workerState.pointee.count),
+      "the runs do not cover all successors in the block")
     block.noteRuns(workerState.pointee.runCount, successors: workerState.pointee.count)
     let isCareful = worker.recovery.state.pointee.isCareful
     if !workspace.checks.steps.isEmpty { if isCareful { worker.recovery.checkStepsCarefully() } else { checkSteps() } }

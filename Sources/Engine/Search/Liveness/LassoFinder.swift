@@ -17,15 +17,15 @@ private struct ProductNode: Hashable, Comparable {
     rawNumber = UInt32(number)
   }
 
-  /// The inverse of `index(numberLimit:)`.
-  init(index: Int, numberLimit: Int) {
-    self.init(automatonState: index / numberLimit, number: index % numberLimit)
+  /// The inverse of `index(in:)`.
+  init(index: Int, in numbering: ProductNumbering) {
+    self.init(automatonState: numbering.automatonState(at: index), number: numbering.state(at: index))
   }
 
   /// The node's index in arrays that cover the whole product, which is how `ProductSearch` identifies it.
-  func index(numberLimit: Int) -> Int {
-    assert(number < numberLimit)
-    return automatonState * numberLimit + number
+  func index(in numbering: ProductNumbering) -> Int {
+    assert(number < numbering.stateLimit)
+    return numbering.index(automatonState: automatonState, state: number)
   }
 
   static func < (left: ProductNode, right: ProductNode) -> Bool {
@@ -45,13 +45,13 @@ final class LassoFinder<Store: NumberedStore> {
   private let search: ProductSearch<Store>
   private let automaton: ProductAutomaton
   private let expansion: NumberedExpansion<Store>
-  private let limit: Int
+  private let numbering: ProductNumbering
   private let shouldStop: () -> Bool
   /// Whether time has run out. Every long-running loop checks this.
   private var isGivenUp = false
   /// The outgoing edges of nodes on fair cycles.
   private var cache: [ProductNode: Outgoing] = [:]
-  /// The number of pairs of a node and a mark set that the searches for shortest loops may still visit in total.
+  /// The remaining work budget for finding shortest loops, counted in visited (node, mark set) pairs.
   private var budget: Int
   /// For each node, one plus the index of the node from which it was first reached. An initial node is its own parent.
   /// The nodes that are waiting to enter the automaton come last.
@@ -92,8 +92,8 @@ final class LassoFinder<Store: NumberedStore> {
     expansion = search.expansion
     self.budget = budget
     self.shouldStop = shouldStop
-    limit = expansion.store.numberLimit
-    memory = try NodeOrder.array(nodes: (automaton.stateCount + 1) * limit)
+    numbering = ProductNumbering(stateLimit: expansion.store.numberLimit)
+    memory = try NodeOrder.array(nodes: numbering.nodeCount(automatonStates: automaton.stateCount + 1))
     parents = memory.base.assumingMemoryBound(to: UInt32.self)
   }
 
@@ -107,7 +107,7 @@ final class LassoFinder<Store: NumberedStore> {
   /// The extra automaton state of the nodes that have not entered the automaton yet.
   private var waiting: Int { automaton.stateCount }
 
-  private func index(of node: ProductNode) -> Int { node.index(numberLimit: limit) }
+  private func index(of node: ProductNode) -> Int { node.index(in: numbering) }
 
   private func isFair(_ node: ProductNode) -> Bool { search.isFair(index(of: node)) }
 
@@ -125,7 +125,7 @@ final class LassoFinder<Store: NumberedStore> {
     var best: Candidate?
     var depth = 0
     while !level.isEmpty && depth < best?.length ?? Int.max {
-      // Entering the automaton takes no step, so the entries belong to the same level.
+      // Entering the automaton is not a step of the system, so the entry nodes belong to the current level.
       for node in level where node.automatonState == waiting {
         for entry in entries(of: node.number) { discover(entry, from: node, &level) }
       }
@@ -163,7 +163,7 @@ final class LassoFinder<Store: NumberedStore> {
 
   /// The node from which a node was first reached, or nil for an initial node.
   private func parent(of node: ProductNode) -> ProductNode? {
-    let parent = ProductNode(index: Int(parents[index(of: node)]) - 1, numberLimit: limit)
+    let parent = ProductNode(index: Int(parents[index(of: node)]) - 1, in: numbering)
     return parent == node ? nil : parent
   }
 
@@ -351,7 +351,7 @@ final class LassoFinder<Store: NumberedStore> {
       }
       index += 1
     }
-    preconditionFailure("a fair component has no fair loop")
+    preconditionFailure("found no fair cycle in a component that was marked as fair")
   }
 
   /// The edges that led to a visit, followed by `last`.
@@ -374,7 +374,7 @@ final class LassoFinder<Store: NumberedStore> {
 
     var steps: [NumberedLasso.Step] = []
     for (node, target) in zip(nodes, nodes.dropFirst()) {
-      // Entering the automaton takes no step.
+      // Skip the edge that enters the automaton, because it is not a step of the system.
       if node.automatonState == waiting && target.automatonState != waiting { continue }
       steps.append(step(from: node, to: target))
     }

@@ -77,14 +77,14 @@ final class FrontierArena {
   func checkInvariants(inUse runs: [FrontierRun]) {
     let chunks = chunks.withLock { $0 }
     let free = Set(chunks.free)
-    assert(free.count == chunks.free.count, "a chunk was given back twice")
+    assert(free.count == chunks.free.count, "a frontier chunk was freed twice")
     var end = base
     for run in runs.sorted(by: { $0.entries < $1.entries }) where run.count > 0 {
-      assert(run.entries >= end, "two runs overlap")
-      assert(!free.contains((run.entries - base) * 8 / chunkBytes), "a run lies in a free chunk")
+      assert(run.entries >= end, "two ranges of frontier entries overlap")
+      assert(!free.contains((run.entries - base) * 8 / chunkBytes), "frontier entries are in a chunk that was freed")
       end = run.entries + run.count * entryWords
     }
-    assert((end - base) * 8 <= chunks.used * chunkBytes, "a run extends past the last chunk")
+    assert((end - base) * 8 <= chunks.used * chunkBytes, "frontier entries extend past the last chunk")
   }
 
   /// Frees the chunks of runs whose entries are no longer needed.
@@ -133,8 +133,8 @@ struct FrontierCursor {
     first = cursor.address
     entryWords = cursor.entryWords
     entriesPerChunk = cursor.entriesPerChunk
-    // A chunk stays empty if another worker inserted its first state sooner. Such a chunk belongs to no run and would
-    // never be recycled, so the cursor keeps it.
+    // Keep a chunk that is still empty, which happens if another worker won the race to insert a state. No run refers
+    // to such a chunk, so it would otherwise leak.
     room = sharesChunks || cursor.room == entriesPerChunk ? cursor.room : 0
     self.depth = depth
   }
@@ -154,7 +154,7 @@ struct FrontierCursor {
     return true
   }
 
-  /// Keeps the entries that were written at `address`.
+  /// Advances the cursor past the entries that were just written at `address`.
   @inline(__always)
   mutating func commit(_ entries: Int = 1) {
     assert(entries <= room, "entries were written past the end of a chunk")

@@ -114,7 +114,9 @@ protocol StateProbe {
 extension StateProbe {
   static var hasExactKeys: Bool { false }
   var partKeys: PartKeys? { nil }
-  func findUnknown(_ block: SuccessorBlock, count: Int) { preconditionFailure("keys are not exact") }
+  func findUnknown(_ block: SuccessorBlock, count: Int) {
+    preconditionFailure("findUnknown requires a store with exact keys")
+  }
 
   @inline(__always)
   func loadTogether(_ frontierEntries: UnsafePointer<UInt64>, count: Int, into block: SuccessorBlock) -> Bool { false }
@@ -140,7 +142,8 @@ struct EncodingBlock {
   /// Marks the states whose keys are not needed. Nil if all keys are needed.
   var excluded: UnsafePointer<Bool>?
   var scratch: TreeScratch
-  /// False if the keys of the sources have changed since their memos were written.
+  /// Whether the cached encodings of the source states are still valid. They become invalid when the store's keys
+  /// change.
   var hasMemos = true
 
   /// Computes the keys for stores whose keys are hashes.

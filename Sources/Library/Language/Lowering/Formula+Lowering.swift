@@ -11,7 +11,7 @@ extension Formula {
       switch atom.content {
       case .predicate(let predicate): predicates.append(predicate)
       case .action(let name, let relation, let arguments):
-        // Each thread of a handler has an action of this name, and all have the same parameters.
+        // Several actions can match, one for each thread of a handler. They all have the same parameters.
         let named = actions.filter { $0.names.contains(name) }
         guard let action = named.first else {
           throw refused("there is no action \"\(name)\"")
@@ -50,7 +50,7 @@ extension TemporalProperty.Atom {
     switch (self, other) {
     case (.state(let first), .state(let second)): .state { first($0) || second($0) }
     case (.step(let first), .step(let second)): .step { first($0, $1) || second($0, $1) }
-    default: preconditionFailure("both atoms come from one relation")
+    default: preconditionFailure("cannot combine a state predicate with a step predicate")
     }
   }
 }

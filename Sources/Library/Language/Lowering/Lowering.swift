@@ -271,7 +271,7 @@ extension TransitionSystem {
         search.found = layout.typeThatCannotBePermuted(among: kinds) { search.asked = $0 }
       }
     } catch {
-      search.found = (search.asked, "computing the ordinal fails for a value whose identities are swapped")
+      search.found = (search.asked, "its `ordinal` property fails after two identities are swapped")
     }
 
     return search.found.map { type, reason in
@@ -303,7 +303,7 @@ extension Layout {
     withMemory(of: value) { self.value(at: $0, as: T.self) }
   }
 
-  /// Converts a state to the words of its image. The unused bytes of the last word are zero.
+  /// Encodes a state as the words that the engine works on. The unused bytes of the last word are zero.
   package func words<T>(of value: T) -> [UInt64] {
     var words = [UInt64](repeating: 0, count: words)
     words.withUnsafeMutableBytes { target in

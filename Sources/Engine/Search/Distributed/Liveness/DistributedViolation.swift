@@ -7,7 +7,7 @@ struct DistributedViolation {
   private let product: ReversedProduct
   private let core: FairCore
   private let start: UInt64
-  /// The path to a node of the core, or to a node in which the behaviour may stop.
+  /// The path to a node in the `FairCore`, or to a node in which the behaviour may stop.
   private let stem: (strides: [Signposts.Stride], end: UInt64)
   private let stops: Bool
 
@@ -27,7 +27,7 @@ struct DistributedViolation {
       return accepting[letter]!
     }
     func mayStop(_ node: Int) -> Bool {
-      acceptsStop[product.valuation(of: node)].dropFirst(node % product.span).first ?? false
+      acceptsStop[product.valuation(of: node)].dropFirst(product.automatonState(of: node)).first ?? false
     }
 
     let signposts = Signposts(product)
@@ -50,7 +50,8 @@ struct DistributedViolation {
     var strides = stem.strides
     var point = stem.end
     var loop: [Signposts.Stride] = []
-    // A node of the core leads to a fair cycle, but need not lie on one. A failed attempt ends in a later component.
+    // Every node in the `FairCore` can reach a fair cycle, but may not be on one. If the loop cannot be closed here,
+    // move on to a later component and try again.
     while !stops, try !close(&loop, at: point) {
       strides += loop
       point = loop.last?.target ?? point
@@ -128,7 +129,7 @@ struct DistributedViolation {
     let places = addresses.map(ReversedProduct.place)
     var writer = WordWriter()
     for place in places where place.rank == world.rank {
-      writer.put(product.graph.packedState(place.node / product.span))
+      writer.put(product.graph.packedState(product.state(of: place.node)))
     }
     var readers = world.allGather(writer.words).map { WordReader($0) }
     return places.map { readers[$0.rank].words() }

@@ -14,8 +14,8 @@ final class FairCore {
   /// For each node, the number of its edges to remaining nodes.
   @exclusivity(unchecked) private var degrees: [UInt32]
 
-  /// The requirements of a cycle are numbered, with the marks first and the assumed conditions after them. Each pass
-  /// handles 64 requirements.
+  /// The number of acceptance marks. A fair cycle must satisfy these marks and the fairness conditions, which are
+  /// numbered after them. Each pass checks 64 of these requirements.
   private var markCount: Int { product.automaton.markCount }
 
   /// Computes the core. This is a collective operation.
@@ -24,7 +24,7 @@ final class FairCore {
   init(_ product: ReversedProduct, assumptions: [Fairness.Strength?]) throws(LivenessOutcome.Obstacle) {
     self.product = product
     strengths = product.graph.conditions.owners.map { assumptions[$0] }
-    contains = product.nodes.map { $0 % product.span != product.waiting }
+    contains = product.nodes.map { product.automatonState(of: $0) != product.waiting }
     degrees = Array(repeating: 0, count: product.nodes.count)
 
     try product.propagate(queue(), value: { _ in 0 }) { step, _ in degrees[step.node] += 1 }

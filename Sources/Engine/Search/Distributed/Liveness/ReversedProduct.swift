@@ -24,9 +24,9 @@ final class ReversedProduct {
 
   let graph: ReversedGraph
   let automaton: BuchiAutomaton
-  /// The index of the property in the graph's letters.
+  /// The index of this property in the `letters` arrays of the graph's states and steps.
   let property: Int
-  let span: Int
+  private let span: Int
   /// For each automaton state, its incoming transitions and their sources.
   private let incoming: [[(source: Int, transition: BuchiAutomaton.Transition)]]
   /// The atoms that are true in each valuation, and for each label.
@@ -45,7 +45,7 @@ final class ReversedProduct {
       for transition in transitions { incoming[transition.target].append((source, transition)) }
     }
     self.incoming = incoming
-    // Each worker assigns its own numbers, so some numbers are unused.
+    // Some valuations are empty, because workers number them independently and leave gaps.
     stateLetters = graph.valuations.map { $0.letters.isEmpty ? 0 : $0.letters[property] }
     stepLetters = graph.labels.map { $0.letters.isEmpty ? 0 : $0.letters[property] }
   }
@@ -55,7 +55,10 @@ final class ReversedProduct {
   /// The memory in use, including the per-node arrays of the algorithms.
   var byteCount: Int { graph.byteCount + 40 * nodes.count }
 
-  func valuation(of node: Int) -> Int { Int(graph.valuationOf[node / span]) }
+  func node(state: Int, automatonState: Int) -> Int { state * span + automatonState }
+  func state(of node: Int) -> Int { node / span }
+  func automatonState(of node: Int) -> Int { node % span }
+  func valuation(of node: Int) -> Int { Int(graph.valuationOf[state(of: node)]) }
 
   /// An identifier for a node that is valid on all ranks.
   func address(of node: Int) -> UInt64 { UInt64(graph.rounds.world.rank) << 44 | UInt64(node) }
@@ -81,7 +84,9 @@ final class ReversedProduct {
         let label = Int(words[first] & 0xFFFF_FFFF)
         let letter = stateLetters[Int(valuationOf[state])] | stepLetters[label]
         for (source, transition) in incoming[Int(words[first + 1])] where transition.admits(letter) {
-          arrive(Step(node: state * span + source, label: label, marks: transition.marks), words[first + 2])
+          arrive(
+            Step(node: node(state: state, automatonState: source), label: label, marks: transition.marks),
+            words[first + 2])
         }
       }
     }
