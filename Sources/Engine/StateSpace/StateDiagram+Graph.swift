@@ -37,7 +37,9 @@ extension StateDiagram {
 
     var counts = EdgeCounts()
     for state in 0..<graph.count {
-      let isStuck = graph.edges(from: state).isEmpty && !graph.outside.contains(state)
+      let isStuck =
+        !graph.outside.contains(state)
+        && system.isStuck { action in graph.edges(from: state).contains { Int($0.action) == action } }
       if isStuck && !evaluating({ system.mayStop(graph.states[state]) }) { self.nodes[nodes[state]].isDeadlock = true }
       for name in graph.violated(at: state) where !self.nodes[nodes[state]].violated.contains(name) {
         self.nodes[nodes[state]].violated.append(name)

@@ -183,7 +183,7 @@ struct Omissions {
     }
 
     guard store.endOfLeases == nil else {
-      return add([subject], [], remedy: "expiry: .anyTime") { "a lease of \($0) that expires while its holder stalls" }
+      return add([subject], [], remedy: "expiry: .anyTime") { "a lease of \($0) expiring while its holder is paused" }
     }
     all.append(
       Omission(
