@@ -7,12 +7,20 @@ import Testing
 
 /// The command lines that are refused before any file is read.
 @Suite(.timed) struct OptionTests {
-  private func refusal(of line: String) throws -> String {
-    let error = try #require(throws: (any Error).self) {
-      try Command.parsed(line.split(separator: " ").map(String.init))
-    }
-    #expect(Main.refusal(for: error).status == .usage)
-    return Main.refusal(for: error).message
+  private func refusal(of line: String) throws -> String { try refusal(of: line) { try Command.parsed($0) } }
+
+  /// Skips the root command, which would parse an invalid command line again. That is slow in a debug build.
+  private func refusalOfCheck(_ options: String) throws -> String {
+    try refusal(of: "a.swift \(options)") { try CheckCommand.parse($0) }
+  }
+
+  private func refusal(of line: String, by parse: ([String]) throws -> Any) throws -> String {
+    let arguments = line.split(separator: " ").map(String.init)
+    let error = try #require(throws: (any Error).self) { try parse(arguments) }
+
+    let refusal = Main.refusal(for: error)
+    #expect(refusal.status == .usage)
+    return refusal.message
   }
 
   @Test(arguments: [
@@ -116,7 +124,8 @@ import Testing
     ("--json --full", "--json already includes whole states: leave out --full"),
   ])
   func refusedSimulation(options: String, message: String) throws {
-    #expect(try refusal(of: "simulate a.swift \(options)") == "\(message) (see distcheck --help)")
+    let found = try refusal(of: "a.swift \(options)") { try SimulateCommand.parse($0) }
+    #expect(found == "\(message) (see distcheck --help)")
   }
 
   @Test func unknownSimulationStrategy() throws {
@@ -126,7 +135,7 @@ import Testing
 
   @Test(arguments: ["much", "16", "0M", "-1G", "15M", "9999999T", "1.5", "M"])
   func refusedMemory(size: String) throws {
-    let message = try refusal(of: "a.swift --memory=\(size)")
+    let message = try refusalOfCheck("--memory=\(size)")
     #expect(message == "--memory \(size): write an amount such as 512M or 4G, at least 16M (see distcheck --help)")
   }
 
@@ -137,7 +146,7 @@ import Testing
 
   @Test(arguments: ["0/2", "3/2", "1", "a/b", "1/2/3"])
   func refusedShard(shard: String) throws {
-    #expect(try refusal(of: "a.swift --shard \(shard)").hasPrefix("--shard \(shard): "))
+    #expect(try refusalOfCheck("--shard \(shard)").hasPrefix("--shard \(shard): "))
   }
 
   @Test func everyOptionThatTakesAListCanBeRepeated() throws {
@@ -173,7 +182,7 @@ import Testing
     ("--tables always --sieve always", "--sieve always and --tables always"),
   ])
   func conflictingFeatures(options: String, names: String) throws {
-    #expect(try refusal(of: "a.swift \(options)").hasPrefix("\(names) cannot be used together: "))
+    #expect(try refusalOfCheck(options).hasPrefix("\(names) cannot be used together: "))
   }
 
   @Test(arguments: [

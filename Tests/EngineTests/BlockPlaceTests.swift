@@ -6,7 +6,7 @@ import Testing
 @testable import DistCheckSearch
 
 /// Puts one error at each position of a block in turn. There are enough states to fill blocks of 64 for one worker.
-struct BlockPlaceTests {
+@Suite(.timed) struct BlockPlaceTests {
   private typealias Leaf = Bounded<0, 640>
 
   /// The root leads to all leaves, and each of them to itself.
@@ -36,7 +36,7 @@ struct BlockPlaceTests {
   @Test func everyPlace() throws {
     // The places at both ends of a block come first.
     let leaves = (1...640).filter { ($0 + 1) % 64 < 4 } + (1...640).filter { ($0 + 1) % 64 >= 4 }
-    for leaf in Scale.first(40, of: leaves) {
+    for leaf in Scale.first(small: 6, ci: 40, of: leaves) {
       let deadlock = try result(system(deadlock: leaf))
       #expect(deadlock.properties.last?.trace?.steps.last?.state == .integer(leaf), "deadlock at \(leaf)")
       let invariant = try result(system { Always("not there") { s in s.value != leaf } })

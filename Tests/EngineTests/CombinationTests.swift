@@ -8,7 +8,7 @@ import TestSupport
 /// Random small specifications under every combination of strategy, threads, symmetry and storage.
 ///
 /// They are symmetric by construction: a rule is for any node, and looks at others only by how many there are.
-struct CombinationTests {
+@Suite(.timed) struct CombinationTests {
   @Test(arguments: Scale.first(12, of: 0..<240)) func everyCombination(seed: Int) throws {
     var generator = SplitMix64(seed: seed)
     try compare(RuledNodes(rules: .random(using: &generator)), "seed \(seed)")

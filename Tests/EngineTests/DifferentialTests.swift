@@ -13,7 +13,7 @@ import TestSupport
     defer { ce_work_portably(false) }
     var packedWords: Set<Int> = []
     var verdicts: [CheckResult.Verdict: Int] = [:]
-    for seed in Scale.first(30, of: 0..<1200) {
+    for seed in Scale.first(small: 6, ci: 30, of: 0..<1200) {
       var generator = SplitMix64(seed: seed)
       let encoding = RandomEncoding(
         count: Int.random(in: 1...120, using: &generator), fieldCount: Int.random(in: 1...5, using: &generator),
@@ -30,10 +30,12 @@ import TestSupport
         encoding.layout.value(at: encoding.words[number])
       }
     }
-    #expect(packedWords.isSuperset(of: Scale.isNightly ? 0...5 : 1...2), "the layouts are too much alike")
-    #expect(
-      verdicts[.holds, default: 0] > Scale.share(of: 200) && verdicts[.violated, default: 0] > Scale.share(of: 200),
-      "\(verdicts)")
+    if !Scale.isSmall {
+      #expect(packedWords.isSuperset(of: Scale.isNightly ? 0...5 : 1...2), "the layouts are too much alike")
+      #expect(
+        verdicts[.holds, default: 0] > Scale.share(of: 200) && verdicts[.violated, default: 0] > Scale.share(of: 200),
+        "\(verdicts)")
+    }
   }
 
   /// More successors than fit into a block, of one state and of many.
@@ -77,7 +79,7 @@ import TestSupport
     }
     let radices = TableSpecification<State>.radices
     for number in 0..<State.count { #expect(State(number: number).number == number) }
-    for seed in Scale.first(8, of: seeds) {
+    for seed in Scale.first(small: 2, ci: 8, of: seeds) {
       var generator = SplitMix64(seed: seed)
       let table = TableSystem.random(
         stateCount: State.count, instanceCounts: radices.map { $0.reduce(1, *) }, using: &generator)

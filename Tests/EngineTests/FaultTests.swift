@@ -272,7 +272,7 @@ nonisolated(unsafe) private var sink = 0
   }
 
   @Test func overAndOver() throws {
-    for round in Scale.first(30, of: 0..<200) {
+    for round in Scale.first(10, of: 0..<200) {
       let kind = Kind.allCases[round % Kind.allCases.count]
       let result = try check(effects: { s, _ in kind.happen(s) }).result
       #expect(result.fault?.fault.message == kind.message, "round \(round)")

@@ -56,7 +56,7 @@ import Testing
       .python(module: "junitparser, sarif_pydantic, itf_py, markdown_it"), .tool("dot", isMandatoryInCI: true),
       .tool("plantuml", isMandatoryInCI: true)))
   func everyExport() async throws {
-    let names = ["plain"] + (0..<60 * Scale.factor).map(Self.name)
+    let names = ["plain"] + Scale.first(small: 4, ci: 20, of: 0..<1_200).map(Self.name)
     let workspace = try Workspace()
     try workspace.write("cases.json", JSON.array(try names.map(Self.exports)).description)
     let outcome = try await Outcome.of(

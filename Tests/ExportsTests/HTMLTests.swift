@@ -7,7 +7,8 @@ import Testing
 
 /// Tests the contents of the HTML report, and how a browser renders it.
 @Suite(.timed) struct HTMLTests {
-  private let page = HTMLPage(Fixture.run).text
+  private static let sharedPage: String = HTMLPage(Fixture.run).text
+  private let page: String = HTMLTests.sharedPage
 
   @Test func nothingFromASpecificationIsMarkup() {
     // The data and the script of the page itself.
@@ -82,7 +83,8 @@ import Testing
   }
 
   /// One process sends to all others at once, so the arrows lie close together.
-  @Test(.needs(.browser), arguments: [6, 9]) func labelsDoNotOverlapAndAllColumnsFit(count: Int) async throws {
+  @Test(.needs(.browser), arguments: Scale.first(1, of: [9, 6]))
+  func labelsDoNotOverlapAndAllColumnsFit(count: Int) async throws {
     var trace = Fixture.trace
     let messages = (1..<count).map {
       Interaction.Message(sender: "Server 0", receiver: "Server \($0)", text: "vote(term: 1)")

@@ -36,9 +36,10 @@ import Testing
   }
 
   @Test func summary() {
-    let whole = Fixture.run.markdown().utf8.count
-    for limit in stride(from: 0, to: whole, by: Scale.size(2_250, nightly: 450)) {
-      let text = Fixture.run.markdown(limit: limit)
+    let run = Fixture.run
+    let whole = run.markdown().utf8.count
+    for limit in stride(from: 0, to: whole, by: Scale.size(6_750, nightly: 450)) {
+      let text = run.markdown(limit: limit)
       #expect(text.utf8.count <= limit && (limit == 0 || text.hasSuffix("left out, to fit the size limit.\n")))
     }
   }

@@ -102,7 +102,7 @@ import Testing
 
   @Test(arguments: RecordedHistory.ObjectType.allCases) func againstAllOrders(type: RecordedHistory.ObjectType) throws {
     var noticed = 0
-    for seed in Scale.first(20, of: 0..<2000) {
+    for seed in Scale.first(small: 4, ci: 20, of: 0..<2000) {
       var random = SplitMix64(seed: seed)
       var states: [[Int]] = [[9], []]
       var good: [Operation] = []
@@ -133,7 +133,7 @@ import Testing
         }
       }
     }
-    #expect(noticed >= 10)
+    if !Scale.isSmall { #expect(noticed >= 10) }
   }
 
   /// In a text, `<a|b|c>` stands for the right reply `a`, and the impossible replies `b` and `c`.

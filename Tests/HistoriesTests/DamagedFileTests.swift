@@ -67,6 +67,8 @@ import Testing
     }
   }
 
+  private static let formats: [Format] = Scale.every(small: 3, of: Format.allCases)
+
   private func answer(_ bytes: [UInt8], _ format: Format) -> String {
     do { return try RecordedHistory(file: bytes).answer(format.model) } catch { return "unreadable" }
   }
@@ -87,12 +89,12 @@ import Testing
     #expect(answer(Array(text.utf8), .jsonRecords) == expected)
   }
 
-  @Test(arguments: Format.allCases, [true, false]) func cutAtEachByte(format: Format, isGood: Bool) {
+  @Test(arguments: formats, [true, false]) func cutAtEachByte(format: Format, isGood: Bool) {
     let (bytes, ends) = format.file(isGood: isGood)
     #expect(answer(bytes, format) == (isGood ? "holds" : "violated"))
 
     // The two files have the same first two operations.
-    for length in (isGood ? 0 : ends[1])..<bytes.count {
+    for length in Scale.cuts(of: bytes, in: (isGood ? 0 : ends[1])..<bytes.count) {
       let cut = Array(bytes[..<length])
       let answer = answer(cut, format)
       if length >= ends[0] { #expect(answer != "unreadable", shown(cut)) }
@@ -101,7 +103,7 @@ import Testing
   }
 
   /// A writer crashes in the middle of a line, and continues with the next event after its restart.
-  @Test(arguments: Format.allCases, [true, false])
+  @Test(arguments: formats, [true, false])
   func cutInTheMiddle(format: Format, isGood: Bool) {
     let (bytes, ends) = format.file(isGood: isGood)
     let range = isGood ? ends[0]..<ends[2] : ends[2]..<ends[3]
@@ -133,7 +135,7 @@ import Testing
     "[INFO] retrying, attempt 2",
   ]
 
-  @Test(arguments: Format.allCases, [true, false]) func foreignLines(format: Format, isGood: Bool) {
+  @Test(arguments: formats, [true, false]) func foreignLines(format: Format, isGood: Bool) {
     let (bytes, ends) = format.file(isGood: isGood)
     for offset in 0...bytes.count where offset == 0 || bytes[offset - 1] == 10 {
       let isBetweenEvents = offset == 0 || ends.contains(offset) && format != .dbcop

@@ -18,7 +18,7 @@ import Testing
     ("stack", ["push V", "push V", "pop nil -> V", "pop nil"]),
   ]) func cheapChecksAgreeWithTheSearch(type: String, steps: [String]) throws {
     var findings = [0, 0, 0]
-    for seed in Scale.first(300, of: 0..<20_000) {
+    for seed in Scale.first(small: 48, ci: 300, of: 0..<20_000) {
       var random = SplitMix64(seed: seed)
       func pick(_ all: [String]) -> String { all.randomElement(using: &random)! }
       let script = (0...1 + seed % 6).map { _ in
@@ -50,7 +50,9 @@ import Testing
           "\(model): \(script)")
       }
     }
-    #expect(findings.prefix(type.hasSuffix("register") ? 3 : 2).allSatisfy { $0 >= 10 }, "\(findings)")
+    if !Scale.isSmall {
+      #expect(findings.prefix(type.hasSuffix("register") ? 3 : 2).allSatisfy { $0 >= 10 }, "\(findings)")
+    }
   }
 
   /// Each history satisfies its model, and is close to one that a cheap check refutes.

@@ -24,7 +24,7 @@ import Testing
     ["txn [[:append 1 V]]", "txn [[:r 1 nil]] -> [[:r 1 [V]]]", "txn [[:r 1 nil]]"],
   ]) func theOverviewAgreesWithEachModel(steps: [String]) throws {
     var verdicts: Set<Bool?> = []
-    for seed in Scale.first(40, of: 0..<3000) {
+    for seed in Scale.first(small: 12, ci: 40, of: 0..<3000) {
       var random = SplitMix64(seed: seed)
       func pick(_ all: [String]) -> String { all.randomElement(using: &random)! }
       let script = (0...seed % 6).map {
@@ -40,7 +40,7 @@ import Testing
         verdicts.insert(finding.verdict.holds)
       }
     }
-    #expect(verdicts == [true, false, nil])
+    if !Scale.isSmall { #expect(verdicts == [true, false, nil]) }
   }
 
   @Test(arguments: [

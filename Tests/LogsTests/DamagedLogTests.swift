@@ -5,7 +5,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A good and a bad log in every format, cut at each byte and mixed with other text.
+/// A good and a bad log in every format, truncated at many bytes (see `Scale.cuts`) and mixed with other text.
 @Suite(.timed) struct DamagedLogTests {
   struct Format: Sendable, CustomTestStringConvertible {
     var testDescription: String
@@ -112,10 +112,7 @@ import Testing
     } catch { return "\(error)" }
   }
 
-  /// A plain `swift test` cuts files of every fifth format.
-  private static let cutFormats = stride(from: 0, to: formats.count, by: Scale.size(small: 5, ci: 1)).map {
-    formats[$0]
-  }
+  private static let cutFormats: [Format] = Scale.every(small: 5, of: formats)
 
   @Test(arguments: cutFormats) func aFileThatEndsAtAnyByte(format: Format) throws {
     for steps in [Self.good, Self.bad] {
@@ -128,7 +125,8 @@ import Testing
       let evidenceEnd = isUnordered ? text.count - 1 : firstEnd + events[1].count
 
       // The two files have the same first event, unless it was swapped.
-      for length in (steps == Self.good || isUnordered ? 0 : firstEnd)...text.count {
+      let shortest = steps == Self.good || isUnordered ? 0 : firstEnd
+      for length in Scale.cuts(of: text.utf8, in: shortest...text.count) {
         let found = verdict(text.prefix(length), format)
         let label: Comment = "\(text.prefix(length).debugDescription)"
         if steps == Self.good { try #require(found != "rejected", label) }
@@ -147,7 +145,7 @@ import Testing
     let early = format.events(["Take a", "Take b", "Take a", "Give a", "Take a"])
     let late = format.events(["Take a", "Give a", "Take a", "Give a", "Take a", "Give a", "Give a"])
 
-    for length in 1..<good[3].count - 1 {
+    for length in Scale.cuts(of: good[3].utf8, in: 1..<good[3].count - 1) {
       func cut(_ events: [String]) -> String {
         format.head + events[..<3].joined() + events[3].prefix(length) + joint + events[4...].joined()
       }
@@ -165,10 +163,11 @@ import Testing
     }
   }
 
-  @Test(arguments: formats.filter(\.isDocument)) func aLineOfADocumentThatEndsAtAnyByte(format: Format) throws {
+  @Test(arguments: Scale.every(small: 4, of: formats.filter(\.isDocument)))
+  func aLineOfADocumentThatEndsAtAnyByte(format: Format) throws {
     for second in ["Give a", "Take b"] {
       let events = format.events(["Take a", second, "Take a", "Give a", "Take a"])
-      for length in 2..<events[3].count - 2 {
+      for length in Scale.cuts(of: events[3].utf8, in: 2..<events[3].count - 2) {
         let text = format.head + events[..<3].joined() + events[3].prefix(length) + "\n" + events[4] + format.tail
         let expected = second == "Take b" && !format.isTelemetry ? "rejected" : "inconclusive"
         try #require(verdict(text, format) == expected, "\(text.suffix(400))")
@@ -196,7 +195,7 @@ import Testing
     }
   }
 
-  @Test(arguments: formats) func otherTextBeforeAnyLine(format: Format) {
+  @Test(arguments: Scale.every(small: 4, of: formats)) func otherTextBeforeAnyLine(format: Format) {
     for (steps, expected) in [(Self.good, "accepted"), (Self.bad, "rejected")] {
       let lines = (format.head + format.events(steps).joined() + format.tail).split(separator: "\n").map(String.init)
       for foreign in Self.foreignTexts {

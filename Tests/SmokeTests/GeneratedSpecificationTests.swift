@@ -8,16 +8,7 @@ import Testing
 @Suite(.timed, .serialized) struct GeneratedSpecificationTests {
   // MARK: Compared with an interpreter
 
-  @Test(
-    .needs(.linux), arguments: [["--tables", "always", "--threads", "1"], ["--table-rows", "2", "--threads", "2"]])
-  func theTransitionCacheAgreesWithTheInterpreter(options: [String]) async throws {
-    let stored = StoredSpecification.protocols
-    let reports = try await compare(stored.readDescription(), of: stored.sourceFile, options)
-
-    let cachedStates = reports.compactMap { $0.object("tables")?.integer("states") }.reduce(0, +)
-    #expect(cachedStates > 0)
-  }
-
+  /// This test comes first, because one compilation then yields both the optimised program and its IR.
   @Test(.needs(.linux)) func theGuardFilterAgreesWithTheInterpreter() async throws {
     let stored = StoredSpecification.protocols
     let all = try stored.readDescription()
@@ -27,6 +18,16 @@ import Testing
 
     let filteredStates = reports.compactMap { $0.integer("sievedStates") }.reduce(0, +)
     #expect(filteredStates > 0)
+  }
+
+  @Test(
+    .needs(.linux), arguments: [["--tables", "always", "--threads", "1"], ["--table-rows", "2", "--threads", "2"]])
+  func theTransitionCacheAgreesWithTheInterpreter(options: [String]) async throws {
+    let stored = StoredSpecification.protocols
+    let reports = try await compare(stored.readDescription(), of: stored.sourceFile, options)
+
+    let cachedStates = reports.compactMap { $0.object("tables")?.integer("states") }.reduce(0, +)
+    #expect(cachedStates > 0)
   }
 
   @Test func aProgramAgreesWithTheInterpreter() async throws {
@@ -62,13 +63,15 @@ import Testing
   @Test(.needs(.z3)) func proveAgreesWithThePlainSearch() async throws {
     let stored = StoredSpecification.proof
     let proof = try stored.readDescription()
-    let plain = try await search([proof.opposites], of: stored.sourceFile, ["--optimize", "always", "--threads", "1"])
-    let opposites = try #require(plain.report(of: proof.opposites), "\(plain.errors)")
-    try #require(opposites.boolean("complete") == true)
 
+    // The proof comes first, because one compilation then yields both the optimised program and its IR.
     let options = ["--model", proof.claims, "--bound", "\(proof.bound)", "--json"]
     let outcome = try await run("prove", on: stored.sourceFile, options)
     let properties = try #require(outcome.report(of: proof.claims), "\(outcome.errors)").objects("properties")
+
+    let plain = try await search([proof.opposites], of: stored.sourceFile, ["--optimize", "always", "--threads", "1"])
+    let opposites = try #require(plain.report(of: proof.opposites), "\(plain.errors)")
+    try #require(opposites.boolean("complete") == true)
 
     // A proof may leave an invariant undecided, but what it decides must be right.
     for name in proof.invariants {

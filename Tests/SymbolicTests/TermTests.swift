@@ -6,7 +6,9 @@ import Testing
 @testable import DistCheckReductions
 
 /// Terms are simplified as they are made. Random ones are compared with the same calculation on numbers.
-struct TermTests {
+///
+/// The inner loops record an issue themselves, because millions of `#expect` calls would take most of the time.
+@Suite(.timed) struct TermTests {
   /// A term, and its values for some assignments of the variables.
   private struct Pair {
     var term: Term
@@ -28,7 +30,11 @@ struct TermTests {
       columns.run()
       for (term, values) in roots {
         let bytes = columns.bytes(of: term)
-        #expect(values.indices.allSatisfy { UInt64(bytes[$0]) == values[$0] })
+        var row = 0
+        for value in values {
+          if UInt64(bytes[row]) != value { Issue.record("\(terms.node(term)) is not \(value) in row \(row)") }
+          row += 1
+        }
       }
     }
   }
@@ -61,7 +67,7 @@ struct TermTests {
     }
   }
 
-  @Test(arguments: 1...400)
+  @Test(arguments: 1...Scale.size(small: 40, ci: 400))
   func simplifiedRightly(seed: Int) throws {
     var random = SplitMix64(seed: seed)
     let terms = Terms()
@@ -119,27 +125,33 @@ struct TermTests {
       default: break
       }
     }
-    var evaluation = Evaluation(of: pairs.values.joined().map(\.term), terms)
+
+    let all = Array(pairs.values.joined())
+    var evaluation = Evaluation(of: all.map(\.term), terms)
     for sample in 0..<samples {
       evaluation.run(variables[sample])
-      for pair in pairs.values.joined() {
+      for pair in all {
         let value = evaluation[pair.term]
-        #expect(value == pair.values[sample])
-        #expect(terms.facts(of: pair.term).contains(value))
+        if value != pair.values[sample] { Issue.record("\(terms.node(pair.term)) is \(value) in sample \(sample)") }
+        if !terms.facts(of: pair.term).contains(value) {
+          Issue.record("the facts of \(terms.node(pair.term)) exclude \(value)")
+        }
       }
     }
+
     checkColumns(terms, pairs, variables)
-    if seed <= Scale.size(40, nightly: 400) { try checkCircuit(terms, Array(pairs.values.joined()), variables) }
+    if seed <= Scale.size(small: 10, ci: 40, nightly: 400) { try checkCircuit(terms, all, variables) }
     checkConditions(terms, pairs, samples: samples, &random)
   }
 
   /// A path condition holds whenever its path is taken, and merged paths can still be distinguished.
   private func checkConditions(_ terms: Terms, _ pairs: [Int: [Pair]], samples: Int, _ random: inout SplitMix64) {
+    let assignments = (0..<samples).map { variables(of: terms, pairs, $0) }
     let truths = pairs[1]!
     let numbers = pairs[64]! + pairs[8]!
     for _ in 0..<30 {
       let tests = (0..<4).map { _ in truths.randomElement(using: &random)! }
-      // Where a function branches at the first test, and again at the second, three paths come to its end.
+      // A function that branches at the first test, and again at the second, has three paths.
       let decisions = [[(0, true)], [(0, false), (1, true)], [(0, false), (1, false)]]
       let known = PathCondition().adding(tests[2].term, terms)?.adding(tests[3].term, terms)
       guard let known else { continue }
@@ -157,10 +169,11 @@ struct TermTests {
         return tests[0].values[sample] == 1 ? 0 : tests[1].values[sample] == 1 ? 1 : 2
       }
       for (number, condition) in paths {
+        let samplesOnPath = (0..<samples).filter { taken($0) == number }
         for pair in numbers {
           let facts = condition.facts(of: pair.term, terms)
-          for sample in 0..<samples where taken(sample) == number {
-            #expect(facts.low <= pair.values[sample] && pair.values[sample] <= facts.high)
+          for sample in samplesOnPath where pair.values[sample] < facts.low || pair.values[sample] > facts.high {
+            Issue.record("on path \(number), the bounds of \(terms.node(pair.term)) exclude \(pair.values[sample])")
           }
         }
       }
@@ -175,7 +188,7 @@ struct TermTests {
       var evaluation = Evaluation(of: [result, end], terms)
       for sample in 0..<samples {
         guard let number = taken(sample) else { continue }
-        evaluation.run(variables(of: terms, pairs, sample))
+        evaluation.run(assignments[sample])
         #expect(evaluation[end] == 1)
         #expect(evaluation[result] == UInt64(number))
       }

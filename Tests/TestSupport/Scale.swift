@@ -40,6 +40,22 @@ package enum Scale {
     isSmall ? small : size(ci, nightly: large ?? ci)
   }
 
+  /// Every `step`th case in a plain `swift test`, and all cases at the other levels.
+  package static func every<Case>(small step: Int, of cases: [Case]) -> [Case] {
+    stride(from: 0, to: cases.count, by: isSmall ? step : 1).map { cases[$0] }
+  }
+
+  /// The lengths at which to cut a text, in a test of truncated input.
+  ///
+  /// Below the nightly level, a word is only cut before it, after its first letter, and at its end.
+  package static func cuts(of text: some Sequence<UInt8>, in lengths: some Sequence<Int>) -> [Int] {
+    let isLetter = text.map { Character(Unicode.Scalar($0)).isLetter }
+    return lengths.filter { length in
+      if isNightly || length < 2 || length >= isLetter.count { return true }
+      return isLetter[(length - 2)...length].contains(false)
+    }
+  }
+
   /// How many seeds must lead to some outcome, so that a random test is not vacuous.
   ///
   /// Small samples vary more. So below the nightly level, a third of the proportional share is enough. The result does

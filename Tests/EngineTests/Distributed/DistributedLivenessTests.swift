@@ -37,7 +37,7 @@ import Testing
 
   @Test func tables() throws {
     var outcomes: [Bool?] = []
-    for seed in Scale.first(30, of: 0..<2000) {
+    for seed in Scale.first(small: 8, ci: 30, of: 0..<2000) {
       var generator = SplitMix64(seed: seed)
       let table = LivenessDifferentialTests().table(
         Narrow.self, states: Int.random(in: 1...9, using: &generator), using: &generator)
@@ -50,19 +50,19 @@ import Testing
       }
       outcomes += found
     }
-    #expect(Set(outcomes).count == 3)
+    if !Scale.isSmall { #expect(Set(outcomes).count == 3) }
   }
 
   @Test func lassosWithinABound() throws {
     var outcomes: [Bool?] = []
-    for seed in Scale.first(30, of: 0..<2000) {
+    for seed in Scale.first(small: 8, ci: 30, of: 0..<2000) {
       var generator = SplitMix64(seed: seed)
       let table = LivenessDifferentialTests().table(Narrow.self, states: 9, using: &generator)
       var ranks = Ranks.random(using: &generator)
       ranks.bounds.maxDepth = 1 + seed % 3
       outcomes += try compare("seed \(seed)", ranks, TableSpecification<Narrow>(table: table).lowered)
     }
-    #expect(Set(outcomes).count == 3)
+    if !Scale.isSmall { #expect(Set(outcomes).count == 3) }
   }
 
   /// Symmetry, and many messages that are each fair.
