@@ -4,7 +4,7 @@ import Testing
 
 /// Every search is compared with an unoptimised build. The output mentions this only if the builds differ.
 @Suite(.timed) struct BuildComparisonTests {
-  /// Counts to nine; something in it depends on the build.
+  /// Counts to nine. In each model, a different part depends on whether the build is optimised.
   private static let builds = Fixture(
     name: "builds.swift",
     source: """
@@ -93,6 +93,11 @@ import Testing
     #expect(outcome.code == 75)
     #expect(outcome.errors.isEmpty)
     #expect(outcome.output.hasSuffix("  \(model): fails: self-check: \(message)\n"))
+    if model == "effect" { try await expectOtherOptions(on: model, toReport: message) }
+  }
+
+  /// These options work the same way for every kind of difference.
+  private func expectOtherOptions(on model: String, toReport message: String) async throws {
     let json = try await run("--model \(model) --json")
     #expect(json.code == 75)
     #expect(json.report?["verdict"] as? String == "spec-error")

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What a counterexample shows, what it leaves out, and by which names.
+/// Tests which fields and messages a counterexample shows, and how it names them.
 @Suite(.timed, .serialized) struct CounterexampleTests {
   private static let source = """
     import DistCheck
@@ -160,9 +160,12 @@ import Testing
     return workspace
   }
 
+  private static let outcomes: SharedOutcomes = SharedOutcomes()
+
   private func run(_ arguments: String, columns: Int = 120) async throws -> String {
-    let outcome = try await Self.workspace.get().shell(
-      "\"$distcheck\" \(arguments)", environment: ["COLUMNS": "\(columns)"])
+    let outcome = try await Self.outcomes.outcome(for: [arguments, "\(columns)"]) {
+      try await Self.workspace.get().shell("\"$distcheck\" \(arguments)", environment: ["COLUMNS": "\(columns)"])
+    }
     return outcome.output + outcome.errors
   }
 

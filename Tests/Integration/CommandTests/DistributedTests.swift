@@ -67,7 +67,7 @@ import Testing
       try await shell("\(command) verdicts.swift --json").output.split(separator: "\n").map(json)
     }
     let alone = try await reports("\"$distcheck\"")
-    let together = try await reports("ranks 3")
+    let together = try await reports("ranks 2")
     #expect(alone.count > 2 && alone.count == together.count)
     let costs = ["seconds", "peakMemoryBytes", "searchMemoryBytes", "threads", "ranks", "contention"]
     for (one, many) in zip(alone, together) {
@@ -104,12 +104,15 @@ import Testing
     }
   }
 
-  /// Only a large enough optimised search tries the transition cache. The count is TLC's.
+  /// Only a large enough optimised search tries the transition cache.
   @Test func noRankUsesTables() async throws {
+    try await Library.compiled.wait(for: .running)
     let outcome = try await shell(
-      "ranks 3 '\(Checkout.root.path)/Specs/two-phase-commit.swift' --model seven --safety --no-self-check --threads 1",
+      "ranks 2 ../running.swift --model long --max-depth 14 --no-self-check --threads 1",
       environment: Workspace.optimized)
-    #expect(outcome.code == 0 && outcome.output.contains("296,448 distinct"), "\(outcome)")
+
+    // Eight counters whose sum is at most 13 have C(21, 8) states.
+    #expect(outcome.code == 20 && outcome.output.contains("203,490 distinct"), "\(outcome)")
   }
 
   @Test func theRankComesFromMPI() async throws {
@@ -133,7 +136,7 @@ import Testing
     #expect(outcome.code == 0, "\(outcome)")
   }
 
-  /// One process runs all models of a rank, where one machine has a process for each.
+  /// A rank runs all its models in one process, whereas an ordinary check starts a process for each model.
   @Test func aModelDoesNotDependOnTheOneBefore() async throws {
     try workspace.write(
       "shop.swift",

@@ -30,13 +30,16 @@ import Testing
     ("conversion", 55, "action Conversion", "Not enough bits to represent the passed value"),
   ]
 
-  @Test(arguments: faults)
-  func fault(model: String, line: Int, place: String, message: String) async throws {
-    let outcome = try await Library.run(.faults, "--model", model, "--no-self-check")
+  @Test func eachErrorNamesItsPlace() async throws {
+    let models = Self.faults.map { "--model \($0.0)" }.joined(separator: " ")
+    let outcome = try await Library.run("faults.swift --no-self-check \(models)", on: .faults)
     #expect(outcome.code == 75)
     #expect(outcome.errors.isEmpty)
-    #expect(outcome.output.hasPrefix("faults.swift\n  \(model): fails: \(message)\n"))
-    #expect(outcome.stableOutput.contains("    faults.swift:\(line): \(place): \(message)\n    replay: "))
+
+    for (model, line, place, message) in Self.faults {
+      #expect(outcome.output.contains("\n  \(model): fails: \(message)\n"))
+      #expect(outcome.output.contains("    faults.swift:\(line): \(place): \(message)\n    replay: "))
+    }
   }
 
   @Test func trace() async throws {

@@ -55,7 +55,7 @@ import Testing
   }
 
   @Test func spacesAndOtherLetters() async throws {
-    let path = "ein Ordner/Größe ✓ (2).swift"
+    let path = "ein Ordner/Größe ✓ (it's 2).swift"
     try workspace.write(path, Fixture.counter(mayStop: #"fatalError("too far")"#))
     let failed = try await workspace.run(path)
     #expect(failed.code == 75)

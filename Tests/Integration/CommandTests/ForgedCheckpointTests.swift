@@ -26,7 +26,7 @@ import Testing
     return (body + [second, first]).withUnsafeBytes { Data($0) }
   }
 
-  /// How many words there are before the first that belongs to a state.
+  /// The length of the header, in words.
   private func beginning(of body: [UInt64]) -> Int {
     var place = 3
     for _ in 0..<body[2] { place += 1 + (Int(body[place]) + 7) / 8 }
@@ -109,11 +109,18 @@ import Testing
   }
 
   /// A checkpoint is refused if its notes contain arguments that distcheck would never store.
-  @Test(arguments: ["--help", "-h", "--version", "--replay=x", "../long.swift", "--self-check"])
-  func notes(argument: String) async throws {
+  @Test func notes() async throws {
     let first = try await workspace.searchUntilTimeout("../long.swift \(Long.narrow) --checkpoint saved")
     #expect(first.code == 20)
-    var body = Array(words(try Data(contentsOf: file)).dropLast(2))
+
+    let intact = Array(words(try Data(contentsOf: file)).dropLast(2))
+    for argument in ["--help", "-h", "--version", "--replay=x", "../long.swift", "--self-check"] {
+      try await expectRefusal(of: intact, withNote: argument)
+    }
+  }
+
+  private func expectRefusal(of intact: [UInt64], withNote argument: String) async throws {
+    var body = intact
     body[2] += 1
     let bytes = Array(argument.utf8)
     var note = [UInt64(bytes.count)]

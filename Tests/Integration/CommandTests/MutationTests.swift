@@ -4,7 +4,7 @@ import Testing
 
 /// `distcheck mutate` lists the changes that no property notices.
 @Suite(.timed, .serialized) struct MutationTests {
-  /// - Parameter property: What is always true of the state.
+  /// - Parameter property: The body of the invariant.
   private static func counter(_ property: String = "s.n <= 3", expectation: String = ".holds") -> String {
     """
     import DistCheck
@@ -70,21 +70,19 @@ import Testing
     #expect(unfinished.contains("− while s.n > 0 { s.n -= 1 }"), "\(outcome.output)")
   }
 
-  @Test func functionsOfActionsAreChanged() async throws {
-    let outcome = try await Self.run(Self.counter(), "--json --strict")
+  @Test func theChosenLinesOfActionsAndTheirHelpersAreChanged() async throws {
+    let outcome = try await Self.run(Self.counter(), "--json --strict --line 10 --line 15 --line 20")
     #expect(outcome.code == 1, "--strict fails a run with unnoticed mutants")
 
     let report = try #require(
       try JSONSerialization.jsonObject(with: Data(outcome.output.utf8)) as? [String: Any])
     let mutants = try #require(report["mutants"] as? [[String: Any]])
+    #expect(Set(mutants.compactMap { $0["line"] as? Int }) == [10, 15, 20])
     #expect(mutants.contains { $0["in"] as? String == "isLate" })
     #expect(mutants.contains { $0["finding"] as? String == "violates \"bounded\"" })
   }
 
-  @Test func onlyTheChosenLinesAreChanged() async throws {
-    let mutants =
-      try await Self.run(Self.counter(), "--json --line 10 --line 15").report?["mutants"] as? [[String: Any]]
-    #expect(Set(mutants?.compactMap { $0["line"] as? Int } ?? []) == [10, 15])
+  @Test func aLineWithoutMutantsIsRefused() async throws {
     let refused = try await Self.run(Self.counter(), "--line 1")
     #expect(refused.code == 64 && refused.errors.contains("--line 1: there is nothing to mutate on that line"))
   }

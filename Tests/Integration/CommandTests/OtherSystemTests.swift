@@ -32,6 +32,7 @@ import Testing
     #expect(outcome.code == 0 && outcome.output.contains(" on disk"), "\(outcome)")
   }
 
+  /// Without a compiler on `PATH`, `doctor` skips its trial compilation.
   @Test func limitsOfTheOwnControlGroup() async throws {
     try workspace.write("proc/self/cgroup", "0::/slice/job\n")
     try workspace.write("sys/fs/cgroup/slice/memory.max", "400000000\n")
@@ -46,7 +47,7 @@ import Testing
         FILE *(*own)(const char *, const char *) = dlsym(RTLD_NEXT, "fopen");
         return own(path + (path[0] == '/' && strstr(path, "/cgroup") != NULL), mode);
       }
-      """, "sh -c '\"$distcheck\" doctor; \"$distcheck\" counter.swift --json'")
+      """, "sh -c 'PATH=/nowhere \"$distcheck\" doctor; \"$distcheck\" counter.swift --json'")
     #expect(outcome.output.contains(/memory +300(\.0)? MB/) && outcome.output.contains(/processors +1:/), "\(outcome)")
     #expect(outcome.output.contains("\"threads\":1,"))
   }

@@ -2,15 +2,17 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `distcheck verify` on several files, on pipes, and on what a mapping or a log leaves open.
-@Suite(.timed, .serialized) struct RealLogTests {
+/// `distcheck verify` on several files, on pipes, and on incomplete mappings and logs.
+@Suite(.timed) struct RealLogTests {
   private let workspace: Workspace
 
-  /// One folder, so that the mapping is compiled once.
-  private static let sources = Result {
+  /// The folder with the specification and the mapping. The first test compiles them, while the others wait.
+  private static let sources: Task<Workspace, any Error> = Task {
     let folder = try Workspace()
     try folder.write("lock.swift", specification)
     try folder.write("map.swift", mapping)
+    try folder.write("log", "event=Take node=a\n")
+    _ = try await folder.run("verify", "lock.swift", "--log", "map.swift", "log")
     return folder
   }
 
@@ -77,7 +79,7 @@ import Testing
   private func verify(
     _ arguments: String, before: String = "", skew: Double? = nil, isOptimized: Bool = false
   ) async throws -> Outcome {
-    let folder = try Self.sources.get().folder.path
+    let folder = try await Self.sources.value.folder.path
     let configuration = skew.map { "--config <(echo '{\"skew\": \($0)}') " } ?? ""
     try workspace.write(
       "run",
@@ -96,15 +98,15 @@ import Testing
       "\(outcome.output)")
   }
 
-  /// Five files of 100 lines have 10^10 cuts.
+  /// Five files of 20 lines have four million combinations of positions, far more than the limit allows.
   @Test func aWrongLineAmongUnorderedFiles() async throws {
     for node in 0..<5 {
       try write(
-        "p\(node)", (0..<100).map { "\(($0 + (node == 3 && $0 == 40 ? 1 : 0)) % 2 == 0 ? "Open" : "Close") n\(node)" })
+        "p\(node)", (0..<20).map { "\(($0 + (node == 3 && $0 == 8 ? 1 : 0)) % 2 == 0 ? "Open" : "Close") n\(node)" })
     }
-    let outcome = try await verify("p? --max-states 4000")
-    #expect(outcome.code == 12 && outcome.output.contains(": rejected at p3:41\n"), "\(outcome.output)")
-    for part in ["order: 5 processes, with no order", "commuted in sample runs", "p0: has no more lines", "41 checked"]
+    let outcome = try await verify("p? --max-states 800")
+    #expect(outcome.code == 12 && outcome.output.contains(": rejected at p3:9\n"), "\(outcome.output)")
+    for part in ["order: 5 processes, with no order", "commuted in sample runs", "p0: has no more lines", " 9 checked"]
     {
       #expect(outcome.output.contains(part), "\(part) in \(outcome.output)")
     }
@@ -154,7 +156,7 @@ import Testing
 
   @Test func theLimitCountsStatesAtATime() async throws {
     for (start, node) in ["a", "b"].enumerated() {
-      try write(node, (0..<600).map { "\($0 % 2 == 0 ? "Take" : "Give") \(node) t=\($0 / 2 * 4 + $0 % 2 + 2 * start)" })
+      try write(node, (0..<200).map { "\($0 % 2 == 0 ? "Take" : "Give") \(node) t=\($0 / 2 * 4 + $0 % 2 + 2 * start)" })
     }
     #expect(try await verify("a b --max-states 50", skew: 0.5).code == 0)
   }
@@ -244,10 +246,10 @@ import Testing
   func pipes(before: String, arguments: String) async throws {
     // More than a pipe holds, and a last line that is cut off.
     let padding = "note=" + String(repeating: "x", count: 1000)
-    try write("log", (0..<200).map { "\($0 % 2 == 0 || $0 == 191 ? "Take" : "Give") a \(padding)" })
+    try write("log", (0..<80).map { "\($0 % 2 == 0 || $0 == 71 ? "Take" : "Give") a \(padding)" })
     let outcome = try await verify(arguments, before: "printf 'event=\"Gi' >> log; " + before)
     #expect(
-      outcome.code == 12 && outcome.output.contains(#/: rejected at (line |standard input:)192\n/#),
+      outcome.code == 12 && outcome.output.contains(#/: rejected at (line |standard input:)72\n/#),
       "\(outcome.output)\(outcome.errors)")
   }
 
@@ -262,7 +264,7 @@ import Testing
     #expect(try await verify("app.log* --separate").output.contains("order: 3 processes"))
   }
 
-  /// The second file goes on within a line, or within a table. It ends with a second "Take".
+  /// The second file continues a line or a table of the first. It ends with a second "Take".
   @Test(arguments: [
     (#"{"event":"Take","node":"a"}\#n{"event":"Ta"#, #"ke","node":"b"}"#), ("event,node\nTake,a\n", "Take,b"),
   ])
@@ -302,7 +304,7 @@ import Testing
     #expect(outcome.code == code, "\(outcome.output)\(outcome.errors)")
   }
 
-  /// The second span stands first.
+  /// The second span comes first in the file.
   private static func jaeger(second: String, parent: Int) -> String {
     let spans = [(2, second, #"[{"traceID":"t","spanID":"\#(parent)"}]"#), (1, "Take", "null")].map {
       #"{"traceID":"t","spanID":"\#($0)","operationName":"x","processID":"p","startTime":\#($0),"references":\#($2),"tags":[{"key":"event","value":"\#($1)"}]}"#

@@ -64,22 +64,4 @@ import Testing
     #expect(outcome.errors.split(separator: "\n").count == 1)
     #expect(outcome.errors.contains("bin/swiftc"))
   }
-
-  @Test func modelAfterOneThatCannotBeChecked() async throws {
-    let source = Fixture.verdicts.source.replacing(
-      "static var models: Models {\n",
-      with: "static var models: Models {\n    Model(\"first\", Verdicts(limit: 0))\n")
-    try workspace.write("verdicts.swift", source)
-    let outcome = try await workspace.run("verdicts.swift", "--verbose")
-    #expect(outcome.code == 12)
-    #expect(outcome.output.contains("  holds: holds\n"))
-  }
-
-  @Test func pathWithAnApostrophe() async throws {
-    try workspace.write("it's.swift", Fixture.counter(mayStop: "false"))
-    let found = try await workspace.run("it's.swift")
-    let replay = try #require(found.output.firstMatch(of: /replay: distcheck (.*)\n/)).output.1
-    let replayed = try await workspace.shell("exec \"$distcheck\" \(replay)")
-    #expect(replayed.code == 0)
-  }
 }

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The token of a counterexample shows it again; no other token does.
+/// `--replay` shows a counterexample again, and refuses tokens that belong to another model.
 @Suite(.timed) struct ReplayTests {
   @Test func roundTrip() async throws {
     let found = try await Library.run(.values, "--full")
@@ -92,24 +92,13 @@ import Testing
     )
   }
 
-  @Test(arguments: ["garbage!", "abc", "0", "00000000000000000000", "zzzzzzzzzzzzzzzz", "ilou", "É"])
+  /// `ReplayTests` in `EngineTests` tries more invalid and damaged tokens.
+  @Test(arguments: ["garbage!", "zzzzzzzzzzzzzzzz"])
   func garbage(token: String) async throws {
     let outcome = try await Library.run(.counter, "--replay", token)
     #expect(outcome.code == 64)
     #expect(outcome.output.isEmpty)
     #expect(outcome.errors.hasPrefix("distcheck: --replay: "))
     #expect(outcome.errors.split(separator: "\n").count == 1)
-  }
-
-  /// A token that is cut short, or goes on after its end, is refused or shows an execution; it never does harm.
-  @Test func damaged() async throws {
-    let found = try await Library.run(.values)
-    let token = try #require(found.token)
-    let half = token.dropLast(5)
-    for damaged in [token.dropLast() + "", token + "0", token + "zz", token + token, half + "zzzzz"] {
-      let outcome = try await Library.run(.values, "--replay", damaged)
-      #expect([0, 64].contains(outcome.code), "\(damaged)")
-      #expect(outcome.errors.split(separator: "\n").count == (outcome.code == 0 ? 0 : 1))
-    }
   }
 }

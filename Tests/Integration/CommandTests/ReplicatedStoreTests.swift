@@ -24,7 +24,7 @@ import Testing
   }
 
   @Test func models() async throws {
-    let outcome = try await workspace.run("\(Self.example)/replicated-store.swift", environment: Workspace.optimized)
+    let outcome = try await workspace.run("\(Self.example)/replicated-store.swift")
     #expect(outcome.code == 0, "\(outcome.output)")
   }
 

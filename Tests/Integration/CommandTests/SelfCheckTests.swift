@@ -4,7 +4,7 @@ import Testing
 
 /// `--self-check` detects specifications that behave inconsistently.
 @Suite(.timed) struct SelfCheckTests {
-  /// Counts to 200; from 100 on something in it is not a function of the state, or of the state alone.
+  /// Counts to 200. From 100 on, one part of each model depends on a global variable or on the build.
   private static let shaky = Fixture(
     name: "shaky.swift",
     source: """
@@ -121,11 +121,14 @@ import Testing
       outcome.output.contains(
         "\(place): it is not deterministic: it gave different results when evaluated twice in the same state; "
           + "to model a choice, use an action's parameters"))
-    let json = try await run("--model \(model) --self-check --threads 1 --json")
+  }
+
+  @Test func nondeterminismInJSON() async throws {
+    let json = try await run("--model effect --self-check --threads 1 --json")
     #expect(json.code == 75)
     #expect(json.report?["verdict"] as? String == "spec-error")
     #expect(json.report?["complete"] as? Bool == false)
-    #expect((json.report?["error"] as? [String: Any])?["place"] as? String == place)
+    #expect((json.report?["error"] as? [String: Any])?["place"] as? String == "action Up")
   }
 
   /// The state that counts n is at depth n+1.

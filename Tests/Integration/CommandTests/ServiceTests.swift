@@ -15,9 +15,14 @@ import Testing
     var trace: Trace? { properties.compactMap(\.trace).first }
   }
 
+  private static let outcomes: SharedOutcomes = SharedOutcomes()
+
   private func run(_ arguments: [String]) async throws -> Outcome {
     let file = Checkout.root.appending(path: "Tests/Integration/CommandTests/Calls/services.swift").path
-    return try await workspace.run(arguments: [file, "--optimize", "never"] + arguments)
+    let command = [file, "--optimize", "never"] + arguments
+    if arguments.contains("--checkpoint") { return try await workspace.run(arguments: command) }
+
+    return try await Self.outcomes.outcome(for: arguments) { try await workspace.run(arguments: command) }
   }
 
   private func text(_ model: String, _ options: String..., code: Int32 = 0) async throws -> String {

@@ -14,17 +14,19 @@ import Testing
     private static let loaderTells = false
   #endif
 
-  /// Conditions of the shell: the constructors of the libraries are next; `main` is; it has a child; the search is running.
+  /// Shell conditions for four stages of the command: before the libraries' constructors, before `main`, after it has
+  /// started a child process, and during the search.
   private static let moments = [
     "grep -Pzqs '(?s)calling preinit.*calling init' loader.$!", "grep -qs 'transferring control' loader.$!",
     "pgrep -P $! > /dev/null", "[ -e begun ]",
   ]
 
-  @Test(.needs(.pgrep), .enabled(if: loaderTells, "needs the loader of glibc"), arguments: moments, numbers)
+  @Test(
+    .needs(.pgrep), .enabled(if: loaderTells, "needs the loader of glibc"), arguments: zip(moments, numbers + [SIGINT]))
   func early(moment: String, number: Int32) async throws {
     try await Library.compiled.wait(for: .large)
-    // A process is ended by the system until its libraries are loaded, however long that takes on a busy machine. The loader
-    // announces the command's first function before it calls it, so only its next message shows that this has run.
+    // A signal kills a process that has not installed its handlers yet. The loader announces the function that installs
+    // them before calling it, so the first condition waits for the message after that.
     let outcome = try await workspace.shell(
       """
       LD_DEBUG=files LD_DEBUG_OUTPUT=loader "$distcheck" ../large.swift --no-self-check &
@@ -99,7 +101,7 @@ import Testing
     for child in children { #expect(try await isGone(child)) }
   }
 
-  /// One signal is enough, even where an effect does not come to its end.
+  /// One signal is enough, even if an effect never returns.
   @Test func endless() async throws {
     try await Library.compiled.wait(for: .large)
     let outcome = try await workspace.interrupt(

@@ -24,7 +24,8 @@ import Testing
       ("sometimes", 0, "    no walk reached \"there\"\n"),
     ])
   func verdict(model: String, code: Int32, line: String) async throws {
-    for strategy in ["swarm", "uniform", "pct"] {
+    // These models have only one path, so all strategies take the same walks. One model tries them all.
+    for strategy in model == "always" ? ["swarm", "uniform", "pct"] : ["swarm"] {
       let outcome = try await simulate(
         .verdicts, "--model", model, "--walks", "50", "--strategy", strategy, "--seed", "1")
       #expect(outcome.code == code)
@@ -140,10 +141,11 @@ import Testing
     )
   }
 
-  @Test(arguments: [SIGINT, SIGTERM]) func signal(number: Int32) async throws {
+  /// `SignalTests.simulation` sends the other signals.
+  @Test func signal() async throws {
     try await Library.compiled.wait(for: .long)
     let workspace = try Workspace(in: Library.workspace)
-    let outcome = try await workspace.interrupt("simulate ../long.swift --timeout 600s", with: number)
+    let outcome = try await workspace.interrupt("simulate ../long.swift --timeout 600s", with: SIGINT)
     #expect(outcome.output.contains(/narrow: inconclusive: nothing wrong in [\d,]+ random walks?, interrupted\n/))
     #expect(!outcome.output.contains("constrained"))
   }

@@ -69,17 +69,6 @@ import Testing
     #expect(outcome.errors == "distcheck: --witness: small has no Sometimes property \"nothing seen\"\n")
   }
 
-  @Test func helpAndVersion() async throws {
-    let help = try await Library.workspace.run("--help")
-    #expect(help.code == 0)
-    #expect(help.errors.isEmpty)
-    let codes = try await Library.workspace.run("help", "exit-codes").output
-    for code in [0, 10, 11, 12, 13, 20, 64, 65, 70, 75] { #expect(codes.contains("\n| \(code) |")) }
-    let version = try await Library.workspace.run("--version")
-    #expect(version.code == 0)
-    #expect(version.output.wholeMatch(of: /\d+\.\d+\.\d+\n/) != nil)
-  }
-
   @Test func severalModels() async throws {
     let outcome = try await Library.run(.verdicts, "--model", "holds", "--model", "deadlock", "--json")
     let names = outcome.output.split(separator: "\n").compactMap { $0.firstMatch(of: /"model":"(.*?)"/)?.output.1 }

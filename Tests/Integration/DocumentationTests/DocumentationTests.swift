@@ -129,7 +129,10 @@ extension Document {
 
   /// The targets of a line's links and images. Inline code such as `handlers[i](s)` is no link.
   private func links(in line: String) -> [String] {
-    line.replacing(#/`[^`]*`/#, with: "").matches(of: #/\]\(([^)\s]+)\)/#).map { String($0.output.1) }
+    // Compiling the regular expressions for every line would take seconds.
+    guard line.contains("](") else { return [] }
+
+    return line.replacing(#/`[^`]*`/#, with: "").matches(of: #/\]\(([^)\s]+)\)/#).map { String($0.output.1) }
   }
 
   /// The name that Git hosts give a heading in links.
@@ -145,7 +148,7 @@ private func trimmedLines(_ text: String) -> [String] {
   text.components(separatedBy: "\n").map { $0.trimmingCharacters(in: .whitespaces) }.filter { !$0.isEmpty }
 }
 
-/// Whether the lines of a fragment occur in a source, in this order, indentation and what lies between them aside.
+/// Whether the lines of a fragment occur in a source in this order, possibly with other lines between them.
 private func contains(_ source: [String], lines fragment: [String]) -> Bool {
   var rest = source[...]
   return fragment.allSatisfy { line in
@@ -157,17 +160,16 @@ private func contains(_ source: [String], lines fragment: [String]) -> Bool {
 
 /// The lines of an output, without what differs from run to run.
 private func lines(_ text: Substring) -> [String] {
-  var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
-    line.replacing(/\d+ min \d+ s|\d+\.\d+ s\b/, with: "TIME")
-      .replacing(/\d+(\.\d+)? [kMG]B/, with: "MEMORY")
-      .replacing(/[\d,]+ steps\/s/, with: "RATE")
-      .replacing(/"seconds":[^,]+/, with: "\"seconds\":TIME")
-      .replacing(/"peakMemoryBytes":\d+/, with: "\"peakMemoryBytes\":MEMORY")
-      .replacing(/replay: (.*) \w+$/) { "replay: \($0.output.1) TOKEN" }
-      .replacing(/--replay \w+$/, with: "--replay TOKEN")
-      .replacing(/\ +/, with: " ")
-      .trimmingCharacters(in: .whitespaces)
-  }
+  let stable = text.replacing(/\d+ min \d+ s|\d+\.\d+ s\b/, with: "TIME")
+    .replacing(/\d+(\.\d+)? [kMG]B/, with: "MEMORY")
+    .replacing(/[\d,]+ steps\/s/, with: "RATE")
+    .replacing(/"seconds":[^,\n]+/, with: "\"seconds\":TIME")
+    .replacing(/"peakMemoryBytes":\d+/, with: "\"peakMemoryBytes\":MEMORY")
+    .replacing(/(?m)replay: (.*) \w+$/) { "replay: \($0.output.1) TOKEN" }
+    .replacing(/(?m)--replay \w+$/, with: "--replay TOKEN")
+    .replacing(/\ +/, with: " ")
+
+  var lines = stable.components(separatedBy: "\n").map { $0.trimmingCharacters(in: .whitespaces) }
   while lines.last == "" { lines.removeLast() }
   while lines.first == "" { lines.removeFirst() }
   return lines

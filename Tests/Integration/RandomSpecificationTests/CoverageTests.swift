@@ -1,7 +1,10 @@
+import TestSupport
 import Testing
 
 /// Checks that the generator covers the whole language.
-struct CoverageTests {
+///
+/// This tests only the generator, on thousands of seeds that only the nightly run uses.
+@Suite(.timed, .needs(.deep)) struct CoverageTests {
   /// Source fragments, one for each language feature.
   private static let pieces = [
     // Types

@@ -8,6 +8,19 @@ extension Programs {
     /// The most requests and replies that may be in flight together.
     private static let mostInService = 6
 
+    /// The results of `count`, which many models and runs ask for with the same arguments.
+    private final class KnownCounts {
+      struct Key: Hashable {
+        var observed: Set<Observed>
+        var alive: Usage.Alive?
+        var isSymmetric: Bool
+        var dropping: [Int]
+      }
+
+      var values: [Key: Int] = [:]
+    }
+
+    private let knownCounts: KnownCounts = KnownCounts()
     let interpreter: Interpreter
     private(set) var states: [State]
     /// The number of states on a shortest path to each state.
@@ -57,7 +70,7 @@ extension Programs {
       return after.value(cell) < before.value(other)
     }
 
-    /// The edges from a state that a title stands for, or that stand for it.
+    /// The edges from a state whose title matches `title`. An edge's title can contain wildcards.
     func edges(from node: Int, titled title: String) -> [Edge] {
       edges[node].filter { $0.step.title == title || fnmatch($0.step.title, title, 0) == 0 }
     }
@@ -73,12 +86,21 @@ extension Programs {
 
     /// How many states or orbits a search stores, if it drops all late requests of some services.
     func count(observed: Set<Observed>, alive: Usage.Alive?, isSymmetric: Bool, dropping: [Int] = []) -> Int {
+      let key = KnownCounts.Key(observed: observed, alive: alive, isSymmetric: isSymmetric, dropping: dropping)
+      let count = knownCounts.values[key] ?? computeCount(for: key)
+      knownCounts.values[key] = count
+      return count
+    }
+
+    private func computeCount(for key: KnownCounts.Key) -> Int {
       var rest: Set<State> = []
       for var state in states {
-        for service in dropping { state.requests[service].removeAll { $0.number == 0 } }
-        rest.insert(design.stored(dropping.isEmpty ? state : design.tidied(state), observed: observed, alive: alive))
+        for service in key.dropping { state.requests[service].removeAll { $0.number == 0 } }
+        if !key.dropping.isEmpty { state = design.tidied(state) }
+        rest.insert(design.stored(state, observed: key.observed, alive: key.alive))
       }
-      guard isSymmetric else { return rest.count }
+      guard key.isSymmetric else { return rest.count }
+
       var count = 0
       while let state = rest.first {
         rest.subtract(design.orbit(of: state) + [state])

@@ -10,7 +10,7 @@ import Testing
 ///
 /// Without a seed, the tests take `fixedSeeds`, and more at a higher `Scale`.
 @Suite(.timed) struct RandomProgramTests {
-  /// A few seeds that together cover every feature; see `ProgramCoverageTests`.
+  /// A few seeds that together cover every feature; see `ProgramCoverage`.
   ///
   /// CI checks only the first in the optimised build. It has a budget, and late requests that are dropped. It has no
   /// view, which would rule out the transition cache.
@@ -36,7 +36,13 @@ import Testing
   @Test func searchAgreesWithTheInterpreter() async throws {
     let seeds = Seeds(Self.seeds, time: nil)
     while let batch = await seeds.next(Self.batchSize) {
-      try await compare(batch.map(Programs.Trial.init), [["--optimize", "never"]], Command())
+      let trials = batch.map(Programs.Trial.init)
+      try await compare(trials, [["--optimize", "never"]], Command())
+
+      if batch == Self.fixedSeeds {
+        let missing = ProgramCoverage.missing(from: trials)
+        #expect(missing.isEmpty, "the generator has changed what these seeds mean, so choose other seeds")
+      }
     }
   }
 
@@ -50,10 +56,13 @@ import Testing
 
   /// A service takes long to translate, and a reduced search applies no view.
   @Test(.needs(.z3)) func reducedSearchAgreesWithTheInterpreter() async throws {
-    let fitting = Self.seeds.lazy.map(Programs.Trial.init).filter {
-      $0.design.services.isEmpty && !$0.design.features.contains(.view) && $0.design.goal != .mistake
-    }
-    for trial in fitting.prefix(1 + Scale.factor / 5) {
+    var remaining = 1 + Scale.factor / 5
+    for seed in Self.seeds where remaining > 0 {
+      let trial = Programs.Trial(seed: seed)
+      let design = trial.design
+      guard design.services.isEmpty, !design.features.contains(.view), design.goal != .mistake else { continue }
+
+      remaining -= 1
       let command = try Command()
       let models = trial.models.filter { $0.property.name == "first" && !$0.isSymmetric || $0.checksDeadlock }
       for model in models {

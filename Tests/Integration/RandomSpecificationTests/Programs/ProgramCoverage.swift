@@ -1,8 +1,6 @@
-import Testing
-
-/// Whether the seeds that always run have all constructs of programs between them.
-@Suite(.timed) struct ProgramCoverageTests {
-  /// Pieces of text, each of which stands for a construct.
+/// Tells whether some random programs together use every construct of the language.
+enum ProgramCoverage {
+  /// Source fragments, one for each construct.
   static let pieces = [
     // Roles
     "Client.Processes", "Single.Processes", "Clients, 1>", "Clients, 2>", "Clients, 3>", "Routine(", "daemon: true",
@@ -42,7 +40,7 @@ import Testing
     "own values", "orphaned put", "rare change",
   ]
 
-  /// What a trial has: pieces of text, and outcomes of the interpreter.
+  /// The source fragments and the interpreter's outcomes that occur in a trial.
   static func constructs(of trial: Programs.Trial) -> Set<String> {
     if trial.graph.interpreter.mistakes.isCertain { return ["mistake"] }
     let source = Programs.Renderer.file(of: [trial])
@@ -79,10 +77,8 @@ import Testing
     ["first", "step", "deadlock", "eventually", "leads"].flatMap { ["\($0) holds", "\($0) fails"] }
     + Programs.Fault.allCases.map(\.rawValue) + Programs.Goal.allCases.map(\.rawValue) + steps + events
 
-  /// A change to the generator changes what a seed means. Choose other seeds if this test fails after one.
-  @Test func fixedSeedsHaveEverything() {
-    let found = RandomProgramTests.fixedSeeds.flatMap { Self.constructs(of: Programs.Trial(seed: $0)) }
-    let missing = Set(Self.pieces + Self.outcomes).subtracting(found)
-    #expect(missing.isEmpty)
+  /// The constructs and outcomes that none of the trials has.
+  static func missing(from trials: [Programs.Trial]) -> Set<String> {
+    Set(pieces + outcomes).subtracting(trials.flatMap(constructs))
   }
 }
