@@ -43,6 +43,6 @@ import Testing
   @Test func aThinDriverReportsOnlyTheRowsThatChange() throws {
     let steps: [Driver.Reply] = [0, 1].map { ["action": "Set", "args": [$0]] }
     let report = try run(TableDriver(losesRows: true, more: ["steps": steps]))
-    #expect(report.agrees && report.notes.contains { $0.contains("taken to be unchanged") })
+    #expect(report.agrees && report.notes.contains { $0.contains("assumed to be unchanged") })
   }
 }

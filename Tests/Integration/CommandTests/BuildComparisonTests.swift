@@ -71,7 +71,7 @@ import Testing
   }
 
   private static let differences = [
-    ("guards", "action Down", 8, "n: 7, holder: nil", "nothing more", "Down: n: 7 → 2"),
+    ("guards", "action Down", 8, "n: 7, holder: nil", "no further results", "Down: n: 7 → 2"),
     (
       "effect", "action Up", 4, "n: 3, holder: nil", "Up(true): n: 3 → 4", "Up(true): n: 3 → 4, holder: nil → true"
     ),

@@ -58,7 +58,7 @@ import Testing
     let enter = try await run("--replay \(token) --why-not Enter")
     #expect(enter.output.contains("Enter(0): s.inside.isEmpty is false, line 13, column 7\n"), "\(enter.output)")
     let patience = try await run("--replay \(token) --why-not patience")
-    #expect(patience.output.contains("\"patience\" is false there"), "\(patience.output)\(patience.errors)")
+    #expect(patience.output.contains("\"patience\" is false in the last state"), "\(patience.output)\(patience.errors)")
     #expect(patience.output.contains(" < 2 is false, line 26, column "))
   }
 

@@ -16,7 +16,7 @@ import Testing
     let found = try await workspace.shell("exec \"$distcheck\" prove spec.swift -D nodes=3...4 --timeout 1h")
     #expect(found.code == 0, "\(found.output)\(found.errors)")
     #expect(found.output.contains("found for nodes=3 are enough for nodes=3; nodes=4\n"), "\(found.output)")
-    #expect(found.output.hasSuffix("nothing is claimed for other values\n"))
+    #expect(found.output.hasSuffix("other values were not checked\n"))
 
     let lemmas = found.output.split(separator: "\n").filter { $0.contains("Inductive(") }
     #expect((1...10).contains(lemmas.count))

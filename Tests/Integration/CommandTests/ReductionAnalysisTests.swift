@@ -44,7 +44,7 @@ import Testing
     #expect(refused.code == 64 && refused.errors.contains("Ask"), "\(refused.errors)")
     let whole = try await report("--model 'opaque lazy' --reduce --max-states 20")
     let notes = whole["reductionNotes"] as? [String] ?? []
-    #expect(notes.count == 1 && notes.allSatisfy { $0.hasPrefix("nothing was left out: the action Ask") }, "\(notes)")
+    #expect(notes.count == 1 && notes.allSatisfy { $0.hasPrefix("not applied: the action Ask") }, "\(notes)")
     #expect(try await report("--model 'opaque lazy' --reduce")["verdict"] as? String == "holds")
   }
 

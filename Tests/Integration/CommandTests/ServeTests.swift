@@ -56,7 +56,7 @@ import Testing
       (answers[0], -32700, "the request is not valid JSON"), (answers[1], -32600, "this is not a JSON-RPC 2.0 request"),
       (answers[2], -32601, "there is no method"), (answers[3], -32000, "no run has been started; call begin first"),
       (answers[5], -32602, "action: \\\"Asks\\\" is not one of Ask, Grant, Expire, Release"),
-      (answers[6], 12, "no behaviour fits"),
+      (answers[6], 12, "no behaviour of the specification matches this event"),
     ] { #expect(answer.contains("\"error\":{\"code\":\(code),\"message\":\"\(message)"), "\(answer)") }
   }
 
@@ -72,6 +72,6 @@ import Testing
     #expect(good.code == 0 && good.output == "200 steps agree\n", "\(good.output)\(good.errors)")
     let bad = try await workspace.shell("cd '\(folder)' && \(command) --bug")
     #expect(bad.code == 1, "\(bad.output)")
-    #expect((bad.output + bad.errors).contains("no behaviour fits"))
+    #expect((bad.output + bad.errors).contains("no behaviour of the specification matches this event"))
   }
 }

@@ -135,7 +135,7 @@ import Testing
     #expect(stale.code == 0 && stale.output.contains("63,001 distinct, 125,501 generated"), "\(stale)")
     let outcome = try await workspace.shell("EDGE=40 \(check) > /dev/null; EDGE=251 \(check)")
     #expect(outcome.code == 70)
-    #expect(outcome.errors.contains("the guard filter skipped a step that matters"))
+    #expect(outcome.errors.contains("the guard filter wrongly skipped an enabled step"))
   }
 
   /// Removes the guard filters that an earlier run of the tests has left in the shared cache, but keeps the programs.

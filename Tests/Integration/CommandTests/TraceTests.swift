@@ -238,7 +238,7 @@ import Testing
     #expect(outcome.code == 12)
     #expect(
       outcome.output.contains(
-        "\n    because step = 5\n    simplest of this length: 1 process, 3 switches, 26 changes\n"))
+        "\n    because step = 5\n    simplest trace of this length: 1 process, 3 switches, 26 changes\n"))
     let json = try await Library.run(.values, "--minimize", "--json")
     #expect(
       json.output.contains(#""simplicity":{"processes":1,"switches":3,"faults":0,"changes":26,"exact":true}"#))

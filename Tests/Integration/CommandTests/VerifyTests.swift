@@ -167,7 +167,7 @@ import Testing
       """)
     #expect(outcome.output.hasPrefix("20\n20\n"), "\(outcome.output)")
     #expect(
-      outcome.output.ranges(of: "standard input: inconclusive: interrupted; nothing is wrong up to there\n").count == 2,
+      outcome.output.ranges(of: "standard input: inconclusive: interrupted; the earlier lines match\n").count == 2,
       "\(outcome.output)")
   }
 
